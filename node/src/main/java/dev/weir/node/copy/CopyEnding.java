@@ -5,7 +5,9 @@ import dev.weir.node.copy.state.CopyRecord.Finish;
 import dev.weir.node.copy.state.CopyRecord.State;
 import dev.weir.node.copy.state.CopyTables;
 import dev.weir.node.copy.state.Participant;
+import dev.weir.node.copy.state.ParticipantTable;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -17,6 +19,8 @@ import java.util.stream.Collectors;
 record CopyEnding(CopyHost host, CopyTables tables, CopyStatus status) {
 
   private static final Duration BETWEEN_LOOKS = Duration.ofMillis(100);
+
+  private static final Duration LAST_HEARTBEAT = Duration.ofSeconds(15);
 
   /** Stops the copy. Without {@code force}, it is refused if that would drop writes. */
   CopyRecord stop(CopyRecord record, boolean force) {
@@ -62,7 +66,11 @@ record CopyEnding(CopyHost host, CopyTables tables, CopyStatus status) {
                         ? now.with(new Finish(last.nowMillis(), true)).in(State.STOPPED)
                         : now);
     // Each node's last heartbeat tells of a write that came at the last moment.
-    await(record, roster -> after.active() || roster.open().isEmpty());
+    if (!after.active()) {
+      for (UUID rows : List.of(record.id(), ParticipantTable.watchersOf(record.id()))) {
+        await(rows, LAST_HEARTBEAT, roster -> roster.open().isEmpty());
+      }
+    }
     return after;
   }
 
@@ -75,7 +83,7 @@ record CopyEnding(CopyHost host, CopyTables tables, CopyStatus status) {
   /** The next heartbeat may have been on its way, so only the one after it is surely newer. */
   private Predicate<Roster> newerThanNow(CopyRecord record) {
     Map<UUID, Long> beats =
-        roster(record).open().stream()
+        roster(record.id()).open().stream()
             .collect(Collectors.toMap(Participant::incarnation, each -> each.heartbeat().number()));
     return roster ->
         roster.open().stream()
@@ -85,16 +93,20 @@ record CopyEnding(CopyHost host, CopyTables tables, CopyStatus status) {
 
   /** Returns the last roster. A node that does not answer in time has turned its reads back. */
   private Roster await(CopyRecord record, Predicate<Roster> condition) {
-    long deadlineNanos = host.nanos() + ReadTurner.MAX_POLL_AGE.toNanos();
-    Roster roster = roster(record);
+    return await(record.id(), ReadTurner.MAX_POLL_AGE, condition);
+  }
+
+  private Roster await(UUID rows, Duration limit, Predicate<Roster> condition) {
+    long deadlineNanos = host.nanos() + limit.toNanos();
+    Roster roster = roster(rows);
     while (!condition.test(roster) && host.nanos() - deadlineNanos < 0) {
       host.clock().pause().accept(BETWEEN_LOOKS);
-      roster = roster(record);
+      roster = roster(rows);
     }
     return roster;
   }
 
-  private Roster roster(CopyRecord record) {
-    return new Roster(tables.participants().read(record.id()));
+  private Roster roster(UUID rows) {
+    return new Roster(tables.participants().read(rows));
   }
 }

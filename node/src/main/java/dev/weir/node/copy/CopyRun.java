@@ -243,10 +243,11 @@ final class CopyRun implements CopyPart {
   @Override
   public void abandon() {
     stopWork();
-    if (host.mirror().counts().underWay() > 0) {
-      run.missed().recent.add("", List.of(), 0, host.millis());
-    }
+    boolean hasWritesUnderWay = host.mirror().counts().underWay() > 0;
     host.mirror().stop();
+    if (hasWritesUnderWay || run.missed().gaps().count() != gaps.recordedOwn()) {
+      run.missed().recent.addUnknown(host.millis());
+    }
     try {
       beat();
       tables.participants().end(run.copy(), run.incarnation());

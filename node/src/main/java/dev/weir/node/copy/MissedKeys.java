@@ -1,6 +1,7 @@
 package dev.weir.node.copy;
 
 import dev.weir.node.copy.missed.MissedWrite;
+import dev.weir.node.copy.rows.KeyPrefix;
 import dev.weir.node.copy.state.CopyTables;
 import dev.weir.node.copy.state.MissedKey;
 import dev.weir.node.copy.state.MissedKeyTable;
@@ -113,7 +114,17 @@ final class MissedKeys implements MirrorPlan.MissedWrites {
     hasOlderReaders = !roster.older().isEmpty();
   }
 
-  /** Adds a comparison's key. Waits for the source, so that it leaves the endpoint room. */
+  /**
+   * Lists a row that stays open until one look finds it equal. A partition's key names its static
+   * row.
+   */
+  void addFound(String table, KeyPrefix row) {
+    long now = host.millis();
+    MissedWrite write = MissedWrite.BELOW_QUORUM.withRowsSince(MissedWrite.STATICS_ONLY);
+    addFound(MissedKey.of(table, row.values(), write, now).recheck(1, now));
+  }
+
+  /** Waits for the source, so that it leaves the endpoint room. */
   void addFound(MissedKey key) {
     if (buffer.isHalfFull()) {
       flush();
@@ -126,9 +137,7 @@ final class MissedKeys implements MirrorPlan.MissedWrites {
     recent.handOver(keys -> {
       long now = host.millis();
       for (RecentWrites.Key key : keys) {
-        var write =
-            new MissedWrite(
-                true, false, false, MissedWrite.NOT_LATE, Optional.empty(), key.rowsSinceMillis());
+        MissedWrite write = MissedWrite.BELOW_QUORUM.withRowsSince(key.rowsSinceMillis());
         add(MissedKey.of(key.table(), key.values(), write, now).recheck(1, now));
       }
     });

@@ -1,7 +1,6 @@
 package dev.weir.node.copy;
 
 import com.datastax.oss.driver.api.core.DriverException;
-import dev.weir.node.copy.missed.MissedWrite;
 import dev.weir.node.copy.rows.DatabaseFailure;
 import dev.weir.node.copy.rows.KeyPrefix;
 import dev.weir.node.copy.rows.RangeProgress;
@@ -12,7 +11,6 @@ import dev.weir.node.copy.rows.TokenRange;
 import dev.weir.node.copy.state.CopyRecord;
 import dev.weir.node.copy.state.Job;
 import dev.weir.node.copy.state.JobTable;
-import dev.weir.node.copy.state.MissedKey;
 import dev.weir.node.copy.state.Pass;
 import dev.weir.node.copy.state.Plan;
 import dev.weir.node.copy.state.Proof;
@@ -246,10 +244,7 @@ final class RangeWork {
 
       @Override
       public void onRepairNeeded(KeyPrefix key) {
-        long now = run.host().millis();
-        MissedKey found = MissedKey.of(table, key.values(), MissedWrite.BELOW_QUORUM, now);
-        // A comparison's key stays open until one look finds its rows equal.
-        run.missed().addFound(pass.copies() ? found : found.recheck(1, now));
+        run.missed().addFound(table, key);
       }
     };
   }

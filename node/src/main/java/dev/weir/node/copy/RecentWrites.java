@@ -39,6 +39,11 @@ final class RecentWrites {
     uncompared.incrementAndGet();
   }
 
+  /** Notes a change whose keys are unknown. */
+  void addUnknown(long nowMillis) {
+    lastMillis = nowMillis;
+  }
+
   /** The time of the latest write; 0 before the first. */
   long lastMillis() {
     return lastMillis;

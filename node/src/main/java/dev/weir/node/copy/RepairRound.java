@@ -25,7 +25,7 @@ final class RepairRound {
    * The rechecks of a write that may still be applied. The first succeeds only when all replicas
    * answer. The second comes after a replica that had stood still has caught up.
    */
-  private static final int RECHECKS = 2;
+  static final int RECHECKS = 2;
 
   /** Keys with the same rows need one repair, and one recheck. */
   private record Rows(String table, List<ByteBuffer> values, boolean isRecheck) {
@@ -110,16 +110,11 @@ final class RepairRound {
     }
   }
 
-  /**
-   * Records a repair that failed, or left a difference.
-   *
-   * @param unsettled whether the target may still apply one of the repair's own writes
-   */
-  synchronized void failed(MissedKey key, boolean unsettled, long nowMillis) {
+  /** Records a repair that failed, or left a difference. */
+  synchronized void failed(MissedKey key, long nowMillis) {
     long next = nowMillis + (FIRST_RETRY.toMillis() << Math.min(key.tries(), MAX_DOUBLINGS));
     untried.remove(Rows.of(key));
-    MissedKey retry = key.retry(next);
-    again.add(unsettled ? retry.unsettled(RECHECKS) : retry);
+    again.add(key.retry(next));
   }
 
   /** Returns the keys to list again. Tried ones come last, so that they starve no others. */

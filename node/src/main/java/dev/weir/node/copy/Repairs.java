@@ -2,7 +2,6 @@ package dev.weir.node.copy;
 
 import dev.weir.node.breaker.ProbingBreaker;
 import dev.weir.node.copy.LogReader.Batch;
-import dev.weir.node.copy.missed.MissedWrite;
 import dev.weir.node.copy.rows.DatabaseFailure;
 import dev.weir.node.copy.rows.KeyPrefix;
 import dev.weir.node.copy.rows.RangeProgress;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -53,6 +53,12 @@ final class Repairs {
   /** A replica that is down fails the rechecks, which must not stop the repairs. */
   private record Work(String table, boolean isRecheck) {}
 
+  /** What an open breaker has refused. */
+  private enum Refused {
+    REPAIR,
+    RECHECK
+  }
+
   private final RunParts run;
   private final CopyHost host;
   private final RepairShares shares;
@@ -62,7 +68,10 @@ final class Repairs {
   private final Map<Work, ProbingBreaker> breakers = new ConcurrentHashMap<>();
 
   /** Whether the last round met an open breaker, and repaired nothing. */
-  private volatile boolean isFailing;
+  private boolean isStalled;
+
+  /** Whether that was the breaker of a table's repairs, and not only of its rechecks. */
+  private boolean isFailing;
 
   private volatile long repairedUpToMillis;
   private volatile Optional<String> problem = Optional.empty();
@@ -113,7 +122,7 @@ final class Repairs {
     }
     logs.dropPassed(roster);
     repairedUpToMillis = Math.max(repairedUpToMillis, shares.upToMillisOfAll(roster));
-    if (isHeld || isFailing) {
+    if (isHeld || isStalled) {
       return HELD;
     }
     return hasTried || (batch.keys().isEmpty() && !batch.complete()) ? Duration.ZERO : IDLE;
@@ -129,6 +138,7 @@ final class Repairs {
    */
   private boolean repairAll(RepairRound round, Runnable guard) {
     if (round.due().isEmpty()) {
+      isStalled = false;
       isFailing = false;
       return false;
     }
@@ -143,7 +153,8 @@ final class Repairs {
         run.metrics().repaired.add(key.isRecheck() ? 0 : 1);
       }
     }
-    isFailing = tries.metOpenBreaker && tries.equal.isEmpty();
+    isStalled = !tries.refused.isEmpty() && tries.equal.isEmpty();
+    isFailing = isStalled && tries.refused.contains(Refused.REPAIR);
     return tries.hasStarted;
   }
 
@@ -177,7 +188,7 @@ final class Repairs {
     private final Runnable guard;
     private final Queue<MissedKey> equal = new ConcurrentLinkedQueue<>();
     private volatile boolean hasStarted;
-    private volatile boolean metOpenBreaker;
+    private final Set<Refused> refused = ConcurrentHashMap.newKeySet();
 
     Tries(RepairRound round, Runnable guard) {
       this.round = round;
@@ -192,9 +203,19 @@ final class Repairs {
         for (List<MissedKey> partition : isFailing ? round.dueLeastTriedFirst() : round.due()) {
           threads.execute(() ->
               partition.stream()
-                  .takeWhile(key -> host.nanos() - deadlineNanos < 0 && mayStart.test(key))
+                  .takeWhile(
+                      key -> host.nanos() - deadlineNanos < 0 && mayGoOn() && mayStart.test(key))
                   .forEach(this::attempt));
         }
+      }
+    }
+
+    private boolean mayGoOn() {
+      try {
+        guard.run();
+        return true;
+      } catch (CancellationException _) {
+        return false;
       }
     }
 
@@ -204,9 +225,7 @@ final class Repairs {
               new Work(key.table(), key.isRecheck()),
               _ -> new ProbingBreaker(host::nanos, PARALLEL_PARTITIONS, FIRST_REST, MAX_REST));
       if (!breaker.tryAcquire()) {
-        if (!key.isRecheck()) {
-          metOpenBreaker = true;
-        }
+        refused.add(key.isRecheck() ? Refused.RECHECK : Refused.REPAIR);
         return;
       }
       hasStarted = true;
@@ -216,16 +235,24 @@ final class Repairs {
       } catch (CancellationException _) {
         // The key stays untried.
         breaker.release();
+        listAsUnsettled(key);
       } catch (RuntimeException e) {
         breaker.onFailure();
-        boolean inTarget = e instanceof DatabaseFailure failure && failure.side() == Side.TARGET;
-        round.failed(key, inTarget, host.millis());
+        if (e instanceof DatabaseFailure failure && failure.side() == Side.TARGET) {
+          listAsUnsettled(key);
+        }
+        round.failed(key, host.millis());
         report(key, Problems.describe(e));
       }
     }
 
+    /** The repair's own write may still be applied. This outlasts a round that is cancelled. */
+    private void listAsUnsettled(MissedKey key) {
+      long due = host.millis() + host.writeTimeout().toMillis();
+      run.missed().addFound(key.recheck(RepairRound.RECHECKS, due));
+    }
+
     private void repair(MissedKey key) {
-      guard.run();
       TableCopier copier = run.copiers().of(key.table());
       KeyPrefix rows = new KeyPrefix(key.values());
       RangeProgress progress = progress(key.table());
@@ -235,7 +262,7 @@ final class Repairs {
         equal.add(key);
         return;
       }
-      round.failed(key, false, host.millis());
+      round.failed(key, host.millis());
       if (key.tries() >= (key.isRecheck() ? QUIET_RECHECKS : QUIET_REPAIRS)) {
         report(key, "its rows still differ; weir copy compare names them");
       }
@@ -254,8 +281,7 @@ final class Repairs {
 
         @Override
         public void onRepairNeeded(KeyPrefix key) {
-          run.missed()
-              .addFound(MissedKey.of(table, key.values(), MissedWrite.BELOW_QUORUM, host.millis()));
+          run.missed().addFound(table, key);
         }
       };
     }

@@ -51,10 +51,24 @@ record Verdict(
       addWrites(reasons);
     } else if (record.finish().filter(CopyRecord.Finish::isSafe).isEmpty()) {
       reasons.add("no copy is running, and none was finished");
-    } else if (lastWriteMillis() > record.finish().orElseThrow().atMillis() - QUIET.toMillis()) {
-      reasons.add("a write arrived while the copy stopped; only a new copy can bring it over");
+    } else {
+      addEnd(reasons, record.finish().orElseThrow().atMillis());
     }
     return reasons;
+  }
+
+  private void addEnd(List<String> reasons, long finishedMillis) {
+    if (lastWriteMillis() > finishedMillis - QUIET.toMillis()
+        || watchers.all().stream().anyMatch(Participant::hasUnrecordedWrites)) {
+      reasons.add("a write arrived while the copy stopped; only a new copy can bring it over");
+    }
+    List<String> unheard =
+        everyNode().filter(Participant::open).map(Participant::node).sorted().toList();
+    if (!unheard.isEmpty()) {
+      reasons.add(
+          "no report from %s that no write arrived while the copy stopped"
+              .formatted(String.join(", ", unheard)));
+    }
   }
 
   private void addProof(List<String> reasons) {

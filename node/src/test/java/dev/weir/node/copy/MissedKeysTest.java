@@ -83,14 +83,6 @@ class MissedKeysTest {
   }
 
   @Test
-  void repairThatTheTargetFailed_isUnsettled() {
-    RepairRound round = round(missed("a", 1));
-    round.failed(missed("a", 1), true, NOW);
-
-    assertThat(round.left()).singleElement().matches(key -> key.write().unsettled());
-  }
-
-  @Test
   void wholePartition_keepsRowsApartWhoseKeysSayMore() {
     MissedKey late = MissedKey.of("k.t", key("a/1"), LATE, 1);
     MissedKey weak = MissedKey.of("k.t", key("a/2"), MissedWrite.BELOW_QUORUM, 1);
@@ -117,7 +109,7 @@ class MissedKeysTest {
   @Test
   void failedKey_keepsItsAge_waits_andGoesLast() {
     RepairRound round = round(missed("a", 1), missed("a", 9), missed("b", 2));
-    round.failed(round.due().getFirst().getFirst(), false, NOW);
+    round.failed(round.due().getFirst().getFirst(), NOW);
     List<MissedKey> left = round.left();
     assertThat(left).containsExactly(missed("b", 2), missed("a", 1).retry(NOW + 500));
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class TableEstimateTest {
 
   @ParameterizedTest
-  @CsvSource({"0, 1, 32", "0, 16, 32", "0, 141, 3", "0, 1000, 1", "6400, 1000, 100"})
+  @CsvSource({"0, 1, 32", "0, 2, 32", "0, 16, 4", "0, 1000, 1", "6400, 1000, 100"})
   void smallTables_getFewerRangesIfTheyAreMany(long bytes, int tables, int ranges) {
     assertThat(new TableEstimate(1, bytes, 0, false).ranges(64, tables)).isEqualTo(ranges);
   }

@@ -97,7 +97,10 @@ class VerdictTest {
     CopyRecord stopped = PROVEN.in(State.STOPPED);
     CopyRecord finished = stopped.with(new Finish(NOW, true));
 
-    assertThat(reasons(finished, CALM)).isEmpty();
+    assertThat(reasons(finished, givenUp(CALM))).isEmpty();
+    assertThat(reasons(finished, CALM))
+        .as("before its last heartbeat")
+        .contains("no report from a");
     assertThat(reasons(stopped.with(new Finish(NOW, false)), CALM)).contains("none was finished");
     assertThat(reasons(finished, node("a", IDLE, report("eu", NOW, NOW, 0, 1), 0)))
         .contains("a write arrived");

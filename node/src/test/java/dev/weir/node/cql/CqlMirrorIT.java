@@ -281,11 +281,12 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
       driver.query(insert(80, "connects"));
       eventually(() -> mirror.counts().mirrored() == 1);
       target.hold();
-      driver.query(insert(81, "late") + " USING TIMESTAMP 7");
+      long micros = System.currentTimeMillis() * 1_000;
+      driver.query(insert(81, "late") + " USING TIMESTAMP " + micros);
       target.awaitHeldAnswer();
       target.cut();
       eventually(() -> missed.contains("81 unsettled"));
-      assertThat(reports.getLast().lateMicros()).isEqualTo(7);
+      assertThat(reports.getLast().lateMicros()).isEqualTo(micros);
 
       admits = false;
       driver.query(insert(82, "at level ONE"));

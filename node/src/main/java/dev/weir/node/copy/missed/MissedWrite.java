@@ -42,6 +42,10 @@ public record MissedWrite(
     public static final long NEVER = Long.MAX_VALUE;
   }
 
+  public MissedWrite withRowsSince(long millis) {
+    return new MissedWrite(belowQuorum, unsettled, openCondition, lateMicros, marker, millis);
+  }
+
   /** Returns what holds for both writes together. */
   public MissedWrite and(MissedWrite other) {
     boolean isNewer =

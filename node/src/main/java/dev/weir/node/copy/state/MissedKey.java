@@ -65,15 +65,6 @@ public record MissedKey(
     return new MissedKey(table, values, write, sinceMillis, atMillis, 0, looks);
   }
 
-  /** Notes that a write may still be applied, which a recheck needs {@code looks} to rule out. */
-  public MissedKey unsettled(int looks) {
-    var late =
-        new MissedWrite(
-            false, true, false, MissedWrite.NOT_LATE, Optional.empty(), write.rowsSinceMillis());
-    return new MissedKey(
-        table, values, write.and(late), sinceMillis, dueMillis, tries, isRecheck() ? looks : 0);
-  }
-
   /** Returns the key without what older versions cannot read. */
   public MissedKey plain() {
     return new MissedKey(table, values, MissedWrite.PLAIN, sinceMillis, dueMillis, tries, 0);

@@ -164,7 +164,7 @@ record CopiedWrite(List<Change> changes, boolean understood, boolean repeatable,
               failed || request.isBelowQuorum(),
               failed || mayArrive,
               failed && conditional,
-              micros.filter(_ -> mayArrive).orElse(MissedWrite.NOT_LATE),
+              micros.filter(at -> mayArrive && isPresentTime(at)).orElse(MissedWrite.NOT_LATE),
               micros
                   .filter(_ -> tellsMarkers && isOnlyChangeOfARow(change, markerChanges))
                   .flatMap(at -> change.statement().marker(at, arrival)),
@@ -173,6 +173,12 @@ record CopiedWrite(List<Change> changes, boolean understood, boolean repeatable,
         missed.onKey(change.table(), key.stream().map(ByteBuffer::duplicate).toList(), write);
       }
     }
+  }
+
+  /** A tombstone at any other time could hide a write that is yet to come. */
+  private boolean isPresentTime(long micros) {
+    return Math.abs(micros / 1_000 - arrival.toEpochMilli())
+        <= StatementKeys.CLOCK_MARGIN.toMillis();
   }
 
   /** Only a condition answers with rows. Their first column is {@code [applied]}. */

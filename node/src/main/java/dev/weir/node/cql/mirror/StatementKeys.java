@@ -27,14 +27,14 @@ record StatementKeys(RowAccess access, MirrorPlan.Table table, List<StatementFra
   private static final Set<String> EMPTY_LITERALS = Set.of("null", "[]", "{}");
   private static final ByteBuffer EMPTY_LIST = ByteBuffer.allocate(Integer.BYTES);
 
-  /** The terms that give the present time, as a timestamp or a timeuuid. */
+  /** The functions that give the present time. {@code 'now'} is read when it is prepared. */
   private static final Pattern NOW =
       Pattern.compile(
-          "(?i)'now'|current_?timestamp\\(\\)|%1$s|(to_?timestamp|dateof)\\((%1$s)\\)"
+          "(?i)current_?timestamp\\(\\)|%1$s|(to_?timestamp|dateof)\\((%1$s)\\)"
               .formatted("(now|current_?timeuuid)\\(\\)"));
 
   /** The source's clock may be this far behind the node's. */
-  private static final Duration CLOCK_MARGIN = Duration.ofSeconds(5);
+  static final Duration CLOCK_MARGIN = Duration.ofSeconds(5);
 
   /**
    * The rows that a write may change.

@@ -150,14 +150,24 @@ class MissedWriteReportTest implements MirrorPlan.MissedWrites {
   @Test
   void writeThatTheTargetMayStillApply_tellsItsTime() {
     mayArrive = true;
+    frameMicros = 1_000_000_009;
     assertThat(first(INSERT).unsettled()).isTrue();
-    assertThat(first(INSERT).lateMicros()).isEqualTo(9);
+    assertThat(first(INSERT).lateMicros()).isEqualTo(frameMicros);
     assertThat(first("UPDATE t USING TIMESTAMP -3 SET v = 1 WHERE p = 1").lateMicros())
-        .isEqualTo(-3);
-    assertThat(first("DELETE FROM t USING TIMESTAMP ? WHERE p = 1", bigint(4)).lateMicros())
-        .isEqualTo(4);
-    assertThat(first("BEGIN BATCH USING TIMESTAMP 5 " + INSERT + " APPLY BATCH").lateMicros())
-        .isEqualTo(5);
+        .as("a time that is not the present")
+        .isEqualTo(MissedWrite.NOT_LATE);
+    assertThat(
+            first("DELETE FROM t USING TIMESTAMP ? WHERE p = 1", bigint(999_000_004)).lateMicros())
+        .isEqualTo(999_000_004);
+    assertThat(
+            first("BEGIN BATCH USING TIMESTAMP 999000005 " + INSERT + " APPLY BATCH").lateMicros())
+        .isEqualTo(999_000_005);
+  }
+
+  @Test
+  void nowAsALiteral_mayBeAnyTime_becauseItIsReadWhenPrepared() {
+    assertThat(first("INSERT INTO t (p, c) VALUES (1, 'now')").rowsSinceMillis())
+        .isEqualTo(MissedWrite.ALL_ROWS);
   }
 
   @Test
@@ -214,7 +224,6 @@ class MissedWriteReportTest implements MirrorPlan.MissedWrites {
           DELETE FROM t WHERE p = 1                              | 1 | -9223372036854775808
           INSERT INTO t (p, c) VALUES (1, toTimestamp(now()))    | 1 | 995000
           INSERT INTO t (p, c) VALUES (1, currentTimestamp())    | 1 | 995000
-          INSERT INTO t (p, c) VALUES (1, 'now')                 | 1 | 995000
           INSERT INTO t (p, c) VALUES (1, currentTimestamp()-1h) | 1 | -9223372036854775808
           INSERT INTO t (p, c) VALUES (1, '2024-05-01')          | 1 | -9223372036854775808
           """)

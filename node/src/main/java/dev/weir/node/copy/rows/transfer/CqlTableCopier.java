@@ -21,7 +21,6 @@ import dev.weir.node.copy.rows.schema.SchemaComparison;
 import dev.weir.node.copy.rows.schema.TableShape;
 import dev.weir.node.copy.rows.transfer.BothSides.Look;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
@@ -129,14 +128,13 @@ public final class CqlTableCopier implements TableCopier {
     try (var batches = new WriteBatches(target, pacer, clock, WriteBatches.REFUSAL_FAILS)) {
       var repair = new Repair(sides, writer(batches), batches, onRead, listener);
       if (key.values().size() == shape.primaryKey().size()) {
-        long late = isRecheck ? write.lateMicros() : MissedWrite.NOT_LATE;
         Look row = sides.look(List.of(key), onRead).getFirst();
-        repair.mend(row, write.marker(), late);
+        mendRow(repair, row, write, isRecheck);
         // A write that names a row may set static cells too.
         if (shape.hasStatics()) {
           Look statics =
               row.statics().orElseGet(() -> sides.look(List.of(partition), onRead).getFirst());
-          repair.mend(statics, Optional.empty(), late);
+          mendRow(repair, statics, write, isRecheck);
         }
       } else {
         if (since != MissedWrite.STATICS_ONLY) {
@@ -152,6 +150,17 @@ public final class CqlTableCopier implements TableCopier {
       }
     }
     return isEqual.get();
+  }
+
+  private void mendRow(Repair repair, Look look, MissedWrite write, boolean isRecheck) {
+    boolean isStatic = look.key().values().size() < shape.primaryKey().size();
+    repair.mend(
+        look,
+        write.marker().filter(_ -> !isStatic),
+        isRecheck ? write.lateMicros() : MissedWrite.NOT_LATE);
+    if (!isRecheck) {
+      repair.renewElements(look);
+    }
   }
 
   /**

@@ -70,6 +70,15 @@ final class Repair {
     mend(List.of(first), marker);
   }
 
+  /** Renews the elements of a row that {@link #mend} has made equal in its values. */
+  void renewElements(Look first) {
+    if (writer.needsRenewal(first)) {
+      boolean wasEqual = first.difference(0).isEmpty();
+      writer.renew(wasEqual ? first : sides.look(List.of(first.key()), onRead).getFirst());
+      batches.flush();
+    }
+  }
+
   /** The second round deals with row markers, whose times no read tells. */
   private void mend(List<Look> first, Optional<Marker> marker) {
     List<Look> second = round(first, marker, false);

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -106,7 +107,9 @@ final class RowWriter {
     }
     if (ttls.hasElements()) {
       var guess = new Stamp(Math.min(oldest, shortlyBefore(row)), ttls.ofElements(row, cells));
-      cells.replaceAll(guess::fill);
+      // A repair may have written a list at a recent time, and only a later one removes that copy.
+      var ofLists = new Stamp(shortlyBefore(row), guess.expiry());
+      cells.replaceAll(cell -> (cell.column().kind() == Kind.LIST ? ofLists : guess).fill(cell));
     }
     for (Column list : lists) {
       List<Cell> elements = of(list, cells);
@@ -168,6 +171,42 @@ final class RowWriter {
           row,
           statements.insert(row, List.of(), marker.writeMicros(), ttl(marker.expirySeconds())));
     }
+  }
+
+  /** Whether the target's row has elements that may expire earlier than their rule says. */
+  boolean needsRenewal(Look look) {
+    return !renewals(look).isEmpty();
+  }
+
+  /** Gives those elements their rule's TTL. A missed write may have changed nothing else. */
+  void renew(Look look) {
+    List<Cell> renewed = renewals(look);
+    TableRow row = look.target();
+    if (row != null) {
+      for (Column list : lists) {
+        List<Cell> elements = of(list, renewed);
+        replaceList(row, list, elements, elements);
+      }
+      write(row, renewed, null);
+    }
+  }
+
+  private List<Cell> renewals(Look look) {
+    TableRow source = look.source();
+    TableRow row = look.target();
+    if (source == null || row == null || !ttls.hasElements()) {
+      return List.of();
+    }
+    long expiry = ttls.ofElements(source, source.cells());
+    long early = expiry - RowDifference.EXPIRY_TOLERANCE_SECONDS;
+    List<Cell> elements = row.cells().stream().filter(cell -> ttls.isRuled(cell.column())).toList();
+    Predicate<Cell> isEarly = cell -> !cell.isTimed() || cell.expiry() < early;
+    List<Column> earlyLists =
+        lists.stream().filter(list -> of(list, elements).stream().anyMatch(isEarly)).toList();
+    return elements.stream()
+        .filter(cell -> isEarly.test(cell) || earlyLists.contains(cell.column()))
+        .map(cell -> cell.at(cell.isTimed() ? cell.writeTime() + 1 : shortlyBefore(row), expiry))
+        .toList();
   }
 
   /** Leaves tombstones for what the source lacks, so that a write up to that time has no effect. */

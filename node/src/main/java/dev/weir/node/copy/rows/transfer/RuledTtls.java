@@ -31,6 +31,11 @@ final class RuledTtls {
     return hasElements;
   }
 
+  /** Whether the source hides the times of a column, which may be the target's. */
+  boolean isRuled(Column column) {
+    return source.columns().get(column.index()).hidesTimes();
+  }
+
   /** The expiry of a row's cells that have no times. */
   long ofElements(TableRow row, List<Cell> cells) {
     return hasElements ? expiry(rules.elementTtl().orElseThrow(), row, cells) : Cell.NEVER;

@@ -12,6 +12,7 @@ import dev.weir.node.copy.missed.MissedWrite.Marker;
 import dev.weir.node.copy.rows.RangeResult;
 import dev.weir.node.copy.rows.TableRules;
 import dev.weir.node.copy.rows.TableRules.Ttl;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The TTLs of elements and row markers, where no read tells them. */
 @Tag("long")
@@ -33,6 +35,7 @@ final class UntoldTimesIT {
     TablePair.create(
         "CREATE TABLE %s.users (k int PRIMARY KEY, name text, status text, roles set<text>)"
             + " WITH default_time_to_live = 9000");
+    TablePair.create("CREATE TABLE %s.carts (k int PRIMARY KEY, name text, items list<text>)");
   }
 
   @ParameterizedTest
@@ -51,6 +54,30 @@ final class UntoldTimesIT {
     table.inSource("UPDATE %s USING TTL 0 SET roles = roles + {'later'} WHERE k = 1");
     assertThat(table.repair(1)).isTrue();
     assertThat(ttlOfRole("later")).isEqualTo(thousands);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void missedWriteThatOnlyRenewsAnElement_renewsItInTheTarget(boolean targetTellsTimes) {
+    table.tellElementTimes(false, targetTellsTimes);
+    table.both("UPDATE %s USING TTL 2000 SET roles = roles + {'admin'} WHERE k = 1");
+    table.inSource("UPDATE %s USING TTL 0 SET roles = roles + {'admin'} WHERE k = 1");
+    table.clockAhead = Duration.ofSeconds(6);
+
+    assertThat(table.repair(1)).isTrue();
+    assertThat(ttlOfRole("admin")).isZero();
+  }
+
+  @Test
+  void listThatARepairHasWritten_isNotDoubledByTheHistory() {
+    var carts = new TablePair("carts");
+    carts.tellElementTimes(false, true);
+    carts.inSource(
+        "INSERT INTO %s (k, name, items) VALUES (1, 'a', ['book', 'pen']) USING TIMESTAMP 7");
+
+    assertThat(carts.repair(1)).isTrue();
+    carts.copy();
+    carts.assertEqual();
   }
 
   @Test
