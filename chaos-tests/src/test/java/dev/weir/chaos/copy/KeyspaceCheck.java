@@ -8,6 +8,7 @@ import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.servererrors.InvalidQueryException;
+import com.datastax.oss.driver.api.core.type.codec.CodecNotFoundException;
 import dev.weir.chaos.cluster.Eventually;
 import java.time.Duration;
 import java.time.Instant;
@@ -138,8 +139,10 @@ final class KeyspaceCheck {
   }
 
   private static boolean isEqual(String selector, Row expected, Row found, int column) {
-    if (selector.startsWith("TTL(") && !expected.isNull(column) && !found.isNull(column)) {
-      return Math.abs(expected.getInt(column) - found.getInt(column)) <= TOLERANCE.toSeconds();
+    if (selector.startsWith("TTL(")
+        && expected.getObject(column) instanceof Integer left
+        && found.getObject(column) instanceof Integer right) {
+      return Math.abs(left - right) <= TOLERANCE.toSeconds();
     }
     return Objects.equals(text(expected, column), text(found, column));
   }
@@ -173,7 +176,9 @@ final class KeyspaceCheck {
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofSeconds(1))
         .pollInSameThread()
-        .ignoreExceptionsInstanceOf(DriverException.class)
+        .ignoreExceptionsMatching(e ->
+            e instanceof DriverException
+                && !(e instanceof CodecNotFoundException || e instanceof InvalidQueryException))
         .until(read::get, Objects::nonNull);
   }
 }
