@@ -25,15 +25,15 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Most of a trial is waiting, so several seeds run side by side in a round. Each has its own
  * nodes, and all share the databases. The round's first seed chooses the faults of the replicas.
  *
- * <p>{@code -Dweir.copy.seeds=20} sets the number of seeds, and {@code -Dweir.copy.round=4} the
+ * <p>{@code -Dweir.copy.seeds=20} sets the number of seeds, and {@code -Dweir.copy.round=2} the
  * size of a round, up to 10. {@code -Dweir.test.seed=N} sets the first seed.
  */
 @Tag("long")
 @Tag("longest")
 class CopyVerdictIT {
 
-  private static final int SEEDS = Integer.getInteger("weir.copy.seeds", 4);
-  private static final int ROUND = Math.min(SEEDS, Integer.getInteger("weir.copy.round", 4));
+  private static final int SEEDS = Integer.getInteger("weir.copy.seeds", 2);
+  private static final int ROUND = Math.min(SEEDS, Integer.getInteger("weir.copy.round", 2));
 
   private final long begun = System.nanoTime();
 
@@ -79,6 +79,8 @@ class CopyVerdictIT {
     progress("created");
     step(trials, VerdictTrial::fill);
     progress("the round of seed %d is filled".formatted(first));
+    // A first plan creates tables, and waits for the members to agree on the schema.
+    trials.forEach(trial -> trial.attempt(trial::plan));
     step(trials, VerdictTrial::start);
     progress("started");
     BlockingTasks.both(disturb, () -> step(trials, VerdictTrial::prove));

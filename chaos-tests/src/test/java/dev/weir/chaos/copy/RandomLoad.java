@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** An application that sends random writes through the endpoints, and never repeats one. */
 final class RandomLoad implements AutoCloseable {
 
-  private static final Duration PAUSE = Duration.ofMillis(200);
+  private static final Duration PAUSE = Duration.ofMillis(250);
   private static final Duration TIMEOUT = Duration.ofSeconds(6);
   private static final int MAX_IN_FLIGHT = 64;
 

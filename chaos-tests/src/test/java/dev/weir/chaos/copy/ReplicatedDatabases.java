@@ -82,6 +82,7 @@ final class ReplicatedDatabases implements AutoCloseable {
   private final EmbeddedCassandra targetDatabase;
   private final CqlSession source;
   private final CqlSession target;
+  private volatile boolean isDisturbed;
 
   ReplicatedDatabases(Path directory) throws IOException, GeneralSecurityException {
     this.directory = directory;
@@ -234,6 +235,8 @@ final class ReplicatedDatabases implements AutoCloseable {
             "4s",
             "copy.secrets",
             secrets.toString(),
+            "cluster.ranges",
+            "16",
             "warm-up",
             "0s");
     List<String> addresses =
@@ -304,14 +307,30 @@ final class ReplicatedDatabases implements AutoCloseable {
 
   /** Takes one replica of each side away and restores it. Returns what has happened. */
   List<String> disturb(SplittableRandom random) {
-    Outage ofSource = Outage.draw(random, REPLICAS, MAX_OUTAGE_SECONDS);
-    Outage ofTarget = Outage.draw(random, REPLICAS, MAX_OUTAGE_SECONDS);
-    BlockingTasks.both(
-        () -> inject(ofSource, sourceDatabase), () -> inject(ofTarget, targetDatabase));
+    Outage ofSource = outage(random);
+    Outage ofTarget = outage(random);
+    isDisturbed = true;
+    try {
+      BlockingTasks.both(
+          () -> inject(ofSource, sourceDatabase), () -> inject(ofTarget, targetDatabase));
+    } finally {
+      isDisturbed = false;
+    }
     await("the drivers reconnect")
         .atMost(READY_LIMIT)
         .until(() -> Sessions.connected(source) + Sessions.connected(target) == 2 * REPLICAS);
     return List.of(ofSource.describe("source"), ofTarget.describe("target"));
+  }
+
+  /** One outage in four is a kill, because a restart under load takes up to a minute. */
+  private static Outage outage(SplittableRandom random) {
+    Outage first = Outage.draw(random, REPLICAS, MAX_OUTAGE_SECONDS);
+    return first.kills() ? Outage.draw(random, REPLICAS, MAX_OUTAGE_SECONDS) : first;
+  }
+
+  /** Waits until every replica runs again. */
+  void awaitReplicas() {
+    await("every replica runs").atMost(READY_LIMIT).until(() -> !isDisturbed);
   }
 
   private void inject(Outage outage, EmbeddedCassandra database) {

@@ -128,9 +128,13 @@ final class VerdictTrial {
     assertThat(load.mistakes()).as("invalid writes").isEmpty();
   }
 
+  void plan() {
+    weir.must("plan", file.toString());
+  }
+
   void start() {
     load.start();
-    weir.must("start", file.toString());
+    weir.must("start");
   }
 
   /** Compares under load, from the start of the history until the first proof. */
@@ -222,6 +226,8 @@ final class VerdictTrial {
   private void compare() {
     comparisons++;
     if (weir.run("compare").status() != 0) {
+      // Comparisons that must fail would take the processor from a starting replica.
+      databases.awaitReplicas();
       Eventually.sleep(PAUSE, System::nanoTime);
     }
   }
