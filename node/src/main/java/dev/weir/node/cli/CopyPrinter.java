@@ -41,7 +41,7 @@ final class CopyPrinter {
     if (!plan.tables().isEmpty()) {
       sizes.print(output);
     }
-    section("Note:", plan.tables().stream().flatMap(table -> table.notKept().stream()).toList());
+    section("Note:", notes(plan));
     List<String> create =
         plan.tables().stream().flatMap(table -> table.create().stream()).distinct().toList();
     section("Create in the target:", create.stream().flatMap(String::lines).toList());
@@ -58,6 +58,28 @@ final class CopyPrinter {
                   plan.nodes() == 1 ? "node" : "nodes"));
     }
     return status;
+  }
+
+  /** Prints a note once for all tables that have it. */
+  private static List<String> notes(CopyPlanView plan) {
+    Map<String, List<String>> tablesByNote = new LinkedHashMap<>();
+    List<String> others = new ArrayList<>();
+    for (CopyPlanView.Table table : plan.tables()) {
+      String prefix = table.name() + ": ";
+      for (String note : table.notKept()) {
+        if (note.startsWith(prefix)) {
+          tablesByNote
+              .computeIfAbsent(note.substring(prefix.length()), _ -> new ArrayList<>())
+              .add(table.name());
+        } else {
+          others.add(note);
+        }
+      }
+    }
+    List<String> notes = new ArrayList<>();
+    tablesByNote.forEach((note, names) -> notes.add(tables(names) + ": " + note));
+    notes.addAll(others);
+    return notes;
   }
 
   private void section(String heading, List<String> lines) {
@@ -85,7 +107,7 @@ final class CopyPrinter {
       field("proven", view.unproven().map(why -> "no: " + why).orElse("yes"));
     }
     if (CopyErrors.isActive(view) || CopyErrors.ofVerdict(view).isEmpty()) {
-      notes(view).forEach(note -> field("note", note));
+      ruleNotes(view).forEach(note -> field("note", note));
     }
     nextStep(view).ifPresent(this::next);
     if (!view.state().equals(CopyView.NONE) && !view.state().equals(CopyView.PLANNED)) {
@@ -116,7 +138,7 @@ final class CopyPrinter {
   }
 
   /** Says what the rules of the operator's file have done, by the latest pass that has ended. */
-  private static List<String> notes(CopyView view) {
+  private static List<String> ruleNotes(CopyView view) {
     List<String> notes = new ArrayList<>();
     view.comparison()
         .filter(Pass::ended)
@@ -160,7 +182,7 @@ final class CopyPrinter {
         .ifPresent(rows ->
             output.line(
                 "Rows that changed at every look, and are copied again: %,d.".formatted(rows)));
-    notes(view).forEach(note -> output.line("Note: " + note + "."));
+    ruleNotes(view).forEach(note -> output.line("Note: " + note + "."));
     nextStep(view).ifPresent(this::next);
     return status;
   }

@@ -102,6 +102,19 @@ class CopyCommandsTest {
   }
 
   @Test
+  void noteOfSeveralTables_isPrintedOnce() throws IOException {
+    List<CopyPlanView.Table> tables =
+        List.of(
+            new CopyPlanView.Table("k.a", 1, 1, 1, List.of("k.a: no tombstones"), List.of()),
+            new CopyPlanView.Table("k.b", 1, 1, 1, List.of("k.b: no tombstones"), List.of()));
+    answer(new CopyPlanView("new:9042", List.of(), tables, 1, 1));
+    Path file = Files.writeString(directory.resolve("to.yaml"), "tables: k.*");
+
+    assertThat(fixture.run("copy", "plan", file.toString())).isZero();
+    assertThat(fixture.out()).contains("Note:\n  k.a, k.b: no tombstones\n\n");
+  }
+
+  @Test
   void status_showsBarRateAndEnd() {
     answer(running(HALF, Optional.empty()));
 
