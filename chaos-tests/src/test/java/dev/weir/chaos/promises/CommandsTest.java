@@ -66,7 +66,11 @@ class CommandsTest {
           new Seal(
               "2026-12-26, copy",
               1050,
-              "a45a18be06d0bc0807010dc9fc2211f3792467e421470ee1ec5ce316dd5738d9"));
+              "a45a18be06d0bc0807010dc9fc2211f3792467e421470ee1ec5ce316dd5738d9"),
+          new Seal(
+              "2026-12-26, copy finish",
+              1068,
+              "2a970b205cf6731073b778765e26b70de948c23eee6ae3bdad00fdc6fca1d5b6"));
 
   private final Set<String> lines = new LinkedHashSet<>();
 

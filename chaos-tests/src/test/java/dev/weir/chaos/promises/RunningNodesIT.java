@@ -61,7 +61,11 @@ class RunningNodesIT {
           new Seal(
               "2026-12-26, copy",
               490,
-              "f522183b69af4a3af0cc5615059d41f1fe8a201e4ec34762f77c4051dbd2c1c5"));
+              "f522183b69af4a3af0cc5615059d41f1fe8a201e4ec34762f77c4051dbd2c1c5"),
+          new Seal(
+              "2026-12-26, copy finish",
+              493,
+              "a966acaf82e8c3dc66f35e8d20e1757e480932ee7beb7221eb96f84426f626a6"));
   private static final ReleasedList ROUTES =
       ReleasedList.named(
           "http.txt",
@@ -90,7 +94,11 @@ class RunningNodesIT {
           new Seal(
               "2026-12-26, copy",
               387,
-              "9b1a0ca62fa6288022d31739904579a183b096ca64e6e785bb2c171031b724db"));
+              "9b1a0ca62fa6288022d31739904579a183b096ca64e6e785bb2c171031b724db"),
+          new Seal(
+              "2026-12-26, copy finish",
+              399,
+              "e3769d924d864f18f1195e62328e2eaeca0cc4528eeca8041c694e1a9a560a08"));
   private static final ReleasedList METRICS =
       ReleasedList.named(
           "metrics.txt",
