@@ -75,6 +75,10 @@ class CopyIntoWeirIT {
       CopyView compared = awaitStatus(view -> view.comparison().orElseThrow().ended());
       assertThat(compared.unproven()).isEmpty();
       post("/copy/stop");
+      assertThat(call("POST", "/copy/plan", file, CopyPlanView.class).obstacles())
+          .singleElement()
+          .asString()
+          .contains("--overwrite");
     }
   }
 

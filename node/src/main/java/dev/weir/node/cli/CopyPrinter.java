@@ -109,6 +109,11 @@ final class CopyPrinter {
     if (CopyErrors.isActive(view) || CopyErrors.ofVerdict(view).isEmpty()) {
       ruleNotes(view).forEach(note -> field("note", note));
     }
+    if (!CopyErrors.isActive(view) && CopyErrors.ofVerdict(view).isEmpty()) {
+      field(
+          "note",
+          "this verdict is from the copy's end; no later write to the source is copied or noticed");
+    }
     nextStep(view).ifPresent(this::next);
     if (!view.state().equals(CopyView.NONE) && !view.state().equals(CopyView.PLANNED)) {
       verdict(CopyErrors.ofVerdict(view));

@@ -18,6 +18,7 @@ import dev.weir.node.cql.mirror.MirrorPlan;
 import dev.weir.node.cql.statements.Term;
 import dev.weir.node.cql.statements.TimeLiteral;
 import dev.weir.node.cql.upstream.Database;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -182,6 +183,12 @@ final class MirrorPlans {
       return Optional.empty();
     }
     try {
+      if (type.equals(DataTypes.INET)) {
+        // The driver would look a name up, on the event loop.
+        return new Term.Literal(literal)
+            .string()
+            .map(text -> ByteBuffer.wrap(InetAddress.ofLiteral(text).getAddress()));
+      }
       TypeCodec<Object> codec = CodecRegistry.DEFAULT.codecFor(type);
       return Optional.ofNullable(codec.encode(codec.parse(literal), ProtocolVersion.V4));
     } catch (RuntimeException _) {

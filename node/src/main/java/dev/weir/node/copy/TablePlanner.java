@@ -60,6 +60,12 @@ final class TablePlanner {
     inSource = Copiers.shape(source, name);
     if (inSource.isEmpty()) {
       obstacles.add(Copiers.missing("source", name));
+    } else if (spec.into().isPresent()) {
+      if (!isRunning && !rules.overwrites() && host.messages().hasChannels()) {
+        refuse(
+            "Weir has messages, and the history overwrites one that has a row's channel and id. If"
+                + " that may happen, pass --overwrite");
+      }
     } else if (target.isPresent()) {
       inTarget = Copiers.shape(target.get(), name);
       // A missing table will be created like the source's, so the same losses apply.
@@ -81,6 +87,11 @@ final class TablePlanner {
       note(
           "%s; the copy overwrites them, and deletes those that the source lacks"
               .formatted(finding));
+      if (rules.elementTtl().isPresent() || rules.rowTtl().isPresent()) {
+        note(
+            "the target keeps TTLs that an earlier copy has guessed; truncate its table if they"
+                + " were wrong");
+      }
     } else {
       refuse(
           ("%s, which the copy would overwrite or delete. Are source and target swapped? If these"

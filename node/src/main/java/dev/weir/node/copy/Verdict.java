@@ -73,7 +73,9 @@ record Verdict(
 
   private void addProof(List<String> reasons) {
     if (record.plan().revision() < Plan.REVISION) {
-      reasons.add("an older version planned this copy, and may have guessed TTLs; start a new one");
+      reasons.add(
+          "an older version planned this copy, and may have guessed TTLs; empty the target, and"
+              + " start a new one");
     }
     if (record.state() == CopyRecord.State.PAUSED) {
       reasons.add("the copy is paused; run weir copy start");

@@ -7,6 +7,7 @@ import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import dev.weir.node.copy.missed.MissedWrite;
 import dev.weir.node.copy.rows.CopyClock;
+import dev.weir.node.copy.rows.KeyPrefix;
 import dev.weir.node.copy.state.CopyTables;
 import dev.weir.node.copy.state.MissedKey;
 import dev.weir.node.copy.state.Plan;
@@ -53,8 +54,14 @@ class MissedKeysIT {
     Row row = session.execute("SELECT a, b, c, token(a, b) FROM t").all().getFirst();
     List<ByteBuffer> key =
         List.of(row.getBytesUnsafe(0), row.getBytesUnsafe(1), row.getBytesUnsafe(2));
+    missed.addFound(TABLE, new KeyPrefix(key.subList(0, 2)));
+    missed.flush();
+    assertThat(tables.missedKeys().read(self, 0))
+        .as("a comparison's partition key names only the static row")
+        .singleElement()
+        .matches(it -> it.isRecheck() && it.write().rowsSinceMillis() == MissedWrite.STATICS_ONLY);
     int limit = (int) MissedKeys.MAX_BACKLOG;
-    missed.append(Collections.nCopies(limit - 1, MissedKey.of(TABLE, key, MissedWrite.PLAIN, 0)));
+    missed.append(Collections.nCopies(limit - 2, MissedKey.of(TABLE, key, MissedWrite.PLAIN, 0)));
 
     missed.onKey(TABLE, key, MissedWrite.PLAIN);
     missed.flush();

@@ -40,6 +40,9 @@ class MissedKeysTest {
     assertThat(MirrorPlans.serialize(DataTypes.TEXT, "'it''s'")).contains(UTF_8.encode("it's"));
     assertThat(MirrorPlans.serialize(DataTypes.TEXT, "'a'+'b'")).isEmpty();
     assertThat(MirrorPlans.serialize(DataTypes.INT, "null")).isEmpty();
+    assertThat(MirrorPlans.serialize(DataTypes.INET, "'localhost'")).isEmpty();
+    assertThat(MirrorPlans.serialize(DataTypes.INET, "'0.0.0.7'"))
+        .isEqualTo(MirrorPlans.serialize(DataTypes.INT, "7"));
     assertThat(MirrorPlans.serialize(DataTypes.TIMEUUID, "now()")).isEmpty();
     assertThat(MirrorPlans.serialize(DataTypes.TIMESTAMP, "'2024-01-02'")).isEmpty();
     assertThat(MirrorPlans.serialize(DataTypes.TIMESTAMP, "'1970-01-01 01:00:01+0100'"))

@@ -7,8 +7,10 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.WeirException;
 import dev.weir.node.copy.messages.MessageMapping.Field;
 import dev.weir.node.copy.rows.CopyClock;
+import dev.weir.node.copy.rows.DatabaseFailure;
 import dev.weir.node.copy.rows.Pacer;
 import dev.weir.node.copy.rows.TableCopier;
+import dev.weir.node.copy.rows.TokenRange;
 import dev.weir.node.copy.rows.schema.Column;
 import dev.weir.node.copy.rows.schema.CqlTable;
 import dev.weir.node.copy.rows.schema.TableShape;
@@ -59,6 +61,18 @@ public final class MessageCopy {
     notes.addAll(losses(columns, mapping));
     return new Plan(
         List.of(), notes.stream().map(note -> columns.tableName() + ": " + note).toList());
+  }
+
+  /** Whether Weir may have messages already. */
+  public boolean hasChannels() {
+    var ring = new TokenRange(Long.MIN_VALUE, Long.MAX_VALUE);
+    try {
+      return !new StoredMessages(store, new Pacer(clock), clock)
+          .channels(ring, Optional.empty(), 1)
+          .isEmpty();
+    } catch (DatabaseFailure _) {
+      return true;
+    }
   }
 
   private List<String> losses(MessageColumns columns, MessageMapping mapping) {

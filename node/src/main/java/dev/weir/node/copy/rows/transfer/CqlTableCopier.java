@@ -144,8 +144,7 @@ public final class CqlTableCopier implements TableCopier {
         }
         // Only the scan of a whole partition is sure to show its static cells.
         if (shape.hasStatics() && !(key.equals(partition) && since == MissedWrite.ALL_ROWS)) {
-          repair.suspect(partition);
-          repair.mendSuspects();
+          mendRow(repair, sides.look(List.of(partition), onRead).getFirst(), write, isRecheck);
         }
       }
     }

@@ -72,7 +72,7 @@ final class Repair {
 
   /** Renews the elements of a row that {@link #mend} has made equal in its values. */
   void renewElements(Look first) {
-    if (writer.needsRenewal(first)) {
+    if (!writer.renewals(first).isEmpty()) {
       boolean wasEqual = first.difference(0).isEmpty();
       writer.renew(wasEqual ? first : sides.look(List.of(first.key()), onRead).getFirst());
       batches.flush();

@@ -23,7 +23,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -173,12 +172,11 @@ final class RowWriter {
     }
   }
 
-  /** Whether the target's row has elements that may expire earlier than their rule says. */
-  boolean needsRenewal(Look look) {
-    return !renewals(look).isEmpty();
+  List<Cell> renewals(Look look) {
+    return Renewals.of(look, target.columns(), ttls);
   }
 
-  /** Gives those elements their rule's TTL. A missed write may have changed nothing else. */
+  /** Writes the {@link Renewals} of a row. */
   void renew(Look look) {
     List<Cell> renewed = renewals(look);
     TableRow row = look.target();
@@ -189,24 +187,6 @@ final class RowWriter {
       }
       write(row, renewed, null);
     }
-  }
-
-  private List<Cell> renewals(Look look) {
-    TableRow source = look.source();
-    TableRow row = look.target();
-    if (source == null || row == null || !ttls.hasElements()) {
-      return List.of();
-    }
-    long expiry = ttls.ofElements(source, source.cells());
-    long early = expiry - RowDifference.EXPIRY_TOLERANCE_SECONDS;
-    List<Cell> elements = row.cells().stream().filter(cell -> ttls.isRuled(cell.column())).toList();
-    Predicate<Cell> isEarly = cell -> !cell.isTimed() || cell.expiry() < early;
-    List<Column> earlyLists =
-        lists.stream().filter(list -> of(list, elements).stream().anyMatch(isEarly)).toList();
-    return elements.stream()
-        .filter(cell -> isEarly.test(cell) || earlyLists.contains(cell.column()))
-        .map(cell -> cell.at(cell.isTimed() ? cell.writeTime() + 1 : shortlyBefore(row), expiry))
-        .toList();
   }
 
   /** Leaves tombstones for what the source lacks, so that a write up to that time has no effect. */
@@ -387,11 +367,11 @@ final class RowWriter {
     return counter.value().getLong(counter.value().position());
   }
 
-  private static List<Cell> of(Column column, List<Cell> cells) {
+  static List<Cell> of(Column column, List<Cell> cells) {
     return cells.stream().filter(cell -> cell.column().index() == column.index()).toList();
   }
 
-  private static long shortlyBefore(TableRow read) {
+  static long shortlyBefore(TableRow read) {
     return read.readAt() - MICROSECONDS.convert(MARGIN);
   }
 }

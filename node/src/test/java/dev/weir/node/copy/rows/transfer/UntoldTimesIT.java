@@ -69,6 +69,16 @@ final class UntoldTimesIT {
   }
 
   @Test
+  void missedRenewal_reachesATargetThatHidesTimes() {
+    table.tellElementTimes(true, false);
+    table.both("UPDATE %s USING TTL 2000 SET roles = roles + {'admin'} WHERE k = 1");
+    table.inSource("UPDATE %s USING TTL 7000 SET roles = roles + {'admin'} WHERE k = 1");
+
+    assertThat(table.repair(1)).isTrue();
+    assertThat(ttlOfRole("admin")).isEqualTo(7);
+  }
+
+  @Test
   void listThatARepairHasWritten_isNotDoubledByTheHistory() {
     var carts = new TablePair("carts");
     carts.tellElementTimes(false, true);
