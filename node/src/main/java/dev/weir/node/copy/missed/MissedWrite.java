@@ -9,7 +9,8 @@ import java.util.Optional;
  * @param unsettled whether either database may still apply a write
  * @param openCondition whether a conditional write has an unknown outcome; a serial read ends it
  * @param lateMicros the newest write time that the target may still apply; or {@link #NOT_LATE}
- * @param marker that of the latest INSERT which the source has applied to the key's one row
+ * @param marker that of the latest INSERT which the source has applied, or may have, to the key's
+ *     one row
  * @param rowsSinceMillis for a key of several rows: the next clustering column is at least this
  *     time; or {@link #ALL_ROWS}, or {@link #STATICS_ONLY}
  */
@@ -40,6 +41,14 @@ public record MissedWrite(
    */
   public record Marker(long writeMicros, long expirySeconds) {
     public static final long NEVER = Long.MAX_VALUE;
+
+    /**
+     * Returns the marker of an INSERT whose outcome is unknown; empty without a TTL. Its write time
+     * is below that of every other marker, so it counts only if nothing else explains the row.
+     */
+    public Optional<Marker> inDoubt() {
+      return expirySeconds == NEVER ? Optional.empty() : Optional.of(new Marker(0, expirySeconds));
+    }
   }
 
   public MissedWrite withRowsSince(long millis) {

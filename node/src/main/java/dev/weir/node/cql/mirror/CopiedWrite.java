@@ -153,7 +153,7 @@ record CopiedWrite(List<Change> changes, boolean understood, boolean repeatable,
     // One condition decides on a whole batch.
     boolean conditional =
         changes.stream().anyMatch(change -> change.statement().access().clauses().conditional());
-    boolean tellsMarkers = understood && !failed && isApplied(answer);
+    boolean tellsMarkers = understood && (failed || isApplied(answer));
     Map<Prefix, Integer> markerChanges = markerChanges();
     long defaultMicros =
         request.timestamp().orElseGet(() -> ChronoUnit.MICROS.between(Instant.EPOCH, arrival));
@@ -167,7 +167,8 @@ record CopiedWrite(List<Change> changes, boolean understood, boolean repeatable,
               micros.filter(at -> mayArrive && isPresentTime(at)).orElse(MissedWrite.NOT_LATE),
               micros
                   .filter(_ -> tellsMarkers && isOnlyChangeOfARow(change, markerChanges))
-                  .flatMap(at -> change.statement().marker(at, arrival)),
+                  .flatMap(at -> change.statement().marker(at, arrival))
+                  .flatMap(marker -> failed ? marker.inDoubt() : Optional.of(marker)),
               change.sinceMillis());
       for (List<ByteBuffer> key : change.keys()) {
         missed.onKey(change.table(), key.stream().map(ByteBuffer::duplicate).toList(), write);

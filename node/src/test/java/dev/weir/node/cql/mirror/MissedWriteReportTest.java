@@ -144,7 +144,13 @@ class MissedWriteReportTest implements MirrorPlan.MissedWrites {
     assertThat(first(INSERT + " IF NOT EXISTS"))
         .isEqualTo(
             new MissedWrite(
-                true, true, true, MissedWrite.NOT_LATE, Optional.empty(), MissedWrite.ALL_ROWS));
+                true,
+                true,
+                true,
+                MissedWrite.NOT_LATE,
+                Optional.of(new Marker(0, 1_050)),
+                MissedWrite.ALL_ROWS));
+    assertThat(first(INSERT + " USING TTL 0").marker()).isEmpty();
   }
 
   @Test

@@ -79,6 +79,22 @@ final class UntoldTimesIT {
   }
 
   @Test
+  void insertOfUnknownOutcome_lendsItsTtl_unlessTheRowIsOlder() {
+    table.rules = new TableRules(Optional.empty(), Optional.of(Ttl.NONE), false);
+    var marker = new MissedWrite.Marker(7, Instant.now().getEpochSecond() + 4).inDoubt();
+    var write =
+        new MissedWrite(true, true, true, MissedWrite.NOT_LATE, marker, MissedWrite.ALL_ROWS);
+    table.inSource("INSERT INTO %s (k) VALUES (1) USING TTL 0");
+    assertThat(table.copier().repair(TablePair.key(1), write, table)).isTrue();
+    table.copy();
+    table.inSource("INSERT INTO %s (k) VALUES (2) USING TTL 4");
+    assertThat(table.copier().repair(TablePair.key(2), write, table)).isTrue();
+
+    await().until(() -> table.dump(table.source).size() == 1);
+    await().untilAsserted(table::assertEqual);
+  }
+
+  @Test
   void listThatARepairHasWritten_isNotDoubledByTheHistory() {
     var carts = new TablePair("carts");
     carts.tellElementTimes(false, true);
