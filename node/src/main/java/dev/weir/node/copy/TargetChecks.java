@@ -44,8 +44,8 @@ final class TargetChecks {
     if (!source.getMetadata().getClusterName().equals(target.getMetadata().getClusterName())) {
       return Optional.empty();
     }
-    // An operator may give the copied tables the source's ids, but never Weir's own.
-    Set<UUID> ids = tableIds(source, ownKeyspace);
+    // Two clusters can give a table the same id, but not in the same microsecond.
+    Set<String> ids = tableIds(source, ownKeyspace);
     return !ids.isEmpty() && ids.equals(tableIds(target, ownKeyspace))
         ? Optional.of(
             ("is the source behind a proxy: it has the same cluster name and table ids; if it is a"
@@ -59,11 +59,15 @@ final class TargetChecks {
     return id != null && CqlMember.isMember(id, String.valueOf(node.getRack()));
   }
 
-  private static Set<UUID> tableIds(CqlSession database, String keyspace) {
-    Set<UUID> ids = new HashSet<>();
+  /** Returns each table's id with the time of its definition. */
+  private static Set<String> tableIds(CqlSession database, String keyspace) {
+    Set<String> ids = new HashSet<>();
     database
-        .execute(statement("SELECT id FROM system_schema.tables WHERE keyspace_name = ?", keyspace))
-        .forEach(row -> ids.add(row.getUuid(0)));
+        .execute(
+            statement(
+                "SELECT id, WRITETIME(id) FROM system_schema.tables WHERE keyspace_name = ?",
+                keyspace))
+        .forEach(row -> ids.add(row.getUuid(0) + " " + row.getLong(1)));
     return ids;
   }
 
