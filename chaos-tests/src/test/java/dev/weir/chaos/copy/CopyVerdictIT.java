@@ -51,19 +51,27 @@ class CopyVerdictIT {
       progress("the nodes have their keyspaces");
       sideBySide(groups, NodeGroup::start);
       progress("the nodes are ready");
+      List<VerdictTrial> expiring = List.of();
       while (trials.size() < SEEDS) {
         List<NodeGroup> needed = groups.subList(0, Math.min(ROUND, SEEDS - trials.size()));
-        trials.addAll(runRound(first + trials.size(), databases, needed));
+        List<VerdictTrial> round = runRound(first + trials.size(), databases, needed);
+        trials.addAll(round);
+        checkAfterExpiry(expiring);
+        expiring = round;
       }
-      sideBySide(trials, VerdictTrial::checkAfterExpiry);
+      checkAfterExpiry(expiring);
     } finally {
       trials.forEach(VerdictTrial::closeLog);
     }
-    progress("all TTLs have run out");
-    trials.forEach(trial -> System.out.print(trial.summary()));
     assertThat(trials.stream().filter(VerdictTrial::hasFailed).map(VerdictTrial::summary))
         .as("failed seeds")
         .isEmpty();
+  }
+
+  /** A round's TTLs run out during the next round. */
+  private static void checkAfterExpiry(List<VerdictTrial> round) {
+    sideBySide(round, VerdictTrial::checkAfterExpiry);
+    round.forEach(trial -> System.out.print(trial.summary()));
   }
 
   private List<VerdictTrial> runRound(

@@ -340,7 +340,7 @@ final class ReplicatedDatabases implements AutoCloseable {
           SchemaFlush.of(database.pid(member));
           database.kill(member);
         },
-        () -> database.restart(member),
+        () -> FastRestart.of(database, member),
         () -> Freezes.of(database.pid(member), directory));
   }
 
