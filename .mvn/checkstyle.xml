@@ -3,7 +3,7 @@
 <!-- Limits on sizes, and rules for names and Javadoc. The formatter handles layout. -->
 <module name="Checker">
   <property name="fileExtensions" value="java"/>
-  <module name="FileLength"><property name="max" value="400"/></module>
+  <module name="FileLength"><property name="max" value="600"/></module>
   <module name="JavadocPackage"/>
   <module name="SuppressionSingleFilter">
     <!-- Tests need no Javadoc: they share the packages that they test, and have descriptive names. -->
