@@ -199,7 +199,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   private StatementRouter.Route sendElsewhere(Frame request) {
     context.metrics().refused(Refusal.DRAINING);
     return StatementRouter.Route.answering(
-        ErrorFrames.notRun(request, "this connection is closing: use another node"));
+        request, ErrorFrames.notRun(request, "this connection is closing: use another node"));
   }
 
   private void respond(Frame request, Frame answer) {

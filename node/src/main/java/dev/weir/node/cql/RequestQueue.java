@@ -86,6 +86,7 @@ final class RequestQueue {
             || ticker.nanos() - next.sinceNanos() <= config.requestTimeout().toNanos()
         ? route
         : StatementRouter.Route.answering(
+            next.request(),
             ErrorFrames.notRun(
                 next.request(), "the request waited for its turn longer than cql.request-timeout"));
   }
@@ -93,12 +94,14 @@ final class RequestQueue {
   private void start(Frame request, StatementRouter.Route route) {
     running++;
     route
-        .action()
-        .accept(answer -> {
-          running--;
-          blocked &= running > 0;
-          respond.accept(request, answer);
-          startWaiting();
-        });
+        .handler()
+        .handle(
+            route.request(),
+            answer -> {
+              running--;
+              blocked &= running > 0;
+              respond.accept(request, answer);
+              startWaiting();
+            });
   }
 }

@@ -4,6 +4,8 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import dev.weir.messages.Ticker;
 import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.statements.CqlHandler;
+import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.upstream.Upstream;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
@@ -37,16 +39,21 @@ final class SharedReads {
   /**
    * A shareable read. Its functions run on {@code loop}.
    *
-   * @param query runs the read on its own connection, and passes the answer to its argument
+   * @param next runs the read on its own connection
    * @param respond answers the driver
    */
   record Request(
+      CqlRequest read,
       ReadKey key,
       HotPartitions.Counts counts,
       EventLoop loop,
       Upstream upstream,
-      Consumer<Consumer<Frame>> query,
-      Consumer<Frame> respond) {}
+      CqlHandler next,
+      Consumer<Frame> respond) {
+    private void query(Consumer<Frame> callback) {
+      next.handle(read, callback);
+    }
+  }
 
   private final boolean measuring;
   private final CqlMetrics metrics;
@@ -96,12 +103,10 @@ final class SharedReads {
       if (estimate.start(request.key(), this)) {
         countJoined();
       }
-      request
-          .query()
-          .accept(answer -> {
-            estimate.end(request.key(), this);
-            request.respond().accept(answer);
-          });
+      request.query(answer -> {
+        estimate.end(request.key(), this);
+        request.respond().accept(answer);
+      });
     }
 
     @Override
@@ -120,10 +125,8 @@ final class SharedReads {
           request.loop(),
           () -> {
             led = true;
-            request
-                .query()
-                .accept(answer ->
-                    fanOut(coalescer.complete(flight, answer.opcode() == Opcode.RESULT), answer));
+            request.query(answer ->
+                fanOut(coalescer.complete(flight, answer.opcode() == Opcode.RESULT), answer));
           });
     }
 
@@ -151,7 +154,7 @@ final class SharedReads {
         request.respond().accept(answer);
       } else if (resubmitted) {
         // If every leader fails, sharing again would answer only one read per query.
-        request.query().accept(request.respond());
+        request.query(request.respond());
       } else {
         resubmitted = true;
         coalescer.submit(request.key(), this);

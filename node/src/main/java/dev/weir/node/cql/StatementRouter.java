@@ -1,71 +1,93 @@
 package dev.weir.node.cql;
 
-import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ResultKind;
-import com.datastax.oss.protocol.internal.request.Prepare;
 import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
-import com.datastax.oss.protocol.internal.response.result.Prepared;
 import dev.weir.node.cql.discovery.SystemTables;
 import dev.weir.node.cql.mirror.MirroredWrites;
 import dev.weir.node.cql.mirror.TurnedReads;
 import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MalformedFrameException;
-import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.protocol.StatementFrame;
+import dev.weir.node.cql.statements.CqlHandler;
+import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.cql.statements.Statement;
 import dev.weir.node.cql.upstream.Upstream;
 import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
-/** Decides how each request of one connection is served: passed through, shared, or rewritten. */
+/**
+ * Everything that the endpoint does with a request of one connection. Start reading here: {@link
+ * #buildSteps} lists the steps in the order of travel.
+ *
+ * <p>A step answers a request or passes it to the next step. All run on the connection's event
+ * loop.
+ */
 final class StatementRouter {
+
+  /** Each comment says what the step does, then why it stands before the next one. */
+  private CqlHandler buildSteps() {
+    return link(
+        List.of(
+            // Answers OPTIONS from memory, so a busy database fails no heartbeat.
+            this::answerHeartbeat,
+            // Records the login and USE. They change one connection, so no later step sees them.
+            this::updateSession,
+            // Learns the text behind each id, which the steps below need for an EXECUTE.
+            this::learnStatement,
+            // Shows Weir's nodes in place of the database's. The answer depends on the driver.
+            this::rewriteSystemTables,
+            // Asks for columns that ALTER can change, before that flag enters a shared read's key.
+            preparation::askForAlterableColumns,
+            // Lets identical reads share a query, so the steps below run once for all of them.
+            this::shareRead,
+            // Picks the database of a copy when the query starts, so it sees all earlier writes.
+            turnedReads::read,
+            // Tells a copy of ALTER, DROP and TRUNCATE, which run on its source only.
+            mirror::administer,
+            // Repeats a write on a copy's target, once the source has given its last answer.
+            mirror::write,
+            // Prepares a statement that the database node has forgotten, and sends it again.
+            preparation::prepareAgain));
+  }
+
   /** A longer read is not shared, because its key would hold a second copy of it. */
   private static final int MAX_SHARED_BYTES = 64 * 1024;
+
+  @FunctionalInterface
+  private interface Step {
+    void handle(CqlRequest request, CqlHandler next, Consumer<Frame> respond);
+  }
+
+  /** A request that has been inspected, and the handler that serves it when its turn comes. */
+  record Route(CqlRequest request, CqlHandler handler) {
+    static Route answering(Frame request, Frame answer) {
+      return new Route(
+          CqlRequest.other(request, RequestKind.READ, ""), (_, respond) -> respond.accept(answer));
+    }
+
+    RequestKind kind() {
+      return request.kind();
+    }
+  }
 
   private final EndpointContext context;
   private final DriverSession session;
   private final Upstream upstream;
   private final EventLoop loop;
+  private final Preparation preparation;
   private final SystemTables systemTables;
   private final MirroredWrites mirror;
   private final TurnedReads turnedReads;
-
-  /**
-   * The endpoint's own PREPAREs in flight, each completing with whether the statement is unchanged.
-   */
-  private final Map<ByteBuffer, CompletableFuture<Boolean>> repreparing = new HashMap<>();
-
-  /** The changes of prepared statements that this connection's driver has been told about. */
-  private final Set<PreparedStatements.Alteration> told =
-      Collections.newSetFromMap(new WeakHashMap<>());
-
+  private final CqlHandler steps;
   private boolean servesApplication;
-
-  /**
-   * How to serve a request.
-   *
-   * @param action passes exactly one answer to its argument
-   */
-  record Route(RequestKind kind, Consumer<Consumer<Frame>> action) {
-    static Route answering(Frame answer) {
-      return new Route(RequestKind.READ, respond -> respond.accept(answer));
-    }
-  }
 
   StatementRouter(
       EndpointContext context, DriverSession session, Upstream upstream, EventLoop loop) {
@@ -73,40 +95,45 @@ final class StatementRouter {
     this.session = session;
     this.upstream = upstream;
     this.loop = loop;
+    this.preparation = new Preparation(context.prepared(), upstream);
     this.systemTables = new SystemTables(context.topology(), context.database(), upstream, loop);
     this.mirror = new MirroredWrites(context.mirror(), loop);
     this.turnedReads = new TurnedReads(context.mirror(), loop, session::hasLogin);
+    this.steps = buildSteps();
   }
 
-  /** Inspects a request. Nothing is sent until the route's action runs. */
+  /** Inspects a request. Nothing is sent until the route's handler runs. */
   Route route(Frame request) {
     try {
       Frame frame = session.admit(request);
       return switch (frame.opcode()) {
-        case Opcode.EXECUTE ->
-            context
-                .prepared()
-                .find(StatementFrame.preparedId(frame))
-                .filter(entry -> !entry.alteration().map(told::add).orElse(false))
-                .map(entry -> statement(entry.statement(), Optional.of(entry), frame))
-                .orElseGet(() -> unprepared(frame, StatementFrame.preparedId(frame)));
-        case Opcode.QUERY -> statement(classify(frame), Optional.empty(), frame);
-        case Opcode.PREPARE -> prepare(classify(frame), frame);
-        case Opcode.BATCH -> batch(frame);
-        case Opcode.OPTIONS ->
-            inspecting(
-                frame,
-                () ->
-                    upstream
-                        .heartbeat()
-                        .map(CompletableFuture::completedFuture)
-                        .orElseGet(() -> upstream.read(frame))
-                        .thenApply(DriverSession::supported));
-        default -> passThrough(frame, RequestKind.SESSION);
+        case Opcode.QUERY -> {
+          String text = frame.message().readLongString();
+          yield statement(frame, Statement.of(text, keyspace()), Optional.empty());
+        }
+        case Opcode.EXECUTE -> {
+          ByteBuffer id = StatementFrame.preparedId(frame);
+          yield preparation
+              .find(id)
+              .map(entry -> statement(frame, entry.statement(), Optional.of(entry)))
+              .orElseGet(() -> unprepared(frame, id));
+        }
+        case Opcode.BATCH ->
+            mirror
+                .unknownStatement(frame)
+                .map(id -> unprepared(frame, id))
+                .orElseGet(() -> other(frame, RequestKind.WRITE));
+        case Opcode.PREPARE -> {
+          var _ = frame.message().readLongString(); // Refuses a truncated text.
+          yield other(frame, RequestKind.READ);
+        }
+        case Opcode.OPTIONS -> other(frame, RequestKind.READ);
+        default -> other(frame, RequestKind.SESSION);
       };
     } catch (MalformedFrameException | IllegalArgumentException e) {
       context.metrics().refused(CqlMetrics.Refusal.MALFORMED);
-      return Route.answering(ErrorFrames.malformed(request, String.valueOf(e.getMessage())));
+      return Route.answering(
+          request, ErrorFrames.malformed(request, String.valueOf(e.getMessage())));
     }
   }
 
@@ -115,207 +142,125 @@ final class StatementRouter {
     return servesApplication;
   }
 
-  private Statement classify(Frame frame) {
-    return Statement.of(frame.message().readLongString(), session.scope().keyspace());
+  private Route statement(
+      Frame frame, Statement statement, Optional<PreparedStatements.Entry> prepared) {
+    var parameters = Optional.of(new StatementFrame(frame));
+    servesApplication |= !Statement.isSystemTable(statement.table());
+    return new Route(new CqlRequest(frame, statement, keyspace(), parameters, prepared), steps);
+  }
+
+  private Route other(Frame frame, RequestKind kind) {
+    return new Route(CqlRequest.other(frame, kind, keyspace()), steps);
   }
 
   private static Route unprepared(Frame frame, ByteBuffer id) {
-    return Route.answering(ErrorFrames.unprepared(frame, id));
+    return Route.answering(frame, ErrorFrames.unprepared(frame, id));
   }
 
-  private Route batch(Frame frame) {
-    return mirror
-        .unknownStatement(frame)
-        .map(id -> unprepared(frame, id))
-        .orElseGet(() ->
-            write(frame, (sent, callback) -> upstream.send(sent, RequestKind.WRITE, callback)));
+  private String keyspace() {
+    return session.scope().keyspace();
   }
 
-  private Route write(Frame frame, BiConsumer<Frame, Consumer<Frame>> send) {
-    return new Route(RequestKind.WRITE, mirror.write(frame, session.scope().keyspace(), send));
-  }
-
-  private Route passThrough(Frame frame, RequestKind kind) {
-    return new Route(
-        kind,
-        respond ->
-            upstream.send(
-                frame,
-                kind,
-                answer -> {
-                  if (kind.isExclusive()) {
-                    session.update(frame, answer);
-                  }
-                  respond.accept(answer);
-                }));
-  }
-
-  /** A read whose answer the endpoint decodes. The driver gets an error if that fails. */
-  private static Route inspecting(Frame frame, Supplier<CompletableFuture<Frame>> read) {
-    return new Route(
-        RequestKind.READ,
-        respond -> {
-          var _ =
-              read.get()
-                  .exceptionally(failure ->
-                      ErrorFrames.notRun(
-                          frame, "cannot use the database's answer: " + failure.getMessage()))
-                  .thenAccept(respond);
-        });
-  }
-
-  private Route prepare(Statement statement, Frame frame) {
-    return inspecting(
-        frame,
-        () ->
-            upstream
-                .read(frame)
-                .thenApply(answer -> {
-                  if (answer.resultKind() == ResultKind.PREPARED) {
-                    context
-                        .prepared()
-                        .add(
-                            statement,
-                            session.scope().keyspace(),
-                            MessageCodec.decode(answer, Prepared.class))
-                        .alteration()
-                        .ifPresent(told::add);
-                  }
-                  return answer;
-                }));
-  }
-
-  private Route statement(
-      Statement statement, Optional<PreparedStatements.Entry> prepared, Frame frame) {
-    StatementFrame parsed = new StatementFrame(frame);
-    servesApplication |= !Statement.isSystemTable(statement.table());
-    if (statement.kind().isExclusive()) {
-      return passThrough(frame, statement.kind());
+  private void answerHeartbeat(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
+    if (request.frame().opcode() != Opcode.OPTIONS) {
+      next.handle(request, respond);
+      return;
     }
-    if (SystemTables.isReadBy(statement)) {
-      return inspecting(
-          frame,
-          () ->
-              upstream
-                  .read(parsed.withMetadata().frame())
-                  .thenCompose(answer ->
-                      answer.resultKind() == ResultKind.ROWS
-                          ? systemTables
-                              .rewrite(statement, parsed, answer, session.driver())
-                              .thenApply(answer::withMessageOf)
-                          : CompletableFuture.completedFuture(answer)));
-    }
-    // Version 4 cannot tell a driver that its stored column definitions are outdated.
-    StatementFrame request =
-        prepared.isPresent() && prepared.get().alterable() ? parsed.withMetadata() : parsed;
-    BiConsumer<Frame, Consumer<Frame>> send =
-        prepared.isPresent()
-            ? (sent, callback) -> execute(sent, prepared.get(), callback)
-            : (sent, callback) -> upstream.send(sent, statement.kind(), callback);
-    if (statement.kind() == RequestKind.WRITE) {
-      return write(request.frame(), send);
-    }
-    Consumer<Consumer<Frame>> query = callback -> send.accept(request.frame(), callback);
-    String keyspace = session.scope().keyspace();
-    if (statement.kind() == RequestKind.ADMIN) {
-      return new Route(RequestKind.ADMIN, mirror.administer(statement, query));
-    }
-    return Statement.isSystemTable(statement.table())
-        ? new Route(RequestKind.READ, query)
-        : read(statement, prepared, request, turnedReads.read(statement, request, keyspace, query));
+    CompletableFuture<Frame> supported =
+        upstream
+            .heartbeat()
+            .map(CompletableFuture::completedFuture)
+            .orElseGet(() -> upstream.read(request.frame()));
+    respondDecoded(request, supported.thenApply(DriverSession::supported), respond);
   }
 
-  private Route read(
-      Statement statement,
-      Optional<PreparedStatements.Entry> prepared,
-      StatementFrame request,
-      Consumer<Consumer<Frame>> query) {
-    return new Route(
-        RequestKind.READ,
-        respond -> {
-          context.metrics().reads.increment();
-          if (mayShare(statement, request)) {
-            List<ColumnSpec> variables =
-                prepared.map(PreparedStatements.Entry::partitionKey).orElse(List.of());
-            HotPartitions.Counts counts =
-                context
-                    .hotPartitions()
-                    .countRead(
-                        PartitionKey.of(statement, variables, request.values()), session.caller());
-            context
-                .sharedReads()
-                .share(
-                    new SharedReads.Request(
-                        new ReadKey(session.scope(), request),
-                        counts,
-                        loop,
-                        upstream,
-                        query,
-                        respond));
-          } else {
-            query.accept(respond);
-          }
-        });
-  }
-
-  private boolean mayShare(Statement statement, StatementFrame request) {
-    return statement.shareable()
-        && request.allowsSharing()
-        && request.frame().body().length <= MAX_SHARED_BYTES
-        && context.config().shares(statement.table());
-  }
-
-  /**
-   * Executes a statement. If the database has forgotten it and its columns are unchanged, the
-   * driver does not notice.
-   */
-  private void execute(Frame frame, PreparedStatements.Entry entry, Consumer<Frame> callback) {
-    RequestKind kind = entry.statement().kind();
-    upstream.send(
-        frame,
-        kind,
+  private void updateSession(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
+    if (!request.kind().isExclusive()) {
+      next.handle(request, respond);
+      return;
+    }
+    send(
+        request,
         answer -> {
-          if (answer.errorCode() != ErrorCode.UNPREPARED) {
-            callback.accept(answer);
-            return;
-          }
-          var _ =
-              reprepare(frame, entry)
-                  .thenAccept(unchanged -> {
-                    if (unchanged) {
-                      upstream.send(frame, kind, callback);
-                    } else {
-                      callback.accept(answer);
-                    }
-                  });
+          session.update(request.frame(), answer);
+          respond.accept(answer);
         });
   }
 
-  private CompletableFuture<Boolean> reprepare(Frame execute, PreparedStatements.Entry entry) {
-    String text = entry.statement().text();
-    if (entry.alteration().isPresent()
-        || text.isEmpty()
-        || !entry.keyspace().equals(session.scope().keyspace())) {
-      return CompletableFuture.completedFuture(false);
+  private void learnStatement(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
+    if (request.frame().opcode() == Opcode.PREPARE) {
+      respondDecoded(request, preparation.prepare(request), respond);
+    } else {
+      next.handle(request, respond);
     }
-    ByteBuffer id = StatementFrame.preparedId(execute);
-    CompletableFuture<Boolean> unchanged = repreparing.get(id);
-    if (unchanged == null) {
-      unchanged =
-          upstream
-              .read(MessageCodec.encode(execute.version(), new Prepare(text)))
-              .thenApply(answer ->
-                  answer.resultKind() == ResultKind.PREPARED
-                      && isUnchanged(id, entry, MessageCodec.decode(answer, Prepared.class)))
-              .exceptionally(_ -> false);
-      repreparing.put(id, unchanged);
-      var _ = unchanged.thenRun(() -> repreparing.remove(id));
-    }
-    return unchanged;
   }
 
-  private boolean isUnchanged(ByteBuffer id, PreparedStatements.Entry before, Prepared answer) {
-    context.prepared().add(before.statement(), before.keyspace(), answer);
-    return id.equals(ByteBuffer.wrap(answer.preparedQueryId)) && before.hasShapeOf(answer);
+  private void rewriteSystemTables(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
+    if (!SystemTables.isReadBy(request.statement())) {
+      next.handle(request, respond);
+      return;
+    }
+    StatementFrame parameters = request.parameters().orElseThrow();
+    CompletableFuture<Frame> rewritten =
+        upstream
+            .read(parameters.withMetadata().frame())
+            .thenCompose(answer ->
+                answer.resultKind() == ResultKind.ROWS
+                    ? systemTables
+                        .rewrite(request.statement(), parameters, answer, session.driver())
+                        .thenApply(answer::withMessageOf)
+                    : CompletableFuture.completedFuture(answer));
+    respondDecoded(request, rewritten, respond);
+  }
+
+  private void shareRead(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
+    Statement statement = request.statement();
+    if (request.kind() == RequestKind.READ && !Statement.isSystemTable(statement.table())) {
+      context.metrics().reads.increment();
+    }
+    if (!mayShare(request)) {
+      next.handle(request, respond);
+      return;
+    }
+    StatementFrame parameters = request.parameters().orElseThrow();
+    List<ColumnSpec> variables =
+        request.prepared().map(PreparedStatements.Entry::partitionKey).orElse(List.of());
+    PartitionKey partition = PartitionKey.of(statement, variables, parameters.values());
+    HotPartitions.Counts counts = context.hotPartitions().countRead(partition, session.caller());
+    var key = new ReadKey(session.scope(), parameters);
+    context
+        .sharedReads()
+        .share(new SharedReads.Request(request, key, counts, loop, upstream, next, respond));
+  }
+
+  private boolean mayShare(CqlRequest request) {
+    return request.isShareable()
+        && request.frame().body().length <= MAX_SHARED_BYTES
+        && context.config().shares(request.statement().table());
+  }
+
+  private void send(CqlRequest request, Consumer<Frame> respond) {
+    upstream.send(request.frame(), request.kind(), respond);
+  }
+
+  /** The driver gets an error if the endpoint fails to decode the database's answer. */
+  private static void respondDecoded(
+      CqlRequest request, CompletableFuture<Frame> answer, Consumer<Frame> respond) {
+    var _ =
+        answer
+            .exceptionally(failure ->
+                ErrorFrames.notRun(
+                    request.frame(), "cannot use the database's answer: " + failure.getMessage()))
+            .thenAccept(respond);
+  }
+
+  /** Links the steps back to front. The last one sends to the database. */
+  private CqlHandler link(List<Step> list) {
+    CqlHandler first = this::send;
+    for (Step step : list.reversed()) {
+      CqlHandler next = first;
+      first = (request, respond) -> step.handle(request, next, respond);
+    }
+    return first;
   }
 }

@@ -2,10 +2,13 @@ package dev.weir.node.cql.mirror;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MalformedFrameException;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.protocol.RequestStatements;
+import dev.weir.node.cql.statements.CqlHandler;
+import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.statements.CqlTokenizer;
 import dev.weir.node.cql.statements.Statement;
 import io.netty.channel.EventLoop;
@@ -17,7 +20,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -25,8 +27,7 @@ import java.util.function.Consumer;
  * a copied table is acknowledged by the target, or reported as missed. The driver never waits for
  * the target's answer to a write, and never gets one of its errors.
  *
- * <p>The methods return actions, which pass exactly one answer to their argument. Without a copy,
- * they only run the request on the source. Runs on the connection's event loop.
+ * <p>Without a copy, a request only runs on the source. Runs on the connection's event loop.
  */
 public final class MirroredWrites {
   /**
@@ -68,58 +69,66 @@ public final class MirroredWrites {
                     .findFirst());
   }
 
-  /**
-   * Returns the action for a write.
-   *
-   * @param source runs a frame on the source
-   */
-  public Consumer<Consumer<Frame>> write(
-      Frame frame, String keyspace, BiConsumer<Frame, Consumer<Frame>> source) {
-    Optional<Mirror.Active> active = mirror.active();
-    long arrivalNanos = mirror.ticker.nanos();
-    if (active.isEmpty()) {
-      return respond ->
-          runCounted(
-              mirror.underWay,
-              source,
-              frame,
-              answer -> {
-                afterUnplanned(frame, keyspace, arrivalNanos, answer);
-                respond.accept(answer);
-              });
+  /** Runs a request on the source, and repeats it on the target if it writes a copied table. */
+  public void write(CqlRequest request, CqlHandler source, Consumer<Frame> respond) {
+    if (request.kind() != RequestKind.WRITE) {
+      source.handle(request, respond);
+      return;
     }
-    MirrorPlan plan = active.orElseThrow().plan();
-    RequestStatements request = new RequestStatements(frame);
-    Optional<CopiedWrite> write = analyse(request, plan, plan.wall().instant(), keyspace);
+    Optional<Mirror.Active> active = mirror.active();
+    if (active.isPresent()) {
+      writeDuringCopy(active.orElseThrow(), request, source, respond);
+      return;
+    }
+    long arrivalNanos = mirror.ticker.nanos();
+    runCounted(
+        mirror.underWay,
+        source,
+        request,
+        answer -> {
+          afterUnplanned(request.frame(), request.keyspace(), arrivalNanos, answer);
+          respond.accept(answer);
+        });
+  }
+
+  private void writeDuringCopy(
+      Mirror.Active active, CqlRequest request, CqlHandler source, Consumer<Frame> respond) {
+    long arrivalNanos = mirror.ticker.nanos();
+    MirrorPlan plan = active.plan();
+    RequestStatements sent;
+    Optional<CopiedWrite> write;
+    try {
+      sent = new RequestStatements(request.frame());
+      write = analyse(sent, plan, plan.wall().instant(), request.keyspace());
+    } catch (MalformedFrameException | IllegalArgumentException e) {
+      respond.accept(ErrorFrames.malformed(request.frame(), String.valueOf(e.getMessage())));
+      return;
+    }
     RequestStatements dated =
-        write.filter(CopiedWrite::repeatable).isPresent() && !request.hasTimestamp()
-            ? request.withTimestamp(mirror.nextMicros(plan.wall()))
-            : request;
-    return respond ->
-        runCounted(
-            write.isPresent() ? mirror.underWay : mirror.underWayElsewhere,
-            source,
-            dated.frame(),
-            answer -> {
-              if (mirror.active().orElse(null) != active.orElseThrow()) {
-                afterUnplanned(dated.frame(), keyspace, arrivalNanos, answer);
-                respond.accept(answer);
-              } else if (write.isEmpty() || WITHOUT_EFFECT.contains(answer.errorCode())) {
-                respond.accept(answer);
-              } else {
-                repeat(active.orElseThrow(), write.orElseThrow(), dated, answer, respond);
-              }
-            });
+        write.filter(CopiedWrite::repeatable).isPresent() && !sent.hasTimestamp()
+            ? sent.withTimestamp(mirror.nextMicros(plan.wall()))
+            : sent;
+    runCounted(
+        write.isPresent() ? mirror.underWay : mirror.underWayElsewhere,
+        source,
+        request.withFrame(dated.frame()),
+        answer -> {
+          if (mirror.active().orElse(null) != active) {
+            afterUnplanned(dated.frame(), request.keyspace(), arrivalNanos, answer);
+            respond.accept(answer);
+          } else if (write.isEmpty() || WITHOUT_EFFECT.contains(answer.errorCode())) {
+            respond.accept(answer);
+          } else {
+            repeat(active, write.orElseThrow(), dated, answer, respond);
+          }
+        });
   }
 
   private static void runCounted(
-      AtomicInteger count,
-      BiConsumer<Frame, Consumer<Frame>> source,
-      Frame frame,
-      Consumer<Frame> callback) {
+      AtomicInteger count, CqlHandler source, CqlRequest request, Consumer<Frame> callback) {
     count.incrementAndGet();
-    source.accept(
-        frame,
+    source.handle(
+        request,
         answer -> {
           callback.accept(answer);
           count.decrementAndGet();
@@ -214,16 +223,20 @@ public final class MirroredWrites {
     write.reportTo(plan.missed(), request, answer, mayArrive);
   }
 
-  /** Returns the action for a statement on schema or roles, which never runs on the target. */
-  public Consumer<Consumer<Frame>> administer(
-      Statement statement, Consumer<Consumer<Frame>> source) {
-    return respond ->
-        source.accept(answer -> {
+  /** Runs a request on the source, and tells the copy if it has changed a whole table. */
+  public void administer(CqlRequest request, CqlHandler source, Consumer<Frame> respond) {
+    if (request.kind() != RequestKind.ADMIN) {
+      source.handle(request, respond);
+      return;
+    }
+    source.handle(
+        request,
+        answer -> {
           mirror
               .active()
               .map(Mirror.Active::plan)
               .filter(_ -> !WITHOUT_EFFECT.contains(answer.errorCode()))
-              .ifPresent(plan -> reportChangedTables(statement, plan));
+              .ifPresent(plan -> reportChangedTables(request.statement(), plan));
           respond.accept(answer);
         });
   }

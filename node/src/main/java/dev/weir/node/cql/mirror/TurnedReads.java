@@ -4,9 +4,9 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.protocol.RequestStatements;
-import dev.weir.node.cql.protocol.StatementFrame;
+import dev.weir.node.cql.statements.CqlHandler;
+import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.statements.RowAccess;
-import dev.weir.node.cql.statements.Statement;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.HashMap;
@@ -44,40 +44,29 @@ public final class TurnedReads {
     this.hasLogin = hasLogin;
   }
 
-  /**
-   * Returns an action that passes exactly one answer to its argument. It chooses the database when
-   * it runs, so a shared query sees the writes before each of its reads.
-   *
-   * @param source runs the read on the source
-   */
-  public Consumer<Consumer<Frame>> read(
-      Statement statement,
-      StatementFrame request,
-      String keyspace,
-      Consumer<Consumer<Frame>> source) {
+  /** Answers a turned read from the target, and passes any other request to the source. */
+  public void read(CqlRequest request, CqlHandler source, Consumer<Frame> respond) {
     if (mirror.turnedPercent() == 0
-        || !statement.shareable()
-        || !request.allowsSharing()
-        || request.hasPagingState()) {
-      return source;
+        || !request.isShareable()
+        || request.parameters().orElseThrow().hasPagingState()) {
+      source.handle(request, respond);
+      return;
     }
-    return respond -> {
-      RequestStatements read = new RequestStatements(request.frame());
-      Optional<TargetLink> link =
-          mirror
-              .accesses(read.parts().getFirst(), keyspace)
-              .map(List::getFirst)
-              .flatMap(access -> mirror.active().flatMap(active -> linkFor(active, access, read)));
-      if (link.isEmpty()) {
-        source.accept(respond);
-      } else if (isPermitted(statement.table())) {
-        readTarget(link.orElseThrow(), read, source, respond);
-      } else {
-        source.accept(
-            onResult(
-                () -> permittedAtNanos.put(statement.table(), mirror.ticker.nanos()), respond));
-      }
-    };
+    RequestStatements read = new RequestStatements(request.frame());
+    String table = request.statement().table();
+    Optional<TargetLink> link =
+        mirror
+            .accesses(read.parts().getFirst(), request.keyspace())
+            .map(List::getFirst)
+            .flatMap(access -> mirror.active().flatMap(active -> linkFor(active, access, read)));
+    if (link.isEmpty()) {
+      source.handle(request, respond);
+    } else if (isPermitted(table)) {
+      readTarget(link.orElseThrow(), request, read, source, respond);
+    } else {
+      source.handle(
+          request, onResult(() -> permittedAtNanos.put(table, mirror.ticker.nanos()), respond));
+    }
   }
 
   /** Returns a link if the read names one partition, which is turned and has no write under way. */
@@ -104,25 +93,28 @@ public final class TurnedReads {
 
   private void readTarget(
       TargetLink link,
+      CqlRequest request,
       RequestStatements read,
-      Consumer<Consumer<Frame>> source,
+      CqlHandler source,
       Consumer<Frame> respond) {
     if (!link.tryAcquire()) {
-      source.accept(onResult(mirror.fallbackReads::increment, respond));
+      source.handle(request, onResult(mirror.fallbackReads::increment, respond));
       return;
     }
     // A read that fails on both databases says nothing about the target.
     Runnable fallBack =
         () ->
-            source.accept(answer -> {
-              if (answer.opcode() == Opcode.RESULT) {
-                link.breaker().onFailure();
-                mirror.fallbackReads.increment();
-              } else {
-                link.breaker().release();
-              }
-              respond.accept(answer);
-            });
+            source.handle(
+                request,
+                answer -> {
+                  if (answer.opcode() == Opcode.RESULT) {
+                    link.breaker().onFailure();
+                    mirror.fallbackReads.increment();
+                  } else {
+                    link.breaker().release();
+                  }
+                  respond.accept(answer);
+                });
     Future<?> patience = loop.schedule(fallBack, PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
     link.send(
         read,
@@ -139,7 +131,7 @@ public final class TurnedReads {
           } else if (answer.opcode() == Opcode.RESULT) {
             link.breaker().onSuccess();
             // The source could not continue at the target's paging state.
-            source.accept(respond);
+            source.handle(request, respond);
           } else {
             fallBack.run();
           }
