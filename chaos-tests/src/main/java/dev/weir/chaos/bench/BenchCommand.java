@@ -192,9 +192,7 @@ public final class BenchCommand extends CommandGroup {
     @Option(
         names = "--save",
         paramLabel = "DIRECTORY",
-        description =
-            "Also writes each report to SCENARIO.json in this directory. The scenarios flights,"
-                + " overload and failover write none.")
+        description = "Also writes each report to SCENARIO.json in this directory.")
     private @Nullable Path save;
 
     @Override

@@ -24,8 +24,15 @@ interface BenchScenario {
   /** Prints a report with its origin, saves it if asked to, and returns the exit status. */
   static int report(CommandContext context, BenchOptions options, BenchReport report)
       throws IOException {
+    return report(context, options, report, origin -> report.print(context.output(), origin));
+  }
+
+  /** The same, with another way to print. */
+  static int report(
+      CommandContext context, BenchOptions options, BenchReport report, Consumer<RunOrigin> print)
+      throws IOException {
     RunOrigin origin = RunOrigin.of(context.home(), context.clock().instant(), options.overrides());
-    report.print(context.output(), origin);
+    print.accept(origin);
     context.output().flush();
     if (options.save().isPresent()) {
       report.save(options.save().get(), origin);

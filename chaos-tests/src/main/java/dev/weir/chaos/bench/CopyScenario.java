@@ -52,7 +52,7 @@ final class CopyScenario implements BenchScenario {
           throw WeirException.invalid("--dsbulk %s is not a file".formatted(jar));
         });
     Path directory = BenchScenario.directory();
-    try (CqlSetup setup = new CqlSetup(options.nodeJvm(), BenchScenario.progress(context))) {
+    try (CqlSetup setup = new CqlSetup(context, options)) {
       // A copy's state lies in the node's keyspace, where the other node must not find it.
       Endpoint copying = setup.start(Map.of("database.keyspace", "weir_copying"));
       try (CopyTarget target =

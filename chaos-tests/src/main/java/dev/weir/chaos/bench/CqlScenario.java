@@ -72,7 +72,7 @@ final class CqlScenario implements BenchScenario {
             "no case '%s'; there are %s".formatted(name, String.join(", ", caseNames())));
       }
     }
-    try (CqlSetup setup = new CqlSetup(options.nodeJvm(), BenchScenario.progress(context))) {
+    try (CqlSetup setup = new CqlSetup(context, options)) {
       Run run = new Run(context, options, setup);
       CASES.stream()
           .filter(each -> options.cases().contains(each.name()))

@@ -5,11 +5,10 @@ import dev.weir.chaos.bench.load.Contender;
 import dev.weir.chaos.bench.load.CpuTime;
 import dev.weir.chaos.bench.load.RequestSender;
 import dev.weir.chaos.bench.rival.ChatApplication;
-import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.Freeze;
-import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
+import dev.weir.node.cli.CommandContext;
 import dev.weir.node.embedded.CassandraMember;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -19,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 
 /**
  * One database and its CQL endpoints in separate processes, with a {@link ChatApplication} for each
@@ -48,37 +46,33 @@ final class CqlSetup implements AutoCloseable {
   private static final int FIRST_CQL_PORT = 9_170;
   private static final int FILL_CONCURRENCY = 4;
 
-  private final RegionPlan region =
+  private static final RegionPlan PLAN =
       RegionUnderLoad.plan(1, SideBySideSetup.PORT, SideBySideSetup.DATABASE);
   private final List<Endpoint> endpoints = new ArrayList<>();
-  private final Consumer<String> progress;
-  private final LocalCluster cluster;
+  private final BenchRegion region;
   private final ChatApplication direct;
   private int filled;
 
   /** Starts the database. Blocks until it is ready. */
-  CqlSetup(List<String> nodeJvm, Consumer<String> progress) throws IOException {
-    this.progress = progress;
-    ClusterTuning tuning = ClusterTuning.FAST.withNodeJvm(nodeJvm);
-    cluster =
-        LocalCluster.startDatabases(List.of(region), tuning, BenchScenario.directory(), progress);
+  CqlSetup(CommandContext context, BenchOptions options) throws IOException {
+    region = BenchRegion.startDatabase(PLAN, context, options);
     try {
-      direct = connect(region.databaseAddress(), CassandraMember.CQL_PORT);
+      direct = connect(PLAN.databaseAddress(), CassandraMember.CQL_PORT);
     } catch (RuntimeException e) {
-      cluster.close();
+      region.close();
       throw e;
     }
   }
 
   private ChatApplication connect(String host, int port) {
-    return new ChatApplication(new InetSocketAddress(host, port), region.region().name());
+    return new ChatApplication(new InetSocketAddress(host, port), PLAN.region().name());
   }
 
   /** Fills those of the first channels that are still empty. */
   void fill(int channels) {
     int first = filled;
     if (channels > first) {
-      progress.accept("filling %d channels".formatted(channels - first));
+      region.progress().accept("filling %d channels".formatted(channels - first));
       // Retries once, because a freshly started database may stall briefly.
       RequestSender batches =
           n -> direct.fill(first + n).exceptionallyCompose(_ -> direct.fill(first + n));
@@ -89,7 +83,7 @@ final class CqlSetup implements AutoCloseable {
 
   /** Starts a node with this value of {@code cql.share}. Blocks until it is ready. */
   Endpoint start(String share) {
-    return start(share, region.databaseAddress() + ":" + CassandraMember.CQL_PORT);
+    return start(share, PLAN.databaseAddress() + ":" + CassandraMember.CQL_PORT);
   }
 
   /** Starts a node whose database is at this address, which may be another endpoint's. */
@@ -104,12 +98,10 @@ final class CqlSetup implements AutoCloseable {
     String host = node.listen().host();
     int port = FIRST_CQL_PORT + index;
     String address = host + ":" + port;
-    progress.accept("starting %s %s".formatted(node.id(), more));
-    RegionPlan alone =
-        new RegionPlan(region.region(), region.number(), region.databaseAddress(), List.of(node));
+    region.progress().accept("starting %s %s".formatted(node.id(), more));
     Map<String, String> settings = new HashMap<>(more);
     settings.put("cql.listen", address);
-    cluster.start(alone.with(settings), node);
+    region.startIsolated(node, settings);
     endpoints.add(new Endpoint(node, address, connect(host, port)));
     return endpoints.getLast();
   }
@@ -118,7 +110,7 @@ final class CqlSetup implements AutoCloseable {
   void stop(Endpoint... unused) {
     for (Endpoint endpoint : unused) {
       endpoint.application().close();
-      cluster.stop(endpoint.node().id());
+      region.cluster().stop(endpoint.node().id());
     }
   }
 
@@ -134,9 +126,7 @@ final class CqlSetup implements AutoCloseable {
   }
 
   private CpuTime.Meter meter(List<Endpoint> used) {
-    return new CpuTime.Meter(
-        used.stream().map(each -> cluster.pid(each.node().id())).toList(),
-        cluster.databasePid(region));
+    return region.meter(used.stream().map(Endpoint::node).toList());
   }
 
   /** Returns the session that goes past Weir. */
@@ -145,7 +135,7 @@ final class CqlSetup implements AutoCloseable {
   }
 
   Freeze freeze(long pid) {
-    return cluster.faults().freeze(pid);
+    return region.cluster().faults().freeze(pid);
   }
 
   long databaseQueries() {
@@ -156,6 +146,6 @@ final class CqlSetup implements AutoCloseable {
   public void close() {
     endpoints.forEach(each -> each.application().close());
     direct.close();
-    cluster.close();
+    region.close();
   }
 }

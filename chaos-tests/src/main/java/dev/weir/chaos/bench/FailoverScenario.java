@@ -1,6 +1,9 @@
 package dev.weir.chaos.bench;
 
 import dev.weir.chaos.bench.FailoverChecks.Result;
+import dev.weir.chaos.bench.report.BenchReport;
+import dev.weir.chaos.bench.report.MeasuredRatio;
+import dev.weir.chaos.bench.report.ResultTable;
 import dev.weir.chaos.drill.DrillRun;
 import dev.weir.chaos.drill.report.DrillRecording;
 import dev.weir.chaos.drill.report.ObjectiveResult;
@@ -9,9 +12,7 @@ import dev.weir.chaos.nemesis.TwoRegionCluster;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.node.cli.CommandContext;
-import dev.weir.node.cli.ExitStatus;
 import dev.weir.node.cli.Output;
-import dev.weir.node.cli.TextTable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,8 +58,16 @@ final class FailoverScenario {
         results.add(scenario.run(drill));
       }
     }
-    print(context.output(), results);
-    return results.stream().allMatch(Result::isMet) ? ExitStatus.OK : ExitStatus.FAILED;
+    Output output = context.output();
+    for (Result result : results) {
+      output.line(result.scenario().word());
+      result.details().forEach(line -> output.line("  " + line));
+      output.line("");
+    }
+    // Scripts read the standard output of -o json as an array of drills.
+    return output.isJson()
+        ? BenchScenario.report(context, options, report(results), _ -> output.json(results))
+        : BenchScenario.report(context, options, report(results));
   }
 
   /** Runs one drill. A drill that cannot continue is reported as invalid. */
@@ -128,22 +137,26 @@ final class FailoverScenario {
     return recording;
   }
 
-  private static void print(Output output, List<Result> results) {
-    if (output.isJson()) {
-      output.json(results);
-      return;
-    }
-    TextTable table = TextTable.of("DRILL", "OBJECTIVE", "MEASURED", "BOUND", "MET");
+  /** Lists each drill's objectives, and counts those that it has missed. */
+  static BenchReport report(List<Result> results) {
+    List<List<Object>> rows = new ArrayList<>();
+    List<MeasuredRatio> ratios = new ArrayList<>();
     for (Result result : results) {
       String name = result.scenario().word();
-      output.line(name);
-      result.details().forEach(line -> output.line("  " + line));
-      output.line("");
-      result.invalid().forEach(why -> table.row(name, "valid", why, "yes", "INVALID"));
+      result.invalid().forEach(why -> rows.add(List.of(name, "valid", why, "yes", "INVALID")));
       for (ObjectiveResult each : result.bars()) {
-        table.row(name, each.what(), each.measured(), each.bound(), each.met() ? "met" : "MISSED");
+        String verdict = each.met() ? "met" : "MISSED";
+        rows.add(List.of(name, each.what(), each.measured(), each.bound(), verdict));
       }
+      long missed =
+          result.invalid().size() + result.bars().stream().filter(each -> !each.met()).count();
+      // A drill without objectives proves nothing.
+      double count = result.isMet() ? 0 : (double) Math.max(1, missed);
+      ratios.add(MeasuredRatio.single(name, "objectives missed or invalid", count, 0));
     }
-    table.print(output);
+    List<String> columns = List.of("drill", "objective", "measured", "bound", "met");
+    ResultTable objectives = new ResultTable("objectives", columns, rows);
+    return new BenchReport("failover", ratios, List.of(objectives), List.of())
+        .withDetails(Map.of("drills", results));
   }
 }

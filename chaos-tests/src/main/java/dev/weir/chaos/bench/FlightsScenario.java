@@ -2,15 +2,18 @@ package dev.weir.chaos.bench;
 
 import dev.weir.chaos.bench.ReadBurstTrial.Bursts;
 import dev.weir.chaos.bench.report.BenchReport;
-import dev.weir.messages.Ticker;
+import dev.weir.chaos.bench.report.MeasuredRatio;
+import dev.weir.chaos.cluster.NodePlan;
+import dev.weir.chaos.cluster.RegionPlan;
+import dev.weir.client.ClientConfig;
+import dev.weir.client.WeirClient;
 import dev.weir.messages.WeirException;
 import dev.weir.node.cli.CommandContext;
-import dev.weir.node.cli.ExitStatus;
-import dev.weir.node.cli.Output;
-import dev.weir.node.cli.TextTable;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Map;
 
 /**
  * Checks that coalesced reads are cheap, leave other channels unaffected and keep the session
@@ -19,14 +22,23 @@ import java.util.function.Consumer;
 final class FlightsScenario implements BenchScenario {
 
   /**
-   * The results of the three trials.
-   *
-   * @param bursts identical reads, the same during an owner change, and followers
+   * With these settings a burst of 10,000 reads hits no limit and outlasts the frozen database. All
+   * reads during the freeze may join one flight.
    */
-  record Result(
-      List<Bursts> bursts,
-      HotChannelIsolationTrial.Result storm,
-      SessionGuaranteesTrial.Result sessions) {}
+  private static final Map<String, String> SETTINGS =
+      Map.of(
+          "limits.in-flight", "20000",
+          "limits.adaptive", "false",
+          "flights.join-cut-off", "5s",
+          "database.request-timeout", "20s",
+          "cluster.hold-down", "1s");
+
+  private static final RegionPlan REGION =
+      RegionUnderLoad.plan(3, 7_440, "127.0.1.7").with(SETTINGS);
+  private static final NodePlan ISOLATED = NodePlan.local("stranger", 7_443);
+
+  /** Long enough that clients do not retry elsewhere while a node works through a burst. */
+  private static final Duration SUSPECT_AFTER = Duration.ofSeconds(5);
 
   @Override
   public int run(CommandContext context, BenchOptions options)
@@ -34,18 +46,15 @@ final class FlightsScenario implements BenchScenario {
     int rounds = inRange("--rounds", options.rounds().orElse(5), 100);
     int rate = inRange("--rate", (long) options.perSecond().orElse(200), 10_000);
     int operations = inRange("--operations", options.operations(), 100_000_000);
-    Ticker ticker = context.ticker();
-    Consumer<String> progress = BenchScenario.progress(context);
-    try (var region = CoalescingTestRegion.start(BenchScenario.directory(), ticker, progress)) {
+    try (BenchRegion region = BenchRegion.start(REGION, context, options)) {
+      RegionUnderLoad.awaitOneTable(region.nodes(), 0, region.ticker());
       List<Bursts> bursts;
-      try (ReadBurstTrial trial = new ReadBurstTrial(region, ticker, progress)) {
+      try (ReadBurstTrial trial = new ReadBurstTrial(region)) {
         bursts = trial.run(rounds);
       }
-      var storm = new HotChannelIsolationTrial(region, rate, ticker, progress).run();
-      var sessions = new SessionGuaranteesTrial(region, ticker, progress).run(operations);
-      print(context.output(), new Result(bursts, storm, sessions));
-      boolean met = bursts.stream().allMatch(Bursts::isMet) && storm.isMet() && sessions.isMet();
-      return met ? ExitStatus.OK : ExitStatus.FAILED;
+      var storm = new HotChannelIsolationTrial(region, rate).run();
+      var sessions = SessionGuaranteesTrial.run(region, ISOLATED, operations);
+      return BenchScenario.report(context, options, report(bursts, storm, sessions));
     }
   }
 
@@ -56,46 +65,31 @@ final class FlightsScenario implements BenchScenario {
     return (int) value;
   }
 
-  private static void print(Output output, Result result) {
-    if (output.isJson()) {
-      output.json(result);
-      return;
-    }
-    TextTable table = TextTable.of("STEP", "MEASURED", "TARGET", "MET");
-    for (Bursts bursts : result.bursts()) {
-      ReadBurst.Cost first = bursts.costs().getFirst();
-      table.row(
-          first.what(),
-          "%d bursts of %d reads: at most %d queries each, %d failed"
-              .formatted(bursts.costs().size(), first.reads(), bursts.queries(), bursts.failed()),
-          "<= %d queries".formatted(bursts.most()),
-          BenchReport.met(bursts.isMet()));
-    }
-    var storm = result.storm();
-    table.row(
-        "storm",
-        "p99 %.1f ms before, %.1f during, %.1f after: ratio %.2f, errors %.2f %%, %d tries"
-            .formatted(
-                storm.beforeMillis(),
-                storm.duringMillis(),
-                storm.afterMillis(),
-                storm.ratio(),
-                100 * storm.errors(),
-                storm.tries()),
-        "ratio <= 2, errors <= 0.1 %",
-        BenchReport.met(storm.isMet()));
-    var sessions = result.sessions();
-    table.row(
-        "sessions",
-        "%d operations, %.0f/s, %d failed: %d violations"
-            .formatted(
-                sessions.operations(),
-                sessions.perSecond(),
-                sessions.failed(),
-                sessions.violated()),
-        "no violation",
-        BenchReport.met(sessions.isMet()));
-    table.print(output);
-    output.line("sessions saw %s, reads by role %s".formatted(sessions.seen(), sessions.reads()));
+  /** Connects a client that sends every read, so that the nodes do the coalescing. */
+  static WeirClient clientOf(List<NodePlan> nodes) {
+    ClientConfig.Connecting usual = ClientConfig.Connecting.DEFAULT;
+    var patient =
+        new ClientConfig.Connecting(
+            usual.timeout(),
+            usual.attemptTimeout(),
+            usual.minBackoff(),
+            usual.maxBackoff(),
+            usual.pingInterval(),
+            SUSPECT_AFTER);
+    WeirClient client = WeirClient.connect(BenchRegion.clientConfig(nodes).withConnecting(patient));
+    client.setReadSharing(false);
+    return client;
+  }
+
+  static BenchReport report(
+      List<Bursts> bursts,
+      HotChannelIsolationTrial.Result storm,
+      SessionGuaranteesTrial.Result sessions) {
+    List<MeasuredRatio> ratios = new ArrayList<>();
+    bursts.forEach(each -> ratios.addAll(each.targets()));
+    ratios.addAll(storm.targets());
+    ratios.addAll(sessions.targets());
+    return new BenchReport("flights", ratios, List.of(), List.of())
+        .withDetails(Map.of("bursts", bursts, "storm", storm, "sessions", sessions));
   }
 }

@@ -1,5 +1,8 @@
 package dev.weir.chaos.bench;
 
+import static dev.weir.chaos.bench.report.MeasuredRatio.single;
+
+import dev.weir.chaos.bench.report.MeasuredRatio;
 import dev.weir.chaos.cluster.Eventually;
 import dev.weir.chaos.workload.ChatLoad;
 import dev.weir.chaos.workload.ChatLoadConfig;
@@ -69,28 +72,32 @@ final class HotChannelIsolationTrial {
       return duringMillis / ((beforeMillis + afterMillis) / 2);
     }
 
-    boolean isMet() {
-      return ratio() <= MAX_RATIO && errors <= MAX_ERRORS;
+    List<MeasuredRatio> targets() {
+      String p99 =
+          "other channels: p99, %.1f ms in the storm ÷ %.1f before and %.1f after"
+              .formatted(duringMillis, beforeMillis, afterMillis);
+      return List.of(
+          single("storm_p99", p99, ratio(), MAX_RATIO),
+          single("storm_failed", "other channels: share of failed requests", errors, MAX_ERRORS));
     }
   }
 
-  private final CoalescingTestRegion region;
+  private final BenchRegion region;
   private final int rate;
   private final Ticker ticker;
   private final Consumer<String> progress;
 
-  HotChannelIsolationTrial(
-      CoalescingTestRegion region, int rate, Ticker ticker, Consumer<String> progress) {
+  HotChannelIsolationTrial(BenchRegion region, int rate) {
     this.region = region;
     this.rate = rate;
-    this.ticker = ticker;
-    this.progress = progress;
+    this.ticker = region.ticker();
+    this.progress = region.progress();
   }
 
   Result run() {
     ScheduledExecutorService scheduler =
         Executors.newScheduledThreadPool(2, Thread.ofPlatform().daemon().name("storm").factory());
-    try (WeirClient calm = CoalescingTestRegion.clientOf(region.nodes());
+    try (WeirClient calm = FlightsScenario.clientOf(region.nodes());
         ChatLoad others = new ChatLoad(calm, others(), new SplittableRandom(1), ticker)) {
       others.start(scheduler);
       Eventually.sleep(SETTLING.multipliedBy(3), ticker);
@@ -104,7 +111,7 @@ final class HotChannelIsolationTrial {
     LoadStats before = measured(others);
     LoadStats during;
     double stormPerSecond;
-    try (WeirClient stormy = CoalescingTestRegion.clientOf(region.nodes());
+    try (WeirClient stormy = FlightsScenario.clientOf(region.nodes());
         ChatLoad storm = new ChatLoad(stormy, storm(), new SplittableRandom(2), ticker)) {
       storm.start(scheduler);
       Eventually.sleep(SETTLING, ticker);

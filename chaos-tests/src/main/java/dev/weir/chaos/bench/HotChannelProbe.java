@@ -83,10 +83,10 @@ final class HotChannelProbe implements AutoCloseable {
   private Window measure(Duration time) {
     eu.interval();
     us.interval();
-    long first = CoalescingTestRegion.sum(usNodes, ReadBurst.QUERIES);
+    long first = BenchRegion.sum(usNodes, ReadBurst.QUERIES);
     long begun = ticker.nanos();
     Eventually.sleep(time, ticker);
-    long queries = CoalescingTestRegion.sum(usNodes, ReadBurst.QUERIES) - first;
+    long queries = BenchRegion.sum(usNodes, ReadBurst.QUERIES) - first;
     return new Window(queries * 1e9 / (ticker.nanos() - begun), eu.interval(), us.interval());
   }
 

@@ -7,8 +7,6 @@ import dev.weir.chaos.bench.report.MeasuredRatio;
 import dev.weir.chaos.bench.report.ResultTable;
 import dev.weir.chaos.bench.report.Threshold;
 import dev.weir.chaos.bench.rival.BareDriver;
-import dev.weir.chaos.cluster.ClusterTuning;
-import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.client.ClientConfig;
@@ -68,14 +66,12 @@ final class ImportScenario implements BenchScenario {
     Results sparse = new Results("weir, sparse");
     Consumer<String> progress = BenchScenario.progress(context);
     NodePlan node = NodePlan.local("bench", NODE.port());
-    RegionPlan region = new RegionPlan(REGION, 0, DATABASE, List.of(node));
+    RegionPlan plan = new RegionPlan(REGION, 0, DATABASE, List.of(node));
     var database = new InetSocketAddress(DATABASE, CassandraMember.CQL_PORT);
-    try (LocalCluster cluster =
-            LocalCluster.start(
-                List.of(region), ClusterTuning.FAST, BenchScenario.directory(), progress);
+    try (BenchRegion region = BenchRegion.start(plan, context, options);
         WeirClient client = WeirClient.connect(ClientConfig.of(NODE.toString()));
         BareDriver driver = new BareDriver(database, REGION.name(), BareDriver.Format.ONE)) {
-      var cpu = new CpuTime.Meter(cluster.pid(node.id()), cluster.databasePid(region));
+      var cpu = region.meter(region.nodes());
       Runner runner = new Runner(client, driver, options.concurrency(), context.ticker(), cpu);
       progress.accept("warming up");
       Results warmUp = new Results("warm-up");

@@ -1,17 +1,17 @@
 package dev.weir.chaos.bench;
 
+import static dev.weir.chaos.bench.report.MeasuredRatio.single;
+
 import dev.weir.chaos.bench.ThrottledDatabaseRegion.Goodput;
 import dev.weir.chaos.bench.report.BenchReport;
+import dev.weir.chaos.bench.report.MeasuredRatio;
+import dev.weir.chaos.bench.report.ResultTable;
 import dev.weir.chaos.bench.report.Threshold;
 import dev.weir.node.cli.CommandContext;
-import dev.weir.node.cli.ExitStatus;
-import dev.weir.node.cli.Output;
-import dev.weir.node.cli.TextTable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.function.ToDoubleFunction;
+import java.util.Map;
 
 /**
  * Measures a node's goodput when its database is the bottleneck.
@@ -39,53 +39,33 @@ final class OverloadScenario implements BenchScenario {
    * @param retries share of the offered requests that reached the node or the database again
    * @param limit the concurrency limit at the end of the overload
    */
-  record Trial(Goodput during, Goodput settling, Goodput settled, double retries, double limit) {}
+  record Trial(Goodput during, Goodput settling, Goodput settled, double retries, double limit) {
 
-  /** A percentage that the adaptive limit must reach. */
-  private record Goal(String what, ToDoubleFunction<Trial> percent, Threshold target) {
-
-    boolean isMetBy(Trial trial) {
-      return target.isMetBy(percent.applyAsDouble(trial));
+    double percentOf(double peak) {
+      return 100 * during.perSecond() / peak;
     }
-  }
 
-  /**
-   * The results for both limits.
-   *
-   * @param peak highest goodput, in requests per second
-   */
-  record Result(double peak, Trial adaptive, Trial fixed) {
+    double settledPercent() {
+      return 100.0 * settled.good() / settled.offered();
+    }
 
-    private List<Goal> goals() {
+    List<Object> row(String name, double peak) {
       return List.of(
-          new Goal(
-              "goodput in overload, % of peak",
-              trial -> 100 * trial.during.perSecond() / peak, Threshold.atLeast(80)),
-          new Goal(
-              "goodput 10 s later, % of offered",
-              trial -> 100.0 * trial.settled.good() / trial.settled.offered(),
-              Threshold.atLeast(95)),
-          new Goal("retries, % of offered", trial -> 100 * trial.retries, Threshold.atMost(10)));
-    }
-
-    boolean isMet() {
-      return goals().stream().allMatch(goal -> goal.isMetBy(adaptive));
+          name, percentOf(peak), settledPercent(), 100 * retries, during.p99Millis(), limit);
     }
   }
 
   @Override
   public int run(CommandContext context, BenchOptions options) throws IOException {
-    Consumer<String> progress = BenchScenario.progress(context);
-    try (var region =
-        ThrottledDatabaseRegion.start(BenchScenario.directory(), context.ticker(), progress)) {
+    try (var region = new ThrottledDatabaseRegion(context, options)) {
+      region.throttle();
       double peak = peak(region);
-      progress.accept("peak goodput: %.0f/s".formatted(peak));
+      BenchScenario.progress(context).accept("peak goodput: %.0f/s".formatted(peak));
       Trial fixed = trial("fixed", region, peak);
       region.restartAdaptive();
       region.offer("warm-up", NORMAL_LOAD * peak, SETTLING);
-      Result result = new Result(peak, trial("adaptive", region, peak), fixed);
-      print(context.output(), result);
-      return result.isMet() ? ExitStatus.OK : ExitStatus.FAILED;
+      Trial adaptive = trial("adaptive", region, peak);
+      return BenchScenario.report(context, options, report(peak, adaptive, fixed));
     }
   }
 
@@ -115,30 +95,27 @@ final class OverloadScenario implements BenchScenario {
     return new Trial(during, settling, settled, (byClient + byNode) / (double) offered, limit);
   }
 
-  private static void print(Output output, Result result) {
-    if (output.isJson()) {
-      output.json(result);
-      return;
-    }
-    Trial adaptive = result.adaptive;
-    Trial fixed = result.fixed;
-    TextTable table =
-        TextTable.of("PEAK %.0f/S".formatted(result.peak), "ADAPTIVE", "FIXED", "TARGET", "MET");
-    for (Goal goal : result.goals()) {
-      table.row(
-          goal.what,
-          "%.1f".formatted(goal.percent.applyAsDouble(adaptive)),
-          "%.1f".formatted(goal.percent.applyAsDouble(fixed)),
-          goal.target,
-          BenchReport.met(goal.isMetBy(adaptive)));
-    }
-    table.row(
-        "p99 in overload, ms",
-        Math.round(adaptive.during.p99Millis()),
-        Math.round(fixed.during.p99Millis()),
-        "",
-        "");
-    table.row("limit in overload", Math.round(adaptive.limit), Math.round(fixed.limit), "", "");
-    table.print(output);
+  /** Only the adaptive limit has targets. {@code peak} is in requests per second. */
+  static BenchReport report(double peak, Trial adaptive, Trial fixed) {
+    String during = "goodput in overload, %% of the peak of %.0f/s".formatted(peak);
+    String later = "goodput 10 s later, % of offered";
+    List<MeasuredRatio> ratios =
+        List.of(
+            single("goodput", during, adaptive.percentOf(peak), Threshold.atLeast(80)),
+            single("settled", later, adaptive.settledPercent(), Threshold.atLeast(95)),
+            single("retries", "retries, % of offered", 100 * adaptive.retries, 10));
+    ResultTable sides =
+        new ResultTable(
+            "sides",
+            List.of(
+                "side",
+                "goodput_percent",
+                "settled_percent",
+                "retries_percent",
+                "p99_millis",
+                "limit"),
+            List.of(adaptive.row("adaptive", peak), fixed.row("fixed", peak)));
+    return new BenchReport("overload", ratios, List.of(sides), List.of())
+        .withDetails(Map.of("peak", peak, "adaptive", adaptive, "fixed", fixed));
   }
 }

@@ -55,14 +55,14 @@ final class ReadBurst {
       long queries,
       long retries) {}
 
-  private final CoalescingTestRegion region;
+  private final BenchRegion region;
   private final List<WeirClient> clients;
   private final Ticker ticker;
 
-  ReadBurst(CoalescingTestRegion region, List<WeirClient> clients, Ticker ticker) {
+  ReadBurst(BenchRegion region, List<WeirClient> clients) {
     this.region = region;
     this.clients = clients;
-    this.ticker = ticker;
+    this.ticker = region.ticker();
   }
 
   /**
@@ -96,12 +96,12 @@ final class ReadBurst {
     var _ = failures(send(WARMING_READS, request));
     Map<NodePlan, Long> queriesBefore = count(QUERIES);
     Map<NodePlan, Long> retriesBefore = count(RETRIES);
-    LongSupplier received = () -> CoalescingTestRegion.sum(region.nodes(), RECEIVED);
+    LongSupplier received = () -> BenchRegion.sum(region.nodes(), RECEIVED);
     long before = received.getAsLong();
     List<CompletableFuture<Page>> pages;
     AtomicLong cameIn = new AtomicLong();
     long taken;
-    try (var _ = region.freezeDatabase()) {
+    try (var _ = region.cluster().faults().freezeDatabase(region.plan())) {
       long end = ticker.nanos() + MAX_FREEZE_NANOS;
       pages = send(reads, request);
       Eventually.holdsWithin(

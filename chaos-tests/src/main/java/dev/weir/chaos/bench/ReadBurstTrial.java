@@ -1,12 +1,14 @@
 package dev.weir.chaos.bench;
 
+import static dev.weir.chaos.bench.report.MeasuredRatio.single;
+
 import dev.weir.chaos.bench.ReadBurst.Cost;
+import dev.weir.chaos.bench.report.MeasuredRatio;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.History;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Slice;
-import dev.weir.messages.Ticker;
 import dev.weir.topology.ChannelId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 
 /**
  * Counts the queries caused by many readers of one channel. The cases are 10,000 identical reads,
@@ -55,41 +56,37 @@ final class ReadBurstTrial implements AutoCloseable {
    */
   record Bursts(List<Cost> costs, int most) {
 
-    /** Returns the queries of the most expensive burst. */
-    long queries() {
-      return costs.stream().mapToLong(Cost::queries).max().orElse(0);
-    }
-
-    long failed() {
-      return costs.stream()
-          .flatMap(cost -> cost.failed().values().stream())
-          .mapToLong(Integer::longValue)
-          .sum();
-    }
-
-    /** Whether every burst arrived completely, succeeded and stayed within the limit. */
-    boolean isMet() {
-      return costs.stream()
-          .allMatch(cost ->
-              cost.failed().isEmpty() && cost.cameIn() >= cost.reads() && cost.queries() <= most);
+    /** Every burst must arrive completely, succeed and stay within the limit. */
+    List<MeasuredRatio> targets() {
+      Cost first = costs.getFirst();
+      String id = first.what().replace(' ', '_');
+      String label = "%d bursts of %d reads: ".formatted(costs.size(), first.reads());
+      double queries = costs.stream().mapToDouble(Cost::queries).max().orElseThrow();
+      double failed =
+          costs.stream()
+              .flatMap(cost -> cost.failed().values().stream())
+              .mapToDouble(Integer::doubleValue)
+              .sum();
+      double late =
+          costs.stream().mapToDouble(cost -> Math.max(0, cost.reads() - cost.cameIn())).sum();
+      return List.of(
+          single(id, label + "most queries of one", queries, most),
+          single(id + "_failed", label + "failed reads", failed, 0),
+          single(id + "_late", label + "reads that missed the freeze", late, 0));
     }
   }
 
-  private final CoalescingTestRegion region;
-  private final Ticker ticker;
-  private final Consumer<String> progress;
+  private final BenchRegion region;
   private final List<WeirClient> clients = new ArrayList<>();
   private final List<MessageId> ids = new ArrayList<>();
   private final ReadBurst burst;
 
-  ReadBurstTrial(CoalescingTestRegion region, Ticker ticker, Consumer<String> progress) {
+  ReadBurstTrial(BenchRegion region) {
     this.region = region;
-    this.ticker = ticker;
-    this.progress = progress;
     for (int i = 0; i < CLIENTS; i++) {
-      clients.add(CoalescingTestRegion.clientOf(region.nodes()));
+      clients.add(FlightsScenario.clientOf(region.nodes()));
     }
-    this.burst = new ReadBurst(region, clients, ticker);
+    this.burst = new ReadBurst(region, clients);
     for (int i = 0; i < MESSAGES; i++) {
       ids.add(clients.getFirst().channel(CHANNEL).append(1, "message " + i));
     }
@@ -115,11 +112,11 @@ final class ReadBurstTrial implements AutoCloseable {
                 ReadBurstTrial::newest,
                 () -> {
                   long lost = ReadBurst.queriesOf(owner) - before;
-                  region.kill(owner);
+                  region.cluster().faults().kill(owner.id());
                   awaitWaiting(region.nodes().stream().filter(n -> !n.equals(owner)).toList());
                   return lost;
                 })));
-    region.restart(owner);
+    region.cluster().start(region.plan(), owner);
     moving.add(logged(burst.fire("owner back", IDENTICAL, ReadBurstTrial::newest)));
     List<Cost> tail = new ArrayList<>();
 
@@ -134,9 +131,9 @@ final class ReadBurstTrial implements AutoCloseable {
 
   /** Waits briefly until the killed node's reads are waiting at the other nodes. */
   private void awaitWaiting(List<NodePlan> nodes) {
-    long end = ticker.nanos() + MAX_REROUTE_NANOS;
-    while (CoalescingTestRegion.sum(nodes, "weir_flight_waiters") < IDENTICAL
-        && ticker.nanos() < end) {
+    long end = region.ticker().nanos() + MAX_REROUTE_NANOS;
+    while (BenchRegion.sum(nodes, "weir_flight_waiters") < IDENTICAL
+        && region.ticker().nanos() < end) {
       LockSupport.parkNanos(PAUSE_NANOS);
     }
   }
@@ -169,7 +166,7 @@ final class ReadBurstTrial implements AutoCloseable {
   }
 
   private Cost logged(Cost cost) {
-    progress.accept(
+    String line =
         "%-12s %5d reads, %d received, failed %s, %d queries, %d retries"
             .formatted(
                 cost.what(),
@@ -177,7 +174,8 @@ final class ReadBurstTrial implements AutoCloseable {
                 cost.cameIn(),
                 cost.failed(),
                 cost.queries(),
-                cost.retries()));
+                cost.retries());
+    region.progress().accept(line);
     return cost;
   }
 

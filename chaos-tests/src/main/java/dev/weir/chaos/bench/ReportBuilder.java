@@ -81,7 +81,7 @@ final class ReportBuilder {
   BenchReport build() {
     List<ResultTable> all = new ArrayList<>(tables);
     all.addFirst(new ResultTable("sides", COLUMNS, sides));
-    return new BenchReport(scenario, ratios, withheld, all, warnings);
+    return new BenchReport(scenario, ratios, withheld, all, warnings, Map.of());
   }
 
   /** Returns the nodes' CPU time per answer. */

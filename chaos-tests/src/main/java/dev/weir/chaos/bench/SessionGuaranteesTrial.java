@@ -1,8 +1,14 @@
 package dev.weir.chaos.bench;
 
+import static dev.weir.chaos.bench.report.MeasuredRatio.single;
+
+import dev.weir.chaos.bench.report.MeasuredRatio;
+import dev.weir.chaos.bench.report.Threshold;
 import dev.weir.chaos.checker.CheckerSettings;
 import dev.weir.chaos.checker.Checkers;
 import dev.weir.chaos.checker.Verdict;
+import dev.weir.chaos.cluster.Eventually;
+import dev.weir.chaos.cluster.NodeMetrics;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.history.RecordedHistory;
 import dev.weir.chaos.workload.RegionalClient;
@@ -48,36 +54,42 @@ final class SessionGuaranteesTrial {
       Verdict.ReadCoverage seen,
       Map<String, Long> reads) {
 
-    private static final int PER_MILLE = 1_000;
+    private static final double PER_MILLE = 0.001;
 
-    /** Whether nothing was violated and the load was dense enough to reveal a violation. */
-    boolean isMet() {
-      return violated == 0
-          && failed * PER_MILLE <= operations
-          && seen.closeReads() * PER_MILLE >= operations
-          && seen.edits() * PER_MILLE >= operations
-          && seen.deletions() * PER_MILLE >= operations;
+    /** Nothing may be violated, and the load must be dense enough to reveal a violation. */
+    List<MeasuredRatio> targets() {
+      String label = "%d operations at %.0f/s: ".formatted(operations, perSecond);
+      double rarest =
+          (double) Math.min(seen.closeReads(), Math.min(seen.edits(), seen.deletions()));
+      return List.of(
+          single("sessions_violated", label + "violations", (double) violated, 0),
+          single(
+              "sessions_failed", label + "failed share", (double) failed / operations, PER_MILLE),
+          single(
+              "sessions_seen",
+              label + "least share of close reads, edits, deletions",
+              rarest / operations,
+              Threshold.atLeast(PER_MILLE)));
     }
   }
 
-  private final CoalescingTestRegion region;
-  private final Ticker ticker;
-  private final Consumer<String> progress;
+  private SessionGuaranteesTrial() {}
 
-  SessionGuaranteesTrial(CoalescingTestRegion region, Ticker ticker, Consumer<String> progress) {
-    this.region = region;
-    this.ticker = ticker;
-    this.progress = progress;
-  }
-
-  Result run(long operations) throws InterruptedException {
-    region.startIsolatedNode();
+  static Result run(BenchRegion region, NodePlan isolatedNode, long operations)
+      throws InterruptedException {
+    Ticker ticker = region.ticker();
+    Consumer<String> progress = region.progress();
+    region.startIsolated(isolatedNode, region.plan().settings());
+    Eventually.await(
+        "the isolated node to own all ranges",
+        () -> NodeMetrics.of(isolatedNode).owned() == 4_096,
+        ticker);
     List<NodePlan> all = new ArrayList<>(region.nodes());
-    all.add(region.isolatedNode());
+    all.add(isolatedNode);
     Map<String, Long> before = roles(all);
-    try (WeirClient one = CoalescingTestRegion.clientOf(region.nodes());
-        WeirClient other = CoalescingTestRegion.clientOf(region.nodes().reversed());
-        WeirClient isolated = CoalescingTestRegion.clientOf(List.of(region.isolatedNode()))) {
+    try (WeirClient one = FlightsScenario.clientOf(region.nodes());
+        WeirClient other = FlightsScenario.clientOf(region.nodes().reversed());
+        WeirClient isolated = FlightsScenario.clientOf(List.of(isolatedNode))) {
       SessionLoad load =
           new SessionLoad(
               List.of(
@@ -98,6 +110,7 @@ final class SessionGuaranteesTrial {
       verdict.violations().forEach(violation -> progress.accept(violation.toString()));
       load.examples()
           .forEach((code, message) -> progress.accept("the first " + code + ": " + message));
+      progress.accept("sessions saw %s, reads by role %s".formatted(verdict.seen(), reads));
       return new Result(
           history.size(),
           history.size() / seconds,
@@ -113,8 +126,7 @@ final class SessionGuaranteesTrial {
     for (Role role : Role.values()) {
       String name = role.name().toLowerCase(Locale.ROOT);
       reads.put(
-          name,
-          CoalescingTestRegion.sum(nodes, "weir_flight_reads_total{role=\"%s\"}".formatted(name)));
+          name, BenchRegion.sum(nodes, "weir_flight_reads_total{role=\"%s\"}".formatted(name)));
     }
     return reads;
   }

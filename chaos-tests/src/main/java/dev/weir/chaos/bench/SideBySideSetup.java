@@ -8,12 +8,8 @@ import dev.weir.chaos.bench.load.RequestSender;
 import dev.weir.chaos.bench.load.RoundPlan;
 import dev.weir.chaos.bench.report.ResultTable;
 import dev.weir.chaos.bench.rival.BareDriver;
-import dev.weir.chaos.cluster.ClientConfigs;
-import dev.weir.chaos.cluster.ClusterTuning;
-import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
-import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
@@ -21,10 +17,8 @@ import dev.weir.node.cli.CommandContext;
 import dev.weir.node.embedded.CassandraMember;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /**
  * One node and one database in separate processes, with a Weir client and a bare driver in this
@@ -39,8 +33,6 @@ final class SideBySideSetup implements AutoCloseable {
   static final String BARE = "bare driver";
   static final int PORT = 7_470;
   static final String DATABASE = "127.0.1.10";
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final ClientConfig.Limits LIMITS = new ClientConfig.Limits(20_000, 64 << 20, 3);
   private static final BareDriver.Format FORMAT = BareDriver.Format.TWO;
 
   /** The limits are high enough that the node accepts all callers on one connection. */
@@ -51,11 +43,9 @@ final class SideBySideSetup implements AutoCloseable {
           "limits.connection-in-flight", "20000",
           "limits.connections", "20000");
 
-  private final RegionPlan region = RegionUnderLoad.plan(1, PORT, DATABASE).with(SETTINGS);
   private final CommandContext context;
   private final BenchOptions options;
-  private final Consumer<String> progress;
-  private final LocalCluster cluster;
+  private final BenchRegion region;
   private final WeirClient client;
   private final BareDriver driver;
   private int fills;
@@ -64,15 +54,14 @@ final class SideBySideSetup implements AutoCloseable {
   SideBySideSetup(CommandContext context, BenchOptions options) throws IOException {
     this.context = context;
     this.options = options;
-    progress = BenchScenario.progress(context);
-    ClusterTuning tuning = ClusterTuning.FAST.withNodeJvm(options.nodeJvm());
-    cluster = LocalCluster.start(List.of(region), tuning, BenchScenario.directory(), progress);
+    RegionPlan plan = RegionUnderLoad.plan(1, PORT, DATABASE).with(SETTINGS);
+    region = BenchRegion.start(plan, context, options);
     try {
       client = connect();
       var database = new InetSocketAddress(DATABASE, CassandraMember.CQL_PORT);
-      driver = new BareDriver(database, region.region().name(), FORMAT);
+      driver = new BareDriver(database, plan.region().name(), FORMAT);
     } catch (RuntimeException e) {
-      cluster.close();
+      region.close();
       throw e;
     }
   }
@@ -88,15 +77,12 @@ final class SideBySideSetup implements AutoCloseable {
   /** Opens another client, with its own thread and connection. The caller closes it. Blocks. */
   WeirClient connect() {
     return WeirClient.connect(
-        ClientConfigs.of(region)
-            .withTimeout(TIMEOUT)
-            .withLimits(LIMITS)
-            .withCallbacks(Runnable::run));
+        BenchRegion.clientConfig(region.nodes()).withCallbacks(Runnable::run));
   }
 
   /** Stores the same messages in each of some new channels. Blocks. */
   FilledChannels fill(int channels, int messages) {
-    progress.accept("filling %d channels with %d messages".formatted(channels, messages));
+    region.progress().accept("filling %d channels with %d messages".formatted(channels, messages));
     var filled = new FilledChannels("bench-" + fills++, channels, messages, context.clock());
     filled.store(client, this::call);
     return filled;
@@ -111,7 +97,7 @@ final class SideBySideSetup implements AutoCloseable {
   }
 
   Call call() {
-    return Call.by(Deadline.in(TIMEOUT, context.ticker()));
+    return Call.by(Deadline.in(BenchRegion.TIMEOUT, context.ticker()));
   }
 
   NodePlan node() {
@@ -119,7 +105,7 @@ final class SideBySideSetup implements AutoCloseable {
   }
 
   long pid() {
-    return cluster.pid(node().id());
+    return region.cluster().pid(node().id());
   }
 
   /** Starts a report that names the storage format. */
@@ -132,9 +118,13 @@ final class SideBySideSetup implements AutoCloseable {
 
   /** Returns rounds by a scenario's plan, as far as the options leave it unchanged. */
   AlternatingRounds rounds(RoundPlan plan) {
-    CpuTime.Meter meter = new CpuTime.Meter(pid(), cluster.databasePid(region));
+    CpuTime.Meter meter = region.meter(region.nodes());
     return new AlternatingRounds(
-        options.plan(plan), _ -> meter, driver::databaseQueries, context.ticker(), progress);
+        options.plan(plan),
+        _ -> meter,
+        driver::databaseQueries,
+        context.ticker(),
+        region.progress());
   }
 
   /** Applies a load to the contenders in turns, and adds their rows to the report. Blocks. */
@@ -154,6 +144,6 @@ final class SideBySideSetup implements AutoCloseable {
   public void close() {
     client.close();
     driver.close();
-    cluster.close();
+    region.close();
   }
 }

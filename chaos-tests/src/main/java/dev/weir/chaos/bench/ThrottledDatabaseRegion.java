@@ -3,10 +3,7 @@ package dev.weir.chaos.bench;
 import dev.weir.chaos.bench.load.OpenLoopLoad;
 import dev.weir.chaos.bench.load.RequestSender;
 import dev.weir.chaos.bench.load.RoundResult;
-import dev.weir.chaos.cluster.ClientConfigs;
-import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.CpuQuota;
-import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.chaos.cluster.NodeMetrics;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
@@ -24,10 +21,10 @@ import dev.weir.messages.Page;
 import dev.weir.messages.Slice;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
+import dev.weir.node.cli.CommandContext;
 import dev.weir.topology.ChannelId;
-import java.nio.file.Path;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -52,7 +49,6 @@ final class ThrottledDatabaseRegion implements AutoCloseable {
   private static final double WARM_RATE = 1_500;
   private static final Duration WARMING = Duration.ofSeconds(20);
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
-  private static final Duration FILL_TIMEOUT = Duration.ofSeconds(30);
   private static final ClientConfig.Limits LIMITS = new ClientConfig.Limits(100_000, 256 << 20, 3);
   private static final Map<String, String> ADAPTIVE =
       Map.of("limits.connection-in-flight", "65536");
@@ -89,37 +85,34 @@ final class ThrottledDatabaseRegion implements AutoCloseable {
     }
   }
 
-  private final RegionPlan plan = RegionUnderLoad.plan(1, BASE_PORT, DATABASE).with(FIXED);
-  private final LocalCluster cluster;
+  private final BenchRegion region;
   private final Ticker ticker;
-  private final Consumer<String> progress;
   private WeirClient client;
   private int nextChannel;
   private Optional<CpuQuota> quota = Optional.empty();
 
-  private ThrottledDatabaseRegion(Path directory, Ticker ticker, Consumer<String> progress) {
-    this.ticker = ticker;
-    this.cluster = LocalCluster.start(List.of(plan), ClusterTuning.FAST, directory, progress);
-    this.client = connect();
-    this.progress = progress;
-  }
-
-  /** Starts, fills and warms the region, then throttles the database. Blocks for about a minute. */
-  static ThrottledDatabaseRegion start(Path directory, Ticker ticker, Consumer<String> progress) {
-    ThrottledDatabaseRegion region = new ThrottledDatabaseRegion(directory, ticker, progress);
+  /** Starts the database, the node and a client. Blocks until they are ready. */
+  ThrottledDatabaseRegion(CommandContext context, BenchOptions options) throws IOException {
+    RegionPlan plan = RegionUnderLoad.plan(1, BASE_PORT, DATABASE).with(FIXED);
+    region = BenchRegion.start(plan, context, options);
+    ticker = region.ticker();
     try {
-      progress.accept("filling %d channels".formatted(CHANNELS));
-      RequestSender fill = n -> region.client.appendAll(messages(n), region.client.call());
-      fill.sendAll(CHANNELS, CONCURRENCY);
-      region.offer("warm-up", WARM_RATE, WARMING);
-      progress.accept("the database gets %.0f %% of a processor".formatted(100 * DATABASE_SHARE));
-      region.quota =
-          Optional.of(region.cluster.faults().limitDatabase(region.plan, DATABASE_SHARE));
-      return region;
+      client = connect();
     } catch (RuntimeException e) {
       region.close();
       throw e;
     }
+  }
+
+  /** Fills and warms the database, then throttles it. Blocks for about a minute. */
+  void throttle() {
+    Consumer<String> progress = region.progress();
+    progress.accept("filling %d channels".formatted(CHANNELS));
+    RequestSender fill = n -> client.appendAll(messages(n), client.call());
+    fill.sendAll(CHANNELS, CONCURRENCY);
+    offer("warm-up", WARM_RATE, WARMING);
+    progress.accept("the database gets %.0f %% of a processor".formatted(100 * DATABASE_SHARE));
+    quota = Optional.of(region.cluster().faults().limitDatabase(region.plan(), DATABASE_SHARE));
   }
 
   /** Reads the channels in turn, so that no reads coalesce. Blocks until all have ended. */
@@ -144,7 +137,7 @@ final class ThrottledDatabaseRegion implements AutoCloseable {
             result.errors() - refused.sum(),
             Math.max(time.toNanos(), lastSent.get() - begun) / 1e9,
             result.latencies().millis(99));
-    progress.accept("%-20s %s".formatted(what, goodput));
+    region.progress().accept("%-20s %s".formatted(what, goodput));
     return goodput;
   }
 
@@ -169,7 +162,7 @@ final class ThrottledDatabaseRegion implements AutoCloseable {
   /** Restarts the node with the adaptive limit and blocks until it is ready. */
   void restartAdaptive() {
     client.close();
-    cluster.faults().restart(plan.with(ADAPTIVE), node());
+    region.cluster().faults().restart(region.plan().with(ADAPTIVE), node());
     client = connect();
   }
 
@@ -191,12 +184,12 @@ final class ThrottledDatabaseRegion implements AutoCloseable {
   }
 
   private NodePlan node() {
-    return plan.nodes().getFirst();
+    return region.nodes().getFirst();
   }
 
   private WeirClient connect() {
     WeirClient connected =
-        WeirClient.connect(ClientConfigs.of(plan).withTimeout(FILL_TIMEOUT).withLimits(LIMITS));
+        WeirClient.connect(BenchRegion.clientConfig(region.nodes()).withLimits(LIMITS));
     connected.setReadSharing(false); // The node must get the whole load.
     return connected;
   }
@@ -217,6 +210,6 @@ final class ThrottledDatabaseRegion implements AutoCloseable {
   public void close() {
     client.close();
     quota.ifPresent(CpuQuota::close);
-    cluster.close();
+    region.close();
   }
 }

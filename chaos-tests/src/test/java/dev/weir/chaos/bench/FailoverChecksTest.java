@@ -54,6 +54,7 @@ class FailoverChecksTest {
     assertThat(result().bars()).hasSize(1);
     assertThat(result().isValid()).isEqualTo(valid);
     assertThat(result().isMet()).isEqualTo(met);
+    assertThat(FailoverScenario.report(List.of(result())).exitStatus()).isEqualTo(met ? 0 : 1);
   }
 
   @Test
@@ -82,6 +83,7 @@ class FailoverChecksTest {
                 {"scenario": "LINK_CUT", "invalid": [], "bars": [], "notes": [], "moves": [],
                  "timeline": {"seconds": []}, "valid": true, "met": false}
                 """));
+    assertThat(FailoverScenario.report(List.of(result())).exitStatus()).isOne();
     var second = new OperationTimeline.Second(0, 0, OperationStats.of(List.of()));
     assertThat(json.writeValueAsString(second)).contains("\"stretch\":{\"answered\":0");
   }

@@ -3,6 +3,8 @@ package dev.weir.chaos.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.chaos.bench.ReadBurstTrial.Bursts;
+import dev.weir.chaos.bench.report.BenchReport;
+import dev.weir.chaos.bench.report.MeasuredRatio;
 import dev.weir.chaos.checker.Verdict.ReadCoverage;
 import dev.weir.messages.ErrorCode;
 import java.util.List;
@@ -16,17 +18,17 @@ class FlightsBarsTest {
 
   @Test
   void burst_mustBeFullyAnswered_withFewQueries() {
-    assertThat(burst(10, Map.of(), 3).isMet()).isTrue();
-    assertThat(burst(10, Map.of(), 4).isMet()).isFalse();
-    assertThat(burst(9, Map.of(), 3).isMet()).isFalse();
-    assertThat(burst(10, Map.of(ErrorCode.OVERLOADED, 1), 3).isMet()).isFalse();
+    assertThat(isMet(burst(10, Map.of(), 3).targets())).isTrue();
+    assertThat(isMet(burst(10, Map.of(), 4).targets())).isFalse();
+    assertThat(isMet(burst(9, Map.of(), 3).targets())).isFalse();
+    assertThat(isMet(burst(10, Map.of(ErrorCode.OVERLOADED, 1), 3).targets())).isFalse();
   }
 
   @Test
   void storm_mayDoubleTheBaseline() {
-    assertThat(storm(10, 30, 20, 0.001).isMet()).isTrue();
-    assertThat(storm(10, 31, 20, 0).isMet()).isFalse();
-    assertThat(storm(10, 10, 10, 0.002).isMet()).isFalse();
+    assertThat(isMet(storm(10, 30, 20, 0.001).targets())).isTrue();
+    assertThat(isMet(storm(10, 31, 20, 0).targets())).isFalse();
+    assertThat(isMet(storm(10, 10, 10, 0.002).targets())).isFalse();
   }
 
   @Test
@@ -34,19 +36,43 @@ class FlightsBarsTest {
     var calm = storm(10, 10, 10, 0);
     var slow = storm(10, 30, 10, 0);
     var failing = storm(10, 50, 10, 0.01);
-    assertThat(HotChannelIsolationTrial.Result.of(List.of(slow, calm, slow)).isMet()).isFalse();
-    assertThat(HotChannelIsolationTrial.Result.of(List.of(calm, slow, calm)).isMet()).isTrue();
-    assertThat(HotChannelIsolationTrial.Result.of(List.of(calm, calm, failing)).isMet()).isFalse();
+    assertThat(isMet(HotChannelIsolationTrial.Result.of(List.of(slow, calm, slow)).targets()))
+        .isFalse();
+    assertThat(isMet(HotChannelIsolationTrial.Result.of(List.of(calm, slow, calm)).targets()))
+        .isTrue();
+    assertThat(isMet(HotChannelIsolationTrial.Result.of(List.of(calm, calm, failing)).targets()))
+        .isFalse();
   }
 
   @Test
   void sessions_mustBeChecked_withoutViolations() {
-    assertThat(sessions(0, 0, ENOUGH).isMet()).isTrue();
-    assertThat(sessions(1, 0, ENOUGH).isMet()).isFalse();
-    assertThat(sessions(0, 2, ENOUGH).isMet()).isFalse();
-    assertThat(sessions(0, 0, new ReadCoverage(700, 700, 0, 10, 10, 0, 0)).isMet()).isFalse();
-    assertThat(sessions(0, 0, new ReadCoverage(700, 700, 10, 0, 10, 0, 0)).isMet()).isFalse();
-    assertThat(sessions(0, 0, new ReadCoverage(700, 700, 10, 10, 0, 0, 0)).isMet()).isFalse();
+    assertThat(isMet(sessions(0, 0, ENOUGH).targets())).isTrue();
+    assertThat(isMet(sessions(1, 0, ENOUGH).targets())).isFalse();
+    assertThat(isMet(sessions(0, 1, ENOUGH).targets())).isTrue();
+    assertThat(isMet(sessions(0, 2, ENOUGH).targets())).isFalse();
+    assertThat(isMet(sessions(0, 0, new ReadCoverage(700, 700, 0, 10, 10, 0, 0)).targets()))
+        .isFalse();
+    assertThat(isMet(sessions(0, 0, new ReadCoverage(700, 700, 10, 0, 10, 0, 0)).targets()))
+        .isFalse();
+    assertThat(isMet(sessions(0, 0, new ReadCoverage(700, 700, 10, 10, 0, 0, 0)).targets()))
+        .isFalse();
+  }
+
+  @Test
+  void report_judgesAllThreeTrials_andKeepsTheirFields() {
+    BenchReport report =
+        FlightsScenario.report(
+            List.of(burst(10, Map.of(), 4)), storm(10, 31, 20, 0), sessions(1, 0, ENOUGH));
+
+    assertThat(report.ratios())
+        .filteredOn(each -> each.verdict() == MeasuredRatio.Verdict.MISSED)
+        .extracting(MeasuredRatio::id)
+        .containsExactly("some", "storm_p99", "sessions_violated");
+    assertThat(report.details()).containsOnlyKeys("bursts", "storm", "sessions");
+  }
+
+  private static boolean isMet(List<MeasuredRatio> targets) {
+    return targets.stream().allMatch(each -> each.verdict() == MeasuredRatio.Verdict.MET);
   }
 
   private static Bursts burst(long cameIn, Map<ErrorCode, Integer> failed, long queries) {

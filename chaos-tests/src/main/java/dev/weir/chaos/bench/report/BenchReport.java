@@ -6,9 +6,11 @@ import dev.weir.node.cli.TextTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -16,19 +18,22 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * @param withheld ids of the ratios without a figure, because a side did not carry the load
  * @param warnings conditions that may have distorted the results
+ * @param details further JSON fields, which the tables leave out
  */
 public record BenchReport(
     String scenario,
     List<MeasuredRatio> ratios,
     List<String> withheld,
     List<ResultTable> figures,
-    List<String> warnings) {
+    List<String> warnings,
+    Map<String, Object> details) {
 
   public BenchReport {
     ratios = List.copyOf(ratios);
     withheld = List.copyOf(withheld);
     figures = List.copyOf(figures);
     warnings = List.copyOf(warnings);
+    details = Collections.unmodifiableMap(new TreeMap<>(details));
   }
 
   public BenchReport(
@@ -36,7 +41,11 @@ public record BenchReport(
       List<MeasuredRatio> ratios,
       List<ResultTable> figures,
       List<String> warnings) {
-    this(scenario, ratios, List.of(), figures, warnings);
+    this(scenario, ratios, List.of(), figures, warnings, Map.of());
+  }
+
+  public BenchReport withDetails(Map<String, Object> fields) {
+    return new BenchReport(scenario, ratios, withheld, figures, warnings, fields);
   }
 
   /** Returns 1 if an estimate misses its target, or a ratio has no figure. */
@@ -81,6 +90,7 @@ public record BenchReport(
     json.put("ratios", byId);
     json.put("withheld", withheld);
     figures.forEach(each -> json.put(each.name(), each.json()));
+    json.putAll(details);
     json.put("warnings", warnings);
     return json;
   }
@@ -103,10 +113,5 @@ public record BenchReport(
           ratio.verdict());
     }
     return table;
-  }
-
-  /** Returns the word for a table's MET column. */
-  public static String met(boolean met) {
-    return met ? "met" : "missed";
   }
 }

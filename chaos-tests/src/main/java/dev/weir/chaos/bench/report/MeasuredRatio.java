@@ -79,10 +79,15 @@ public record MeasuredRatio(
         target);
   }
 
-  /** Wraps a value that is measured once and has an upper bound. It is judged as it stands. */
-  public static MeasuredRatio single(String id, String meaning, double value, double max) {
+  /** Wraps a value that is measured once. It is judged as it stands. */
+  public static MeasuredRatio single(String id, String meaning, double value, Threshold target) {
     Optional<Interval> point = Optional.of(new Interval(value, value));
-    return new MeasuredRatio(id, meaning, List.of(value), value, point, Threshold.atMost(max));
+    return new MeasuredRatio(id, meaning, List.of(value), value, point, target);
+  }
+
+  /** Wraps a value that is measured once and has an upper bound. */
+  public static MeasuredRatio single(String id, String meaning, double value, double max) {
+    return single(id, meaning, value, Threshold.atMost(max));
   }
 
   private static List<Integer> rounds(String id, List<?> weir, List<?> rival) {

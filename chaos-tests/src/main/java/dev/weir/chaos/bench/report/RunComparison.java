@@ -126,11 +126,15 @@ public record RunComparison(String scenario, List<Change> changes) {
             ResultTable.text(change.after()),
             "%.2f".formatted(change.times()),
             change.apart() ? "yes" : "no",
-            BenchReport.met(change.metBefore()) + " → " + BenchReport.met(change.metAfter()));
+            met(change.metBefore()) + " → " + met(change.metAfter()));
       }
       table.print(output);
     }
     return changes.stream().anyMatch(Change::isLost) ? ExitStatus.FAILED : ExitStatus.OK;
+  }
+
+  private static String met(boolean met) {
+    return met ? "met" : "missed";
   }
 
   Map<String, Object> json() {
