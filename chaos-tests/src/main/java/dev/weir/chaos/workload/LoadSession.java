@@ -28,6 +28,7 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
+import dev.weir.messages.Served;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
 import java.util.HashMap;
@@ -66,10 +67,11 @@ final class LoadSession {
   private final OwnMessages own;
   private final LatestWrites latest;
 
-  /** Null between operations. */
-  private final AtomicReference<@Nullable PendingOperation> pending = new AtomicReference<>();
+  private final OperationSlot pending = new OperationSlot();
 
-  private final OverlappingRead overlappingRead;
+  /** A read that overlaps the session's next operations, whose answers may overtake it. */
+  private final OperationSlot overlappingRead = new OperationSlot();
+
   private final Map<Integer, List<Message>> lastSeen = new HashMap<>();
 
   /** Volatile because other sessions read it for a hand-over. */
@@ -90,7 +92,6 @@ final class LoadSession {
     this.random = random;
     this.own = new OwnMessages(random, load::orderingDefects);
     this.latest = new LatestWrites(random);
-    this.overlappingRead = new OverlappingRead(load);
     this.current = new CurrentSession(number, home, load.homes().get(home).client().session());
   }
 
@@ -170,7 +171,7 @@ final class LoadSession {
     int home = current.home();
     long shown = load.newestShown(home);
     PendingOperation naming =
-        begin(
+        pending.begin(
             Action.Read.UNANSWERED,
             started,
             terms(ReadLevel.SESSION, Durability.REGION),
@@ -182,8 +183,8 @@ final class LoadSession {
               if (failure == null) {
                 load.generated(home, id, shown);
                 appendAs(id, started);
-              } else {
-                failed(naming, Outcome.FAILED, WeirException.of(failure));
+              } else if (pending.failed(naming, Outcome.FAILED, WeirException.of(failure))) {
+                load.scheduleAfterFailure(this);
               }
             });
   }
@@ -273,8 +274,20 @@ final class LoadSession {
   private void startOverlappingRead() {
     RequestOptions terms = readTerms();
     Call call = client().call().at(terms.level());
-    overlappingRead.begin(
-        current.number(), current.session(), channel, pageOf(Slice.newest()), call, terms);
+    History history = pageOf(Slice.newest());
+    PendingOperation begun =
+        overlappingRead.begin(Action.Read.UNANSWERED, load.nanos(), terms, call);
+    var _ =
+        current
+            .session()
+            .handle(history, call)
+            .whenComplete((served, failure) -> {
+              if (failure == null) {
+                overlappingRead.answered(begun, read(history, served.answer()), served);
+              } else {
+                overlappingRead.failed(begun, WeirException.of(failure));
+              }
+            });
   }
 
   private void page(Slice slice) {
@@ -295,7 +308,7 @@ final class LoadSession {
   }
 
   /** Converts a page to its recorded form. */
-  static Action read(History asked, Page page) {
+  private static Action read(History asked, Page page) {
     return new Action.Read(CoveredIdRange.of(asked, page), seenMessages(page.messages()));
   }
 
@@ -322,7 +335,7 @@ final class LoadSession {
       RequestOptions terms,
       Function<A, Action> answered) {
     Call call = client().call().at(terms.level());
-    PendingOperation begun = begin(unanswered, startedNanos, terms, call);
+    PendingOperation begun = pending.begin(unanswered, startedNanos, terms, call);
     current
         .session()
         .handle(
@@ -332,44 +345,19 @@ final class LoadSession {
                 : call)
         .whenComplete((served, failure) -> {
           if (failure == null) {
-            answered(begun, answered.apply(served.answer()), ResponseMetadata.of(served.receipt()));
-          } else {
-            WeirException reason = WeirException.of(failure);
-            failed(begun, SessionLoad.outcome(reason.code()), reason);
+            if (pending.answered(begun, answered.apply(served.answer()), served)) {
+              load.scheduleNext(this);
+            }
+          } else if (pending.failed(begun, WeirException.of(failure))) {
+            load.scheduleAfterFailure(this);
           }
         });
-  }
-
-  private PendingOperation begin(
-      Action unanswered, long startedNanos, RequestOptions terms, Call call) {
-    RequestOptions within = terms.within(call.deadline().atNanos() - startedNanos);
-    PendingOperation begun =
-        new PendingOperation(current.number(), channel, unanswered, startedNanos, within);
-    pending.set(begun);
-    return begun;
-  }
-
-  private void answered(PendingOperation begun, Action action, ResponseMetadata metadata) {
-    if (pending.compareAndSet(begun, null)) {
-      load.record(begun.answered(action, load.nanos(), metadata));
-      load.scheduleNext(this);
-    }
-  }
-
-  private void failed(PendingOperation begun, Outcome outcome, WeirException reason) {
-    if (pending.compareAndSet(begun, null)) {
-      load.failed(reason);
-      load.record(begun.unanswered(outcome, load.nanos(), ResponseMetadata.failed(reason.code())));
-      load.scheduleAfterFailure(this);
-    }
   }
 
   /** Records pending operations as having no outcome, and ignores their results. Thread-safe. */
   void abandon() {
     overlappingRead.abandon();
-    PendingOperation begun = pending.getAndSet(null);
-    if (begun != null) {
-      load.record(begun.unanswered(Outcome.NONE, load.nanos(), ResponseMetadata.NOTHING));
+    if (pending.abandon()) {
       load.sessionEnded();
     }
   }
@@ -392,5 +380,55 @@ final class LoadSession {
 
   private WeirClient client() {
     return load.homes().get(current.home()).client();
+  }
+
+  /**
+   * Holds at most one running operation, and records its end once. The methods that end it return
+   * false if it has ended already. Thread-safe.
+   */
+  private final class OperationSlot {
+
+    private final AtomicReference<@Nullable PendingOperation> running = new AtomicReference<>();
+
+    boolean isPending() {
+      return running.get() != null;
+    }
+
+    PendingOperation begin(Action unanswered, long startedNanos, RequestOptions terms, Call call) {
+      RequestOptions within = terms.within(call.deadline().atNanos() - startedNanos);
+      PendingOperation begun =
+          new PendingOperation(current.number(), channel, unanswered, startedNanos, within);
+      running.set(begun);
+      return begun;
+    }
+
+    boolean answered(PendingOperation begun, Action action, Served<?> served) {
+      if (!running.compareAndSet(begun, null)) {
+        return false;
+      }
+      load.record(begun.answered(action, load.nanos(), ResponseMetadata.of(served.receipt())));
+      return true;
+    }
+
+    boolean failed(PendingOperation begun, WeirException reason) {
+      return failed(begun, SessionLoad.outcome(reason.code()), reason);
+    }
+
+    boolean failed(PendingOperation begun, Outcome outcome, WeirException reason) {
+      if (!running.compareAndSet(begun, null)) {
+        return false;
+      }
+      load.failed(reason);
+      load.record(begun.unanswered(outcome, load.nanos(), ResponseMetadata.failed(reason.code())));
+      return true;
+    }
+
+    boolean abandon() {
+      PendingOperation begun = running.getAndSet(null);
+      if (begun != null) {
+        load.record(begun.unanswered(Outcome.NONE, load.nanos(), ResponseMetadata.NOTHING));
+      }
+      return begun != null;
+    }
   }
 }

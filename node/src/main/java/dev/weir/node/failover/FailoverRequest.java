@@ -10,6 +10,7 @@ import dev.weir.node.failover.Failover.FailoverContext;
 import dev.weir.node.failover.GuardedRegion.AdmissionResult;
 import dev.weir.node.failover.GuardedRegion.AttemptOutcome;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -41,8 +42,6 @@ final class FailoverRequest<A extends Answer> extends CompletableFuture<Served<A
   /** Oldest first. This field and those below are guarded by this. */
   private final List<RegionAttempt> attempts = new ArrayList<>(2);
 
-  private final RegionCandidates candidates;
-
   /** A degraded answer from a remote region. */
   private @Nullable Served<A> held;
 
@@ -68,7 +67,6 @@ final class FailoverRequest<A extends Answer> extends CompletableFuture<Served<A
     this.call = call;
     this.traits = traits;
     this.context = context;
-    this.candidates = new RegionCandidates(context, traits, attempts);
   }
 
   /** Avoids the identity hash, so that iteration order is the same in every simulator replay. */
@@ -168,7 +166,7 @@ final class FailoverRequest<A extends Answer> extends CompletableFuture<Served<A
 
   private Runnable firstRemote(long now, boolean channelOpen) {
     boolean full = false;
-    for (GuardedRemoteRegion remote : candidates.remotesByPreference()) {
+    for (GuardedRemoteRegion remote : remotesByPreference()) {
       AdmissionResult admission = remote.tryAcquire(traits);
       if (admission == AdmissionResult.ADMITTED) {
         return tryRegion(remote, now, false, false);
@@ -186,7 +184,7 @@ final class FailoverRequest<A extends Answer> extends CompletableFuture<Served<A
 
   /** All breakers are open: uses the first region that still answers, preferring the local one. */
   private Runnable tryLastResort(long now) {
-    Optional<GuardedRemoteRegion> remote = candidates.acquireRemoteAsLastResort();
+    Optional<GuardedRemoteRegion> remote = acquireRemoteAsLastResort();
     if (remote.isPresent()) {
       return tryRegion(remote.get(), now, false, false);
     }
@@ -204,12 +202,12 @@ final class FailoverRequest<A extends Answer> extends CompletableFuture<Served<A
       noFailover |= !attempt.hedge;
       invalidRequest |= !attempt.hedge && FailoverErrors.isOfRequest(failure);
     }
-    return candidates.isAwaiting() ? WAIT : retryOrFinish(now);
+    return isAwaiting() ? WAIT : retryOrFinish(now);
   }
 
   private Runnable succeeded(RegionAttempt attempt, Served<A> served) {
     boolean mayLack = served.receipt().degraded().isPresent() && !attempt.isLocal();
-    if (mayLack && candidates.isAwaiting()) {
+    if (mayLack && isAwaiting()) {
       held = served;
       return WAIT;
     }
@@ -230,7 +228,7 @@ final class FailoverRequest<A extends Answer> extends CompletableFuture<Served<A
     for (RegionAttempt attempt : attempts) {
       stopAwaiting(attempt, now);
     }
-    return candidates.isAwaiting() ? hedge(now) : retryOrFinish(now);
+    return isAwaiting() ? hedge(now) : retryOrFinish(now);
   }
 
   private void stopAwaiting(RegionAttempt attempt, long now) {
@@ -240,8 +238,7 @@ final class FailoverRequest<A extends Answer> extends CompletableFuture<Served<A
     if (attempt.isLocal()) {
       boolean failedOver = context.local().isFailedOver() && !attempt.lastResort;
       boolean late = attempt.isLate(now, context.local().limitNanos());
-      if ((failedOver || (late && !traits.allRegions()))
-          && (held != null || candidates.hasOther(attempt))) {
+      if ((failedOver || (late && !traits.allRegions())) && (held != null || hasOther(attempt))) {
         attempt.awaited = false;
         attempt.recordOutcome(
             traits,
@@ -251,7 +248,7 @@ final class FailoverRequest<A extends Answer> extends CompletableFuture<Served<A
       }
     } else if (attempt.isLate(now, context.settings().remoteLimit().toNanos())) {
       attempt.recordOutcome(traits, AttemptOutcome.FAILED, now, "no answer in time");
-      attempt.awaited = held == null && !candidates.hasOther(attempt);
+      attempt.awaited = held == null && !hasOther(attempt);
     }
   }
 
@@ -268,7 +265,7 @@ final class FailoverRequest<A extends Answer> extends CompletableFuture<Served<A
         || !only.isLate(now, context.local().hedgeAfterNanos())) {
       return WAIT;
     }
-    Optional<GuardedRemoteRegion> remote = candidates.acquireRemote();
+    Optional<GuardedRemoteRegion> remote = acquireRemote();
     if (remote.isEmpty()) {
       return WAIT;
     }
@@ -316,17 +313,16 @@ final class FailoverRequest<A extends Answer> extends CompletableFuture<Served<A
   }
 
   private Optional<RegionAttempt> next(long now) {
-    Optional<? extends GuardedRegion> target =
-        candidates.mayTryRemotes() ? candidates.acquireRemote() : Optional.empty();
+    Optional<? extends GuardedRegion> target = mayTryRemotes() ? acquireRemote() : Optional.empty();
     if (target.isEmpty()) {
-      target = candidates.acquireLocal();
+      target = acquireLocal();
     }
     boolean lastResort = target.isEmpty();
     if (lastResort) {
-      target = candidates.acquireLocalAsLastResort();
+      target = acquireLocalAsLastResort();
     }
     if (target.isEmpty()) {
-      target = candidates.acquireRemoteAsLastResort();
+      target = acquireRemoteAsLastResort();
       lastResort = false;
     }
     if (target.isEmpty()) {
@@ -339,6 +335,113 @@ final class FailoverRequest<A extends Answer> extends CompletableFuture<Served<A
     }
     context.events().retried(target.get().region());
     return Optional.of(attempt(target.get(), now, false, lastResort));
+  }
+
+  /** Whether an outstanding attempt is still worth waiting for. */
+  private boolean isAwaiting() {
+    for (RegionAttempt attempt : attempts) {
+      if (attempt.outstanding && attempt.awaited) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Whether another attempt is running or could start. */
+  private boolean hasOther(RegionAttempt attempt) {
+    for (RegionAttempt other : attempts) {
+      if (!other.equals(attempt) && other.outstanding && other.awaited) {
+        return true;
+      }
+    }
+    return (mayTryRemotes() && hasUsableRemote())
+        || (!wasTried(context.local()) && context.local().isUsable());
+  }
+
+  private boolean hasUsableRemote() {
+    for (GuardedRemoteRegion remote : context.remotes()) {
+      if (!wasTried(remote) && remote.isUsable()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * A request that needs all regions gains nothing from failover, unless the local breaker is open.
+   */
+  private boolean mayTryRemotes() {
+    return !traits.regional() && (!traits.allRegions() || context.local().isFailedOver());
+  }
+
+  private boolean wasTried(GuardedRegion target) {
+    for (RegionAttempt attempt : attempts) {
+      if (attempt.target.equals(target)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** In configured order, except that regions as slow as the local one come last. */
+  private List<GuardedRemoteRegion> remotesByPreference() {
+    return context.remotes().stream()
+        .sorted(Comparator.comparing(GuardedRemoteRegion::isPassedOver))
+        .toList();
+  }
+
+  /** Acquires the first untried remote region that admits the request. */
+  private Optional<GuardedRemoteRegion> acquireRemote() {
+    for (GuardedRemoteRegion remote : remotesByPreference()) {
+      if (!wasTried(remote)
+          && remote.isUsable()
+          && remote.tryAcquire(traits) == AdmissionResult.ADMITTED) {
+        return Optional.of(remote);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Acquires the local region if untried. A read whose only attempt failed may retry there. */
+  private Optional<GuardedLocalRegion> acquireLocal() {
+    GuardedLocalRegion local = context.local();
+    boolean again = traits.read() && attempts.size() == 1 && !attempts.getFirst().outstanding;
+    return (again || !wasTried(local))
+            && local.isUsable()
+            && local.tryAcquire(traits) == AdmissionResult.ADMITTED
+        ? Optional.of(local)
+        : Optional.empty();
+  }
+
+  /** Acquires the untried local region despite its open breaker, if its database still answers. */
+  private Optional<GuardedLocalRegion> acquireLocalAsLastResort() {
+    GuardedLocalRegion local = context.local();
+    return !wasTried(local)
+            && local.mayBeLastResort()
+            && local.acquireAsLastResort(traits) == AdmissionResult.ADMITTED
+        ? Optional.of(local)
+        : Optional.empty();
+  }
+
+  /** The same for a remote region, if the local region is no last resort. */
+  private Optional<GuardedRemoteRegion> acquireRemoteAsLastResort() {
+    boolean mayTry = mayTryRemotes() && !context.local().mayBeLastResort();
+    for (GuardedRemoteRegion remote : context.remotes()) {
+      if (mayTry && !wasTried(remote) && remote.acquireAsLastResort()) {
+        return Optional.of(remote);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Whether another region could be tried after this one. */
+  private boolean hasFallbackAfter(GuardedRegion target) {
+    for (GuardedRemoteRegion remote : context.remotes()) {
+      if (!remote.equals(target) && !wasTried(remote) && remote.isUsable()) {
+        return true;
+      }
+    }
+    return !wasTried(context.local()) && context.local().isUsable();
   }
 
   private void releaseUnused(GuardedRegion target) {
@@ -360,8 +463,7 @@ final class FailoverRequest<A extends Answer> extends CompletableFuture<Served<A
     Call sent = call;
     if (target instanceof GuardedRemoteRegion) {
       long limit = now + context.settings().remoteLimit().toNanos();
-      boolean bounded =
-          call.deadline().atNanos() - limit > 0 && candidates.hasFallbackAfter(target);
+      boolean bounded = call.deadline().atNanos() - limit > 0 && hasFallbackAfter(target);
       sent = bounded ? call.stay().within(new Deadline(limit)) : call.stay();
     }
     RegionAttempt attempt = new RegionAttempt(target, sent, now, hedge, lastResort);
