@@ -5,7 +5,6 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -40,12 +39,22 @@ final class CqlProxy implements AutoCloseable {
   static CqlProxy start(InetSocketAddress database, Supplier<CqlFilter> filters) {
     try (DatagramSocket routeProbe = new DatagramSocket()) {
       routeProbe.connect(database);
-      InetAddress here = routeProbe.getLocalAddress();
-      CqlProxy proxy = new CqlProxy(database, new ServerSocket(0, 0, here), filters);
+      return start(new InetSocketAddress(routeProbe.getLocalAddress(), 0), database, filters);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot find a route to " + database, e);
+    }
+  }
+
+  /** Listens on the given address. Port 0 picks a free port. */
+  static CqlProxy start(
+      InetSocketAddress listen, InetSocketAddress database, Supplier<CqlFilter> filters) {
+    try {
+      ServerSocket listener = new ServerSocket(listen.getPort(), 0, listen.getAddress());
+      CqlProxy proxy = new CqlProxy(database, listener, filters);
       Thread.ofVirtual().name("cql-proxy").start(proxy::listen);
       return proxy;
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot start a proxy for " + database, e);
+      throw new UncheckedIOException("cannot listen on %s for %s".formatted(listen, database), e);
     }
   }
 

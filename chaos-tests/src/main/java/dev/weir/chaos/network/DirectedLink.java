@@ -57,7 +57,7 @@ final class DirectedLink {
     return new PacketCounts(packets.sum(), bytes.sum(), counts);
   }
 
-  /** Transmits a packet. The buffer may be modified but is not retained. */
+  /** Transmits a packet. The buffer is not retained. */
   void transmit(ByteBuffer packet) {
     LinkConditions now = link;
     packets.increment();
@@ -69,9 +69,6 @@ final class DirectedLink {
     if (happens(now.loss())) {
       count(PacketFault.LOST);
       return;
-    }
-    if (happens(now.corrupt()) && PacketCorruptor.flipBit(packet, random)) {
-      count(PacketFault.CORRUPTED);
     }
     send(now, packet);
     if (happens(now.duplicates())) {

@@ -11,7 +11,6 @@ import java.time.Duration;
  * @param loss share of packets dropped
  * @param duplicates share delivered twice
  * @param reordered share held back for up to 10 ms while later packets pass
- * @param corrupt share with a flipped payload bit and a valid checksum
  * @param bytesPerSecond bandwidth, or 0 for unlimited; packets that would queue over 200 ms are
  *     dropped
  * @param cut drops all packets, including those in transit
@@ -22,7 +21,6 @@ public record LinkConditions(
     double loss,
     double duplicates,
     double reordered,
-    double corrupt,
     long bytesPerSecond,
     boolean cut) {
 
@@ -30,7 +28,7 @@ public record LinkConditions(
 
   /** A link without faults, handled entirely by the kernel. */
   public static final LinkConditions PERFECT =
-      new LinkConditions(Duration.ZERO, Duration.ZERO, 0, 0, 0, 0, 0, false);
+      new LinkConditions(Duration.ZERO, Duration.ZERO, 0, 0, 0, 0, false);
 
   public LinkConditions {
     requireTime("latency", latency);
@@ -38,7 +36,6 @@ public record LinkConditions(
     requireShare("lost", loss);
     requireShare("duplicated", duplicates);
     requireShare("reordered", reordered);
-    requireShare("corrupt", corrupt);
     if (bytesPerSecond < 0) {
       throw WeirException.invalid(
           "invalid bandwidth %d bytes/s: use a positive value, or 0 for no limit"
@@ -61,36 +58,26 @@ public record LinkConditions(
   }
 
   public LinkConditions withLatency(Duration time, Duration more) {
-    return new LinkConditions(
-        time, more, loss, duplicates, reordered, corrupt, bytesPerSecond, cut);
+    return new LinkConditions(time, more, loss, duplicates, reordered, bytesPerSecond, cut);
   }
 
   public LinkConditions withLoss(double share) {
-    return new LinkConditions(
-        latency, jitter, share, duplicates, reordered, corrupt, bytesPerSecond, cut);
+    return new LinkConditions(latency, jitter, share, duplicates, reordered, bytesPerSecond, cut);
   }
 
   public LinkConditions withDuplicates(double share) {
-    return new LinkConditions(
-        latency, jitter, loss, share, reordered, corrupt, bytesPerSecond, cut);
+    return new LinkConditions(latency, jitter, loss, share, reordered, bytesPerSecond, cut);
   }
 
   public LinkConditions withReordered(double share) {
-    return new LinkConditions(
-        latency, jitter, loss, duplicates, share, corrupt, bytesPerSecond, cut);
-  }
-
-  public LinkConditions withCorrupt(double share) {
-    return new LinkConditions(
-        latency, jitter, loss, duplicates, reordered, share, bytesPerSecond, cut);
+    return new LinkConditions(latency, jitter, loss, duplicates, share, bytesPerSecond, cut);
   }
 
   public LinkConditions withBandwidth(long most) {
-    return new LinkConditions(latency, jitter, loss, duplicates, reordered, corrupt, most, cut);
+    return new LinkConditions(latency, jitter, loss, duplicates, reordered, most, cut);
   }
 
   public LinkConditions withCut(boolean now) {
-    return new LinkConditions(
-        latency, jitter, loss, duplicates, reordered, corrupt, bytesPerSecond, now);
+    return new LinkConditions(latency, jitter, loss, duplicates, reordered, bytesPerSecond, now);
   }
 }

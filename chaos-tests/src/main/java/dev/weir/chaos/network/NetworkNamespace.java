@@ -53,11 +53,6 @@ record NetworkNamespace(Optional<String> name) {
     ExternalCommand.run(NEED, command, lines);
   }
 
-  /** Whether the address is assigned in this namespace. */
-  boolean has(String address) {
-    return !ExternalCommand.output("ip", "-n", toString(), "addr", "show", "to", address).isEmpty();
-  }
-
   @Override
   public String toString() {
     return name.orElse("this process's network");

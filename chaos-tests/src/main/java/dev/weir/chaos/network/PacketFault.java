@@ -10,7 +10,6 @@ public enum PacketFault {
   DUPLICATED,
   /** Held back so that later packets could overtake it. */
   REORDERED,
-  CORRUPTED,
   /** Dropped because a queue was full. */
   OVERFLOWED
 }

@@ -184,16 +184,6 @@ public final class VirtualNetwork implements AutoCloseable {
     change(all, all, _ -> LinkConditions.PERFECT);
   }
 
-  /**
-   * Intercepts one host's connections to a port of another. Other traffic is unaffected.
-   *
-   * @param from the connecting host; any but {@link #HUB}
-   * @throws WeirException {@code UNAVAILABLE} without the permission to change routes
-   */
-  public ConnectionInterceptor intercept(int from, int to, int port) {
-    return ConnectionInterceptor.of(host(from), new InetSocketAddress(address(to), port));
-  }
-
   /** Whether one host can connect to a port of another, within a second. */
   public boolean connects(int from, int to, int port) {
     try {

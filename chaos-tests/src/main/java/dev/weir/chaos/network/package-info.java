@@ -1,5 +1,5 @@
 /**
- * Virtual hosts whose links can delay, drop, throttle or corrupt packets, per direction and at run
+ * Virtual hosts whose links can delay, drop, reorder or throttle packets, per direction and at run
  * time.
  *
  * <p>Start at {@link dev.weir.chaos.network.VirtualNetwork}. A healthy link stays in the kernel. A

@@ -8,9 +8,7 @@ import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
 import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
-import dev.weir.chaos.proxy.Direction;
-import dev.weir.chaos.proxy.TcpProxy;
-import dev.weir.chaos.proxy.Toxic;
+import dev.weir.chaos.nemesis.SlowAnswerProxy;
 import dev.weir.client.Channel;
 import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
@@ -93,7 +91,7 @@ class ProvokedAdviceIT {
   private static final AtomicLong numbers = new AtomicLong(1_000);
   private static volatile boolean calling = true;
   private static EmbeddedCassandra database;
-  private static TcpProxy proxy;
+  private static SlowAnswerProxy proxy;
   private static Node first;
   private static Node second;
 
@@ -109,11 +107,8 @@ class ProvokedAdviceIT {
     // The driver keeps using its contact point for that member, and finds the other by itself.
     proxy =
         closeLater(
-            TcpProxy.start(
-                new InetSocketAddress(NET + 3, 9042),
-                members.getFirst().contactPoint(),
-                1,
-                System::nanoTime));
+            new SlowAnswerProxy(
+                new InetSocketAddress(NET + 3, 9042), members.getFirst().contactPoint()));
     first = closeLater(node(1));
     second = closeLater(node(2));
     await()
@@ -124,7 +119,7 @@ class ProvokedAdviceIT {
     client.channel(SCRAPED).append(FIRST, 7, "old");
     assertThat(advice().get("advice")).isEmpty();
 
-    proxy.set(Direction.DOWNSTREAM, new Toxic.Latency(Duration.ofMillis(80), Duration.ZERO));
+    proxy.delay(Duration.ofMillis(80));
     repeat(() -> {
       client.channel(EMPTIED).latest(50);
       for (int i = 0; i < 20; i++) {
@@ -292,7 +287,7 @@ class ProvokedAdviceIT {
   @Test
   @Order(5)
   void readsThatNeverOverlap_saveNothing() throws Exception {
-    proxy.heal();
+    proxy.delay(Duration.ZERO);
     for (int i = 0; i < 20; i++) {
       OneNodeClient more = closeLater(new OneNodeClient(first.address(), "more"));
       repeat(() -> {

@@ -2,7 +2,6 @@ package dev.weir.chaos.nemesis;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.weir.chaos.proxy.TcpProxy;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -16,8 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class LostAnswerProxy implements AutoCloseable {
 
   private final Set<String> marks;
-  private final CqlProxy frames;
-  private final TcpProxy entrance;
+  private final CqlProxy proxy;
 
   /**
    * Starts the proxy.
@@ -27,9 +25,7 @@ public final class LostAnswerProxy implements AutoCloseable {
    */
   public LostAnswerProxy(InetSocketAddress listen, InetSocketAddress database, Set<String> marks) {
     this.marks = marks;
-    frames = CqlProxy.start(database, Filter::new);
-    var inner = new InetSocketAddress(frames.address().host(), frames.address().port());
-    entrance = TcpProxy.start(listen, inner, 1, System::nanoTime);
+    proxy = CqlProxy.start(listen, database, Filter::new);
   }
 
   private final class Filter implements CqlFilter {
@@ -60,7 +56,6 @@ public final class LostAnswerProxy implements AutoCloseable {
 
   @Override
   public void close() {
-    entrance.close();
-    frames.close();
+    proxy.close();
   }
 }

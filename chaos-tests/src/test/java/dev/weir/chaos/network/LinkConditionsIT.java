@@ -118,18 +118,6 @@ class LinkConditionsIT {
   }
 
   @Test
-  void corrupt_isNotSeenByTheKernel() throws IOException {
-    network.set(1, 2, LinkConditions.PERFECT.withCorrupt(1));
-    byte[] payload = new byte[BYTES];
-    for (int i = 0; i < 20; i++) {
-      first.send(new DatagramPacket(payload, BYTES, address(2)));
-      ByteBuffer got = receive(second);
-      int bits = IntStream.range(0, BYTES).map(at -> Integer.bitCount(got.get(at) & 0xff)).sum();
-      assertThat(bits).isEqualTo(1);
-    }
-  }
-
-  @Test
   void bandwidth_delaysAndThenLoses() throws IOException {
     PacketCounts before = network.traffic(1, 2);
     network.set(1, 2, LinkConditions.PERFECT.withBandwidth(200_000));

@@ -41,27 +41,6 @@ class VirtualNetworkIT {
     }
   }
 
-  @Test
-  void interception_isOfOnePort() throws IOException {
-    try (VirtualNetwork network = VirtualNetwork.create(3, 1, System::nanoTime);
-        ServerSocketChannel _ = listen(network, 2)) {
-      try (ConnectionInterceptor interceptor = network.intercept(1, 2, PORT);
-          SocketChannel client = connect(network, 1, 2);
-          SocketChannel accepted = interceptor.listener().accept()) {
-        assertThat(echo(client, accepted, 1)).isEqualTo(1);
-        assertThat(network.connects(1, 2, PORT + 1)).isFalse();
-        try (ServerSocketChannel other = listen(network, 2, PORT + 1)) {
-          assertThat(network.connects(1, 2, PORT + 1)).isTrue();
-          assertThat(other.accept().getRemoteAddress().toString()).contains(network.address(1));
-        }
-        assertThat(network.connects(3, 2, PORT)).isTrue();
-        interceptor.listener().configureBlocking(false);
-        assertThat(interceptor.listener().accept()).isNull();
-      }
-      assertThat(network.connects(1, 2, PORT)).isTrue();
-    }
-  }
-
   /** Devices disappear with their process; the next network removes the rest. */
   @Test
   void deathOfTheOwningProcess_leavesNothing() throws Exception {
@@ -98,12 +77,7 @@ class VirtualNetworkIT {
   }
 
   private static ServerSocketChannel listen(VirtualNetwork network, int host) throws IOException {
-    return listen(network, host, PORT);
-  }
-
-  private static ServerSocketChannel listen(VirtualNetwork network, int host, int port)
-      throws IOException {
-    InetSocketAddress address = new InetSocketAddress(network.address(host), port);
+    InetSocketAddress address = new InetSocketAddress(network.address(host), PORT);
     return network.inside(host, () -> ServerSocketChannel.open().bind(address));
   }
 
