@@ -1,12 +1,9 @@
 package dev.weir.chaos.cluster;
 
-import dev.weir.messages.ErrorCode;
-import dev.weir.messages.WeirException;
+import dev.weir.chaos.hostfaults.ExternalCommand;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.EmbeddedCassandra;
 import dev.weir.topology.NodeId;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -96,13 +93,19 @@ public final class ClusterFaults {
 
   /** Limits a node's file descriptors. Those already open stay open. */
   public void limitFiles(NodeId node, int max) {
-    run("prlimit", "--pid", Long.toString(cluster.pid(node)), "--nofile=" + max + ":");
+    ExternalCommand.run(
+        "util-linux and a running node",
+        "prlimit",
+        "--pid",
+        Long.toString(cluster.pid(node)),
+        "--nofile=" + max + ":");
   }
 
   /** Runs a full garbage collection in a node. */
   public void collectGarbage(NodeId node) {
     Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
-    run(jcmd.toString(), Long.toString(cluster.pid(node)), "GC.run");
+    ExternalCommand.run(
+        "a JDK and a running node", jcmd.toString(), Long.toString(cluster.pid(node)), "GC.run");
   }
 
   /** Resumes every frozen or throttled process. */
@@ -116,21 +119,5 @@ public final class ClusterFaults {
     // A starting node waits for its database.
     BlockingTasks.both(
         () -> regions.forEach(cluster::startDatabase), () -> regions.forEach(cluster::startNodes));
-  }
-
-  /** Runs a command to its end, even when interrupted, so that signals arrive in order. */
-  static void run(String... command) {
-    try {
-      Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      if (process.onExit().join().exitValue() != 0) {
-        throw new IOException(output.strip());
-      }
-    } catch (IOException e) {
-      throw new WeirException(
-          ErrorCode.UNAVAILABLE,
-          "%s failed: %s".formatted(String.join(" ", command), e.getMessage()),
-          e);
-    }
   }
 }

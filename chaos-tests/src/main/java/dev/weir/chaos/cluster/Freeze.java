@@ -1,5 +1,6 @@
 package dev.weir.chaos.cluster;
 
+import dev.weir.chaos.hostfaults.ExternalCommand;
 import dev.weir.messages.WeirException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,7 +41,11 @@ public final class Freeze implements AutoCloseable {
   }
 
   void stop() {
-    ClusterFaults.run("kill", "-STOP", pid);
+    signal("-STOP");
+  }
+
+  private void signal(String name) {
+    ExternalCommand.run("procps and a running process", "kill", name, pid);
   }
 
   /** The cycle ends by itself when the process dies, because the signal then fails. */
@@ -50,7 +55,7 @@ public final class Freeze implements AutoCloseable {
   }
 
   private void runBriefly() {
-    ClusterFaults.run("kill", "-CONT", pid);
+    signal("-CONT");
     Eventually.sleep(RUN_TIME, System::nanoTime);
     stop();
   }
@@ -73,7 +78,7 @@ public final class Freeze implements AutoCloseable {
     }
     dutyCycle.close();
     try {
-      ClusterFaults.run("kill", "-CONT", pid);
+      signal("-CONT");
     } catch (WeirException _) {
       // The process has exited.
     }

@@ -4,17 +4,14 @@ import dev.weir.chaos.cluster.JavaCommand;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
-import dev.weir.node.embedded.SigintShield;
-import java.io.BufferedReader;
+import dev.weir.node.embedded.ChildProcess;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -27,11 +24,9 @@ public final class DemoProcess implements AutoCloseable {
   private static final String ERROR_PREFIX = "weir: ";
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  private final Process process;
+  private final ChildProcess process;
 
-  private final CompletableFuture<String> startError = new CompletableFuture<>();
-
-  private DemoProcess(Process process) {
+  private DemoProcess(ChildProcess process) {
     this.process = process;
   }
 
@@ -56,31 +51,27 @@ public final class DemoProcess implements AutoCloseable {
             arguments);
     try {
       Files.createDirectories(directory);
-      Process process =
-          new ProcessBuilder(SigintShield.of(command))
-              .redirectOutput(directory.resolve("demo.log").toFile())
-              .start();
-      DemoProcess demo = new DemoProcess(process);
-      Thread.ofPlatform().daemon().name("demo-notes").start(() -> demo.relayProgress(progress));
-      return demo;
+      return new DemoProcess(
+          ChildProcess.start(
+              "the demo",
+              new ProcessBuilder(command).redirectOutput(directory.resolve("demo.log").toFile()),
+              line -> line.startsWith(ERROR_PREFIX),
+              line -> {
+                if (line.endsWith("…")) {
+                  progress.accept(line.strip());
+                }
+              }));
     } catch (IOException e) {
       throw new WeirException(ErrorCode.UNAVAILABLE, "cannot start the demo: " + e.getMessage(), e);
     }
   }
 
-  private void relayProgress(Consumer<String> progress) {
-    try (BufferedReader notes = process.errorReader(StandardCharsets.UTF_8)) {
-      for (String line = notes.readLine(); line != null; line = notes.readLine()) {
-        if (line.endsWith("…")) {
-          progress.accept(line.strip());
-        } else if (line.startsWith(ERROR_PREFIX)) {
-          startError.complete(line.substring(ERROR_PREFIX.length()));
-        }
-      }
-    } catch (IOException _) {
-      // The process has exited.
+  private String startError() {
+    try {
+      return process.awaitLine(Duration.ofSeconds(1)).substring(ERROR_PREFIX.length());
+    } catch (IOException e) {
+      return String.valueOf(e.getMessage());
     }
-    startError.complete("the process exited");
   }
 
   /** Blocks until the demo accepts commands. */
@@ -94,25 +85,16 @@ public final class DemoProcess implements AutoCloseable {
       LockSupport.parkNanos(PAUSE_NANOS);
     }
     close();
-    String why = startError.completeOnTimeout("timed out", 1, TimeUnit.SECONDS).join();
     throw new WeirException(
         ErrorCode.UNAVAILABLE,
-        "the demo did not start: %s; see %s".formatted(why, directory.resolve("demo.log")));
+        "the demo did not start: %s; see %s"
+            .formatted(startError(), directory.resolve("demo.log")));
   }
 
   /** Stops the demo and its children, and waits for its exit. */
   @Override
   public void close() {
-    try {
-      process.getOutputStream().close();
-      if (!process.waitFor(STOP_LIMIT)) {
-        process.destroyForcibly();
-      }
-    } catch (IOException e) {
-      process.destroy();
-    } catch (InterruptedException e) {
-      process.destroyForcibly();
-      Thread.currentThread().interrupt();
-    }
+    process.closeInput();
+    process.awaitExitOrKill(STOP_LIMIT);
   }
 }

@@ -7,7 +7,10 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Runs an external program and waits for it to exit. Thread-safe. */
+/**
+ * Runs an external program to its end, even when the thread is interrupted, so that signals and
+ * clean-ups take effect in order. Thread-safe.
+ */
 public final class ExternalCommand {
 
   private ExternalCommand() {}
@@ -28,14 +31,11 @@ public final class ExternalCommand {
         }
       }
       String output = outputOf(process);
-      if (process.waitFor() != 0) {
+      if (process.onExit().join().exitValue() != 0) {
         throw failed(need, words, input, output.strip());
       }
     } catch (IOException e) {
       throw failed(need, words, input, String.valueOf(e.getMessage()));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw failed(need, words, input, "interrupted");
     }
   }
 
@@ -58,12 +58,9 @@ public final class ExternalCommand {
     try {
       Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
       String output = outputOf(process);
-      process.waitFor();
+      process.onExit().join();
       return output;
     } catch (IOException e) {
-      return "";
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
       return "";
     }
   }

@@ -2,12 +2,10 @@ package dev.weir.chaos.hostfaults;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import java.io.BufferedReader;
+import dev.weir.node.embedded.ChildProcess;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -41,14 +39,14 @@ public final class FailingDisk implements AutoCloseable {
 
   private static final String INJECTED = "(INJECTED)";
   private static final String ATTACHED = " attached";
-  private static final int LIMIT_SECONDS = 10;
+  private static final Duration ATTACH_LIMIT = Duration.ofSeconds(10);
 
-  private final Process process;
-  private final CompletableFuture<String> firstLine = new CompletableFuture<>();
+  private final ChildProcess process;
   private final AtomicLong failures = new AtomicLong();
 
-  private FailingDisk(Process process) {
-    this.process = process;
+  private FailingDisk(long pid, List<String> command) throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    this.process = ChildProcess.start("strace of " + pid, builder, _ -> true, this::count);
   }
 
   /**
@@ -70,24 +68,23 @@ public final class FailingDisk implements AutoCloseable {
             "--inject=%s:error=EIO:when=%d+%d".formatted(calls.names, every, every),
             "--attach=" + pid);
     try {
-      FailingDisk disk =
-          new FailingDisk(new ProcessBuilder(command).redirectErrorStream(true).start());
-      Thread.ofPlatform().daemon().name("failing disk of " + pid).start(disk::read);
-      disk.requireAttached(pid);
+      FailingDisk disk = new FailingDisk(pid, command);
+      disk.requireAttached();
       return disk;
     } catch (IOException e) {
-      throw unavailable(pid, e.toString());
+      throw unavailable(pid, String.valueOf(e.getMessage()));
     }
   }
 
-  private void requireAttached(long pid) {
-    String words =
-        firstLine
-            .completeOnTimeout("no output from strace", LIMIT_SECONDS, TimeUnit.SECONDS)
-            .join();
-    if (!words.contains(ATTACHED)) {
+  private void requireAttached() throws IOException {
+    try {
+      String firstLine = process.awaitLine(ATTACH_LIMIT);
+      if (!firstLine.contains(ATTACHED)) {
+        throw new IOException(firstLine);
+      }
+    } catch (IOException e) {
       close();
-      throw unavailable(pid, words);
+      throw e;
     }
   }
 
@@ -98,18 +95,10 @@ public final class FailingDisk implements AutoCloseable {
             .formatted(pid, reason));
   }
 
-  private void read() {
-    try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
-      for (String line = output.readLine(); line != null; line = output.readLine()) {
-        firstLine.complete(line);
-        if (line.endsWith(INJECTED)) {
-          failures.incrementAndGet();
-        }
-      }
-    } catch (IOException _) {
-      // The stream was closed.
+  private void count(String line) {
+    if (line.endsWith(INJECTED)) {
+      failures.incrementAndGet();
     }
-    firstLine.complete("strace ended");
   }
 
   /** Returns the number of calls failed so far. */
@@ -120,11 +109,7 @@ public final class FailingDisk implements AutoCloseable {
   /** Ends the fault and blocks until strace has exited. */
   @Override
   public void close() {
-    try {
-      process.getOutputStream().close();
-    } catch (IOException _) {
-      // The process has already exited.
-    }
+    process.closeInput();
     process.onExit().join();
   }
 }

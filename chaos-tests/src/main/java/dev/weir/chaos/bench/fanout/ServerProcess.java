@@ -3,13 +3,11 @@ package dev.weir.chaos.bench.fanout;
 import dev.weir.chaos.bench.load.CpuTime;
 import dev.weir.chaos.bench.load.JitActivity;
 import dev.weir.chaos.cluster.JavaCommand;
-import dev.weir.node.embedded.SigintShield;
-import java.io.BufferedReader;
+import dev.weir.node.embedded.ChildProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -17,32 +15,31 @@ import java.util.concurrent.locks.LockSupport;
 /** A server process whose CPU time is measured. */
 final class ServerProcess implements AutoCloseable {
 
+  private static final Duration START_LIMIT = Duration.ofMinutes(1);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
   private static final int TRIES = 100;
   private static final long PAUSE_NANOS = 50_000_000;
 
-  private final Process process;
+  private final ChildProcess process;
   private final int port;
 
-  private ServerProcess(Process process, int port) {
+  private ServerProcess(ChildProcess process, int port) {
     this.process = process;
     this.port = port;
   }
 
   /** Starts a main class of this package with a 512 MB heap and the optimising compiler. Blocks. */
   static ServerProcess java(Class<?> main, int bytes) throws IOException {
-    Process process =
+    ChildProcess process =
         start(
             JavaCommand.of(
                 List.of("-Xms512m", "-Xmx512m"), main.getName(), List.of(Integer.toString(bytes))));
-    BufferedReader output = process.inputReader(StandardCharsets.UTF_8);
-    for (String line = output.readLine(); line != null; line = output.readLine()) {
-      int port = ServerBootstraps.portIn(line);
-      if (port > 0) {
-        return new ServerProcess(process, port);
-      }
+    try {
+      return new ServerProcess(process, ServerBootstraps.portIn(process.awaitLine(START_LIMIT)));
+    } catch (IOException e) {
+      process.kill();
+      throw new IOException(main.getSimpleName() + " did not become ready: " + e.getMessage(), e);
     }
-    throw new IOException(main.getSimpleName() + " exited before it was ready");
   }
 
   /** Starts Redis without persistence. Blocks. */
@@ -51,7 +48,7 @@ final class ServerProcess implements AutoCloseable {
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = free.getLocalPort();
     }
-    Process process =
+    ChildProcess process =
         start(
             List.of(
                 "redis-server",
@@ -70,14 +67,16 @@ final class ServerProcess implements AutoCloseable {
         LockSupport.parkNanos(PAUSE_NANOS);
       }
     }
-    process.destroyForcibly();
+    process.kill();
     throw new IOException("Redis did not open its port");
   }
 
-  private static Process start(List<String> command) throws IOException {
-    return new ProcessBuilder(SigintShield.of(command))
-        .redirectError(ProcessBuilder.Redirect.DISCARD)
-        .start();
+  private static ChildProcess start(List<String> command) throws IOException {
+    return ChildProcess.start(
+        "the measured server",
+        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD),
+        line -> ServerBootstraps.portIn(line) > 0,
+        _ -> {});
   }
 
   int port() {
@@ -96,16 +95,11 @@ final class ServerProcess implements AutoCloseable {
 
   @Override
   public void close() {
-    try {
-      process.getOutputStream().close();
-      if (process.waitFor(Duration.ofSeconds(1)) || process.toHandle().destroy()) {
-        process.waitFor(STOP_LIMIT);
-      }
-    } catch (IOException e) {
-      // The process has already ended.
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    process.closeInput();
+    if (!process.exitsWithin(Duration.ofSeconds(1))) {
+      // Redis ignores its input.
+      process.handle().destroy();
     }
-    process.destroyForcibly();
+    process.awaitExitOrKill(STOP_LIMIT);
   }
 }
