@@ -46,7 +46,7 @@ public final class DrillRun {
   private final DrillLog log;
   private final Consumer<String> phase;
   private final DrillLoad drillLoad;
-  private final NodeCounterSampler counters;
+  private final PhaseCounters counters;
   private final BreakerMonitor breakers;
   private final List<FaultEvidence> evidence = new ArrayList<>();
   private final List<String> inconclusive = new ArrayList<>();
@@ -77,7 +77,7 @@ public final class DrillRun {
     this.drillLoad =
         new DrillLoad(
             spec, context.targets(), context.port().security(), context.firstChannel(), ticker);
-    this.counters = new NodeCounterSampler(context.nodes(), context.port(), log, ticker);
+    this.counters = new PhaseCounters(context.nodes(), context.port(), log, ticker);
     this.breakers = new BreakerMonitor(context.nodes(), context.port());
     this.recorder = new RecordingBuilder(context, drillLoad, counters, breakers, ticker);
   }

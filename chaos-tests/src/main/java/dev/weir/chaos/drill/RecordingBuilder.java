@@ -43,7 +43,7 @@ final class RecordingBuilder {
 
   private final DrillContext context;
   private final DrillLoad drillLoad;
-  private final NodeCounterSampler counters;
+  private final PhaseCounters counters;
   private final BreakerMonitor breakers;
   private final Ticker ticker;
   private final Clock wall = Clock.systemUTC();
@@ -58,7 +58,7 @@ final class RecordingBuilder {
   RecordingBuilder(
       DrillContext context,
       DrillLoad drillLoad,
-      NodeCounterSampler counters,
+      PhaseCounters counters,
       BreakerMonitor breakers,
       Ticker ticker) {
     this.context = context;

@@ -70,7 +70,7 @@ final class ChaosRun implements AutoCloseable {
   private final WeirClient eu;
   private final WeirClient us;
   private final SessionLoad load;
-  private final MetricsSampler metricsSampler;
+  private final MetricsObserver metricsObserver;
   private final StallMeter stallMeter;
   private final long firstChannel;
   private final Observations observations = new Observations();
@@ -107,7 +107,7 @@ final class ChaosRun implements AutoCloseable {
                 schedule.workload().behaviour()),
             ticker,
             new BurstyPacing(schedule.seed(), Pacing.on(ForkJoinPool.commonPool())));
-    this.metricsSampler = new MetricsSampler(regions.nodes(), ticker);
+    this.metricsObserver = new MetricsObserver(regions.nodes(), ticker);
     this.stallMeter = new StallMeter(ticker);
   }
 
@@ -141,7 +141,7 @@ final class ChaosRun implements AutoCloseable {
             BurstyPacing.TOGETHER,
             finalState.queues()));
     breaches.addAll(finalState.sweep(schedule.workload().channels(), history, observations));
-    metricsSampler.report(observations, storms(nemesis));
+    metricsObserver.report(observations, storms(nemesis));
     reportStorms(nemesis, before);
     notes.add("longest stall of the load generator: %d ms".formatted(stallMeter.longestMillis()));
     new EpochLog(regions.cluster(), regions.nodes()).report(observations);
@@ -281,7 +281,7 @@ final class ChaosRun implements AutoCloseable {
     if (!stopped) {
       load.stop();
     }
-    metricsSampler.close();
+    metricsObserver.close();
     stallMeter.close();
     eu.close();
     us.close();
