@@ -172,11 +172,40 @@ final class RowWriter {
     }
   }
 
+  /**
+   * Returns, with their new times, the elements that a repair writes again although their values
+   * are equal. A missed write may have changed only their TTL, which no look shows if either side
+   * hides it.
+   */
   List<Cell> renewals(Look look) {
-    return Renewals.of(look, target.columns(), ttls);
+    TableRow source = look.source();
+    TableRow stored = look.target();
+    List<Cell> renewed = new ArrayList<>();
+    if (source == null || stored == null) {
+      return renewed;
+    }
+    for (Column column : target.columns()) {
+      if (ttls.isRuled(column)) {
+        renewed.addAll(renewalsByRule(column, stored, ttls.ofElements(source, source.cells())));
+      } else if (column.hidesTimes()) {
+        renewed.addAll(of(column, source.cells()));
+      }
+    }
+    return renewed;
   }
 
-  /** Writes the {@link Renewals} of a row. */
+  /** Renews what may expire earlier than the rule says. A list is written as a whole. */
+  private static List<Cell> renewalsByRule(Column column, TableRow target, long expiry) {
+    List<Cell> elements = of(column, target.cells());
+    long soon = expiry - RowDifference.EXPIRY_TOLERANCE_SECONDS;
+    List<Cell> early = elements.stream().filter(it -> !it.isTimed() || it.expiry() < soon).toList();
+    return (column.kind() == Kind.LIST && !early.isEmpty() ? elements : early)
+        .stream()
+            .map(it -> it.at(it.isTimed() ? it.writeTime() + 1 : shortlyBefore(target), expiry))
+            .toList();
+  }
+
+  /** Writes the {@link #renewals} of a row. */
   void renew(Look look) {
     List<Cell> renewed = renewals(look);
     TableRow row = look.target();
@@ -367,11 +396,11 @@ final class RowWriter {
     return counter.value().getLong(counter.value().position());
   }
 
-  static List<Cell> of(Column column, List<Cell> cells) {
+  private static List<Cell> of(Column column, List<Cell> cells) {
     return cells.stream().filter(cell -> cell.column().index() == column.index()).toList();
   }
 
-  static long shortlyBefore(TableRow read) {
+  private static long shortlyBefore(TableRow read) {
     return read.readAt() - MICROSECONDS.convert(MARGIN);
   }
 }
