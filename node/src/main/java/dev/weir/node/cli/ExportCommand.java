@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CancellationException;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
@@ -101,7 +102,8 @@ final class ExportCommand implements CliCommand {
         target.equals(STANDARD_OUTPUT) ? Optional.empty() : Optional.of(checked(target));
     Output output = context.output();
     try (CliClient client = nodes.connect(context)) {
-      ExportReader reader = new ExportReader(client.messages(), () -> client.call().at(level));
+      ExportReader reader =
+          new ExportReader(client.messages(), () -> client.call().at(level), new Random());
       boolean isWhole;
       try (var _ = context.onInterrupt(reader::stop)) {
         isWhole =

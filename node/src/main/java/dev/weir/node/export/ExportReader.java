@@ -15,6 +15,7 @@ import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
+import dev.weir.node.requests.RetryPolicy;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.util.List;
@@ -25,17 +26,18 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 
 /** Sends an export's reads and retries transient failures. Methods block. Thread-safe. */
 public final class ExportReader {
 
-  /** About 25 s of exponential backoff, which outlasts a failover. */
-  private static final int MAX_TRIES = 10;
-
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
+  /** The pauses add up to at least 25 s, which outlasts a failover. */
+  private static final RetryPolicy RETRIES =
+      new RetryPolicy(10, Duration.ofMillis(100), Duration.ofSeconds(30));
 
   private final RequestHandler nodes;
   private final Supplier<Call> calls;
+  private final RandomGenerator random;
   private final CountDownLatch stopped = new CountDownLatch(1);
   private volatile boolean missedNames;
 
@@ -43,10 +45,12 @@ public final class ExportReader {
    * Creates a reader.
    *
    * @param calls supplies the deadline and read level of each attempt
+   * @param random varies the pauses; thread-safe
    */
-  public ExportReader(RequestHandler nodes, Supplier<Call> calls) {
+  public ExportReader(RequestHandler nodes, Supplier<Call> calls, RandomGenerator random) {
     this.nodes = nodes;
     this.calls = calls;
+    this.random = random;
   }
 
   /** Whether a node was too old to return channel names. */
@@ -88,19 +92,20 @@ public final class ExportReader {
   }
 
   private <A extends Answer> A send(Request<A> request) {
-    Duration pause = Duration.ZERO;
-    for (int tries = 1; !isStoppedWithin(pause); tries++) {
-      try {
-        return requireComplete(nodes.handle(request, calls.get()).toCompletableFuture().join());
-      } catch (CompletionException e) {
-        WeirException failure = WeirException.of(e);
-        if (tries == MAX_TRIES || !isTransient(failure.code())) {
-          throw failure;
-        }
-        pause = FIRST_PAUSE.multipliedBy(1L << (tries - 1)).plus(failure.retryAfter());
-      }
+    try {
+      pause(Duration.ZERO);
+      return requireComplete(
+          RETRIES.run(
+              _ -> nodes.handle(request, calls.get()).toCompletableFuture().join(),
+              RetryPolicy::isTransient,
+              (length, _) -> pause(length),
+              random));
+    } catch (CompletionException e) {
+      throw WeirException.of(e);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new CancellationException();
     }
-    throw new CancellationException();
   }
 
   /** A degraded answer would leave a gap that the file does not show. */
@@ -114,18 +119,9 @@ public final class ExportReader {
     return served.answer();
   }
 
-  private static boolean isTransient(ErrorCode code) {
-    return code.isRetryable()
-        || code == ErrorCode.OVERLOADED
-        || code == ErrorCode.DEADLINE_EXCEEDED;
-  }
-
-  private boolean isStoppedWithin(Duration pause) {
-    try {
-      return stopped.await(pause.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      return true;
+  private void pause(Duration length) throws InterruptedException {
+    if (stopped.await(length.toNanos(), TimeUnit.NANOSECONDS)) {
+      throw new CancellationException();
     }
   }
 }

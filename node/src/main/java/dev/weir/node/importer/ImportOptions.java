@@ -1,6 +1,8 @@
 package dev.weir.node.importer;
 
+import dev.weir.node.requests.RetryPolicy;
 import java.nio.file.Path;
+import java.time.Duration;
 
 /**
  * Tuning options of an import.
@@ -13,6 +15,10 @@ import java.nio.file.Path;
  */
 public record ImportOptions(
     int concurrency, int windowLines, int sortBytes, Path tempDirectory, RetryPolicy patience) {
+
+  /** Outlasts the restart of a node and most failovers. */
+  private static final RetryPolicy PATIENCE =
+      new RetryPolicy(12, Duration.ofMillis(50), Duration.ofSeconds(5));
 
   /** The default of {@link #concurrency}. */
   public static final int CONCURRENCY = 8;
@@ -28,7 +34,7 @@ public record ImportOptions(
           WINDOW_LINES,
           SORT_BYTES,
           Path.of(System.getProperty("java.io.tmpdir")),
-          RetryPolicy.DEFAULT);
+          PATIENCE);
 
   public ImportOptions {
     if (concurrency < 1 || concurrency > MAX_CONCURRENCY) {

@@ -6,7 +6,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Messages;
 import dev.weir.messages.Request;
 import dev.weir.messages.WeirException;
-import java.time.Duration;
+import dev.weir.node.requests.RetryPolicy;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -100,25 +100,16 @@ final class RetryingRequests {
     if (abandoned) {
       throw new WeirException(ErrorCode.CLIENT_CLOSED, "the import has ended");
     }
-    for (int failures = 1; ; failures++) {
-      condition.run();
-      try {
-        return Await.await(request.ask(messages, calls.get()));
-      } catch (WeirException failure) {
-        Duration pause = retryPolicy.pause(failures, failure.retryAfter(), random);
-        if (!isTransient(failure.code())
-            || failures >= retryPolicy.tries()
-            || noRetries.await(pause.toNanos(), TimeUnit.NANOSECONDS)) {
-          throw failure;
-        }
-      }
-    }
-  }
-
-  private static boolean isTransient(ErrorCode code) {
-    return code.isRetryable()
-        || code == ErrorCode.OVERLOADED
-        || code == ErrorCode.TOO_MANY_REQUESTS
-        || code == ErrorCode.DEADLINE_EXCEEDED;
+    condition.run();
+    return retryPolicy.run(
+        _ -> sendOnce(request),
+        RetryPolicy::isTransient,
+        (pause, failure) -> {
+          if (noRetries.await(pause.toNanos(), TimeUnit.NANOSECONDS)) {
+            throw failure;
+          }
+          condition.run();
+        },
+        random);
   }
 }

@@ -19,6 +19,7 @@ import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Slice;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
+import dev.weir.node.requests.RetryPolicy;
 import dev.weir.node.store.layout.Bucket;
 import dev.weir.node.store.layout.LayoutScale;
 import dev.weir.node.store.layout.StorageFormat;
@@ -30,6 +31,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -54,10 +56,10 @@ import java.util.function.Supplier;
  */
 final class FormatCopy {
 
-  /** Tries of one request. A copy of hours must survive a timeout. */
-  private static final int TRIES = 6;
+  /** For any failure, because a copy of hours must survive a timeout. */
+  private static final RetryPolicy RETRIES =
+      new RetryPolicy(6, Duration.ofMillis(500), Duration.ofSeconds(8));
 
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
   private static final int CONCURRENT_EDITS = 8;
 
   private final CqlExecutor database;
@@ -181,23 +183,26 @@ final class FormatCopy {
 
   private <A> A await(Function<Call, CompletionStage<A>> request) {
     try {
-      for (int tries = 1; ; tries++) {
-        Call call =
-            Call.by(Deadline.in(Deadline.MAX, ticker))
-                .at(ReadLevel.STRONG)
-                .kept(Durability.EVERY_REGION);
-        try {
-          return request.apply(call).toCompletableFuture().get();
-        } catch (ExecutionException e) {
-          if (tries == TRIES) {
-            throw WeirException.of(e.getCause() == null ? e : e.getCause());
-          }
-          Thread.sleep(FIRST_PAUSE.multipliedBy(1L << (tries - 1)));
-        }
-      }
+      return RETRIES.run(
+          _ -> awaitOnce(request),
+          WeirException.class::isInstance,
+          (length, _) -> Thread.sleep(length),
+          new SplittableRandom(ticker.nanos()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new WeirException(ErrorCode.FORMAT_CHANGE_STOPPED, "the node is stopping", e);
+    }
+  }
+
+  private <A> A awaitOnce(Function<Call, CompletionStage<A>> request) throws InterruptedException {
+    Call call =
+        Call.by(Deadline.in(Deadline.MAX, ticker))
+            .at(ReadLevel.STRONG)
+            .kept(Durability.EVERY_REGION);
+    try {
+      return request.apply(call).toCompletableFuture().get();
+    } catch (ExecutionException e) {
+      throw WeirException.of(e.getCause() == null ? e : e.getCause());
     }
   }
 }

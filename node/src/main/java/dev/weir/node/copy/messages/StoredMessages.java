@@ -8,14 +8,12 @@ import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.Edit;
-import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Get;
 import dev.weir.messages.History;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.Slice;
-import dev.weir.messages.WeirException;
 import dev.weir.node.copy.messages.Wanted.Present;
 import dev.weir.node.copy.rows.CopyClock;
 import dev.weir.node.copy.rows.DatabaseFailure;
@@ -23,6 +21,7 @@ import dev.weir.node.copy.rows.Pacer;
 import dev.weir.node.copy.rows.Pacer.Work;
 import dev.weir.node.copy.rows.RangeResult.Side;
 import dev.weir.node.copy.rows.TokenRange;
+import dev.weir.node.requests.RetryPolicy;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,10 +47,10 @@ final class StoredMessages {
   /** The requests that one worker has in flight. */
   static final int CONCURRENCY = 8;
 
-  /** The pauses add up to 1.5 s, which outlasts a burst that admission control sheds. */
-  private static final int TRIES = 5;
+  /** The pauses add up to at least 1.5 s, which outlasts a burst that admission control sheds. */
+  private static final RetryPolicy RETRIES =
+      new RetryPolicy(5, Duration.ofMillis(200), Duration.ofSeconds(2));
 
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /** A replaced cell is dated a few microseconds after the message's id or edit time. */
@@ -163,28 +162,23 @@ final class StoredMessages {
 
   private <A> A await(
       Work work, Function<Call, CompletionStage<A>> request, ToLongFunction<A> bytes) {
-    for (int tries = 1; ; tries++) {
-      long start = clock.nanoTime().getAsLong();
-      try {
-        Call call = Call.by(Deadline.after(TIMEOUT, start));
-        A answer =
-            DatabaseFailure.await(
-                Side.TARGET, CompletableFuture.completedStage(call).thenCompose(request));
-        pacer.onAnswer(work, clock.nanoTime().getAsLong() - start, bytes.applyAsLong(answer));
-        return answer;
-      } catch (DatabaseFailure failure) {
-        pacer.onFailure(work);
-        if (tries == TRIES || !isTransient(failure)) {
-          throw failure;
-        }
-        clock.pause().accept(FIRST_PAUSE.multipliedBy(1L << (tries - 1)));
-      }
-    }
+    return clock.retry(RETRIES, RetryPolicy::isTransient, _ -> awaitOnce(work, request, bytes));
   }
 
-  private static boolean isTransient(DatabaseFailure failure) {
-    return failure.getCause() instanceof WeirException error
-        && (error.code().isRetryable() || error.code() == ErrorCode.OVERLOADED);
+  private <A> A awaitOnce(
+      Work work, Function<Call, CompletionStage<A>> request, ToLongFunction<A> bytes) {
+    long start = clock.nanoTime().getAsLong();
+    try {
+      Call call = Call.by(Deadline.after(TIMEOUT, start));
+      A answer =
+          DatabaseFailure.await(
+              Side.TARGET, CompletableFuture.completedStage(call).thenCompose(request));
+      pacer.onAnswer(work, clock.nanoTime().getAsLong() - start, bytes.applyAsLong(answer));
+      return answer;
+    } catch (DatabaseFailure failure) {
+      pacer.onFailure(work);
+      throw failure;
+    }
   }
 
   private static long bytes(List<Message> messages) {

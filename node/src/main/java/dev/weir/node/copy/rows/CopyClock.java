@@ -1,12 +1,16 @@
 package dev.weir.node.copy.rows;
 
+import dev.weir.node.requests.RetryPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * The time of a copy.
@@ -29,12 +33,27 @@ public record CopyClock(InstantSource wall, LongSupplier nanoTime, Consumer<Dura
     return Math.floorDiv(wall.millis(), 1_000);
   }
 
+  /** Retries with this clock's pauses. The clock seeds their jitter. */
+  public <A> A retry(
+      RetryPolicy policy, Predicate<RuntimeException> mayPass, IntFunction<A> attempt) {
+    var random = new SplittableRandom(nanoTime.getAsLong());
+    try {
+      return policy.run(attempt::apply, mayPass, (length, _) -> pause.accept(length), random);
+    } catch (InterruptedException _) {
+      throw cancelled();
+    }
+  }
+
   private static void sleep(Duration duration) {
     try {
       Thread.sleep(duration);
     } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      throw new CancellationException("interrupted");
+      throw cancelled();
     }
+  }
+
+  private static CancellationException cancelled() {
+    Thread.currentThread().interrupt();
+    return new CancellationException("interrupted");
   }
 }

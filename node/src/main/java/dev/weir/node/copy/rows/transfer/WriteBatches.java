@@ -16,6 +16,7 @@ import dev.weir.node.copy.rows.RangeResult.Side;
 import dev.weir.node.copy.rows.TokenRange;
 import dev.weir.node.copy.rows.schema.Column.Kind;
 import dev.weir.node.copy.rows.schema.CqlTable;
+import dev.weir.node.requests.RetryPolicy;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -39,8 +40,8 @@ final class WriteBatches implements AutoCloseable {
   private static final int MAX_BYTES_IN_ORDER = 1 << 20;
 
   private static final int MAX_IN_FLIGHT = 8;
-  private static final int MAX_ATTEMPTS = 3;
-  private static final Duration BEFORE_RETRY = Duration.ofMillis(250);
+  private static final RetryPolicy RETRIES =
+      new RetryPolicy(3, Duration.ofMillis(500), Duration.ofSeconds(1));
 
   /** Is called for each batch, in the order of their writes, on the writing thread. */
   interface Listener {
@@ -170,27 +171,28 @@ final class WriteBatches implements AutoCloseable {
   private void awaitOldest() {
     Sent oldest = inFlight.removeFirst();
     Batch batch = oldest.batch();
-    CompletionStage<?> answer = oldest.answer();
-    for (int attempt = 1; ; attempt++) {
-      try {
-        DatabaseFailure.await(Side.TARGET, answer);
-        listener.onWritten(batch.lastToken, batch.rows);
-        return;
-      } catch (DatabaseFailure failure) {
-        Throwable cause = failure.getCause();
-        if (cause instanceof QueryValidationException) {
-          listener.onRefused(new TokenRange(batch.lowestToken - 1, batch.highestToken), failure);
-          return;
-        }
-        boolean isBusy =
-            cause instanceof WriteTimeoutException || cause instanceof OverloadedException;
-        if (!isBusy || !batch.isRepeatable || attempt == MAX_ATTEMPTS) {
-          throw failure;
-        }
+    try {
+      var _ =
+          clock.retry(
+              RETRIES,
+              failure -> batch.isRepeatable && isBusy(failure),
+              attempt -> {
+                CompletionStage<?> answer = attempt == 1 ? oldest.answer() : send(batch);
+                return DatabaseFailure.await(Side.TARGET, answer);
+              });
+    } catch (DatabaseFailure failure) {
+      if (!(failure.getCause() instanceof QueryValidationException)) {
+        throw failure;
       }
-      clock.pause().accept(BEFORE_RETRY.multipliedBy(attempt));
-      answer = send(batch);
+      listener.onRefused(new TokenRange(batch.lowestToken - 1, batch.highestToken), failure);
+      return;
     }
+    listener.onWritten(batch.lastToken, batch.rows);
+  }
+
+  private static boolean isBusy(RuntimeException failure) {
+    Throwable cause = failure.getCause();
+    return cause instanceof WriteTimeoutException || cause instanceof OverloadedException;
   }
 
   /** The writes of one request. */
