@@ -2,57 +2,32 @@ package dev.weir.node;
 
 import dev.weir.client.Ground;
 import dev.weir.messages.Deadline;
+import dev.weir.node.eventloops.PeriodicTask;
 import dev.weir.node.store.CqlStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Compares the node's clock with other clocks once a second, on its own thread. */
-final class ClockComparisonTask implements AutoCloseable {
+final class ClockComparisonTask {
 
-  private static final Logger log = LoggerFactory.getLogger(ClockComparisonTask.class);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  private final NodeCore core;
-  private final CqlStore store;
-  private final Ground ground;
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().daemon().name("weir-clocks").factory());
+  private ClockComparisonTask() {}
 
-  private ClockComparisonTask(NodeCore core, CqlStore store, Ground ground) {
-    this.core = core;
-    this.store = store;
-    this.ground = ground;
-  }
-
-  /** Starts the comparisons. They run until {@link #close}. */
-  static ClockComparisonTask start(NodeCore core, CqlStore store, Ground ground) {
-    ClockComparisonTask rounds = new ClockComparisonTask(core, store, ground);
-    var _ =
-        rounds.thread.scheduleWithFixedDelay(
-            rounds::compare, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-    return rounds;
-  }
-
-  /** Catches every exception, because a failed task would not be scheduled again. */
-  private void compare() {
-    try {
-      core.compareClocks(databaseLead());
-    } catch (RuntimeException e) {
-      log.error("clocks could not be compared", e);
-    }
+  static PeriodicTask start(NodeCore core, CqlStore store, Ground ground) {
+    return PeriodicTask.start(
+        "weir-clocks",
+        Duration.ZERO,
+        INTERVAL,
+        () -> core.compareClocks(databaseLead(store, ground)));
   }
 
   /** Returns how far the database's clock is ahead of this node's; empty if it does not answer. */
-  private Optional<Duration> databaseLead() {
+  private static Optional<Duration> databaseLead(CqlStore store, Ground ground) {
     try {
       Instant database =
           store
@@ -66,10 +41,5 @@ final class ClockComparisonTask implements AutoCloseable {
       Thread.currentThread().interrupt();
       return Optional.empty();
     }
-  }
-
-  @Override
-  public void close() {
-    thread.shutdownNow();
   }
 }

@@ -7,6 +7,7 @@ import dev.weir.node.bridge.BridgeMetrics;
 import dev.weir.node.coalesce.FlightMetrics;
 import dev.weir.node.copy.CopyMetrics;
 import dev.weir.node.cql.CqlMetrics;
+import dev.weir.node.eventloops.PeriodicTask;
 import dev.weir.node.failover.FailoverMetrics;
 import dev.weir.node.ids.FreeWorkerNumbers;
 import dev.weir.node.ids.LeaseMetrics;
@@ -32,9 +33,8 @@ import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 
 /** Lists the components' metrics, and registers those that only a real process has. */
 final class ExportedMetrics {
@@ -73,9 +73,8 @@ final class ExportedMetrics {
     FreeWorkerNumbers.register(registry, platform.leases(), platform.wall(), platform.ticker());
     HotChannelMetrics metrics =
         new HotChannelMetrics(registry, channels.clientReads(), channels.databaseReads());
-    ScheduledExecutorService thread = platform.thread("weir-metrics");
-    var _ = thread.scheduleWithFixedDelay(metrics::refresh, 1, 1, TimeUnit.SECONDS);
-    return thread::shutdownNow;
+    Duration second = Duration.ofSeconds(1);
+    return PeriodicTask.start("weir-metrics", second, second, metrics::refresh);
   }
 
   /** Close the result to remove its listener from the garbage collector. */

@@ -1,6 +1,7 @@
 package dev.weir.node;
 
 import dev.weir.client.Ground;
+import dev.weir.node.eventloops.PeriodicTask;
 import dev.weir.node.overrides.OverrideSet;
 import dev.weir.node.overrides.OverrideStore;
 import dev.weir.node.overrides.RegionOverride;
@@ -34,7 +35,7 @@ public final class InMemoryNode implements AutoCloseable {
             config,
             new NodePlatform(
                 Ground.machine(),
-                NodePlatform::daemonThread,
+                PeriodicTask::newThread,
                 store,
                 leases,
                 new NoOverrides(),

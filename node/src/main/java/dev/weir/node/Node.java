@@ -11,6 +11,7 @@ import dev.weir.node.admin.RecentRequests;
 import dev.weir.node.bridge.RegionBridge;
 import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.eventloops.EventLoops;
+import dev.weir.node.eventloops.PeriodicTask;
 import dev.weir.node.operations.CqlViewMapper;
 import dev.weir.node.operations.FailoverViewMapper;
 import dev.weir.node.operations.NodeStatusSampler;
@@ -27,8 +28,6 @@ import dev.weir.node.telemetry.Telemetry;
 import dev.weir.topology.NodeAddress;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -70,9 +69,7 @@ public final class Node implements AutoCloseable {
   private final NodeConfig config;
   private final Ground ground;
   private final PrometheusMeterRegistry registry;
-
-  /** The parts to close, last started first. */
-  private final Deque<AutoCloseable> started = new ArrayDeque<>();
+  private final StopList started = new StopList();
 
   private NodeAddress address;
   private NodeAddress adminAddress;
@@ -130,31 +127,31 @@ public final class Node implements AutoCloseable {
   }
 
   private void start(Supplier<AutoCloseable> database, BooleanSupplier cancelled) {
-    closeOnStop(ExportedMetrics.registerJvm(registry));
+    started.add(ExportedMetrics.registerJvm(registry));
     // The admin port comes first, so that liveness probes succeed during a long start.
     AdminServer admin =
-        closeOnStop(
+        started.add(
             AdminServer.start(
                 config.adminListen(), config.security().tls(), registry, ground.wall()));
     adminAddress = new NodeAddress(config.adminListen().host(), admin.port());
     admin.starting("waiting for the database");
-    closeOnStop(database.get());
-    EventLoops loops = closeOnStop(EventLoops.start("weir-server"));
-    CqlStore store = closeOnStop(openStore(loops, cancelled));
+    started.add(database.get());
+    EventLoops loops = started.add(EventLoops.start("weir-server"));
+    CqlStore store = started.add(openStore(loops, cancelled));
     admin.starting("joining the region's nodes");
     NodePlatform platform = platform(store);
-    NodeCore core = closeOnStop(NodeCore.start(config, platform));
-    closeOnStop(() -> endLease(core));
+    NodeCore core = started.add(NodeCore.start(config, platform));
+    started.add(() -> endLease(core));
     RequestDiagnostics diagnostics =
-        closeOnStop(new RequestDiagnostics(config, core.observers(), ground.wall(), registry));
+        started.add(new RequestDiagnostics(config, core.observers(), ground.wall(), registry));
     WeirServer server =
-        closeOnStop(new WeirServer(core.acceptor(), core.security().tls(), loops.lent()));
+        started.add(new WeirServer(core.acceptor(), core.security().tls(), loops.lent()));
     ServerMetrics.registerNetty(registry, loops);
-    closeOnStop(ExportedMetrics.registerSampled(platform, core.hotChannels()));
+    started.add(ExportedMetrics.registerSampled(platform, core.hotChannels()));
     admin.starting("waiting for a worker number");
     awaitLease(core);
     address = server.start();
-    closeOnStop(() -> server.drain(config.drainTimeout()));
+    started.add(() -> server.drain(config.drainTimeout()));
     Supplier<List<ReadinessCheck>> checks = () -> NodeReadiness.checks(core, store, server);
     Optional<RegionBridge> bridge = bridge(core, checks);
     Optional<CqlEndpoint> cql =
@@ -165,10 +162,10 @@ public final class Node implements AutoCloseable {
     var copy = new NodeCopy(config, new NodeCopy.Parts(core, store, bridge), cql, registry, ground);
     cql.ifPresent(endpoint -> startCql(endpoint, copy, core));
     copy.serve(admin);
-    NodeAdvice advice = closeOnStop(new NodeAdvice(config, core, store, cql, ground));
+    NodeAdvice advice = new NodeAdvice(config, core, store, cql, ground);
     var parts = new NodeTelemetry.Parts(store, checks, cql, diagnostics, advice, copy);
     var links = new Telemetry.Links(platform.map().peerChannel(), bridge);
-    NodeTelemetry telemetry = closeOnStop(new NodeTelemetry(config, core, parts, links, ground));
+    NodeTelemetry telemetry = started.add(new NodeTelemetry(config, core, parts, links, ground));
     serving = Optional.of(new Serving(core, server, telemetry));
     serveSnapshots(admin, telemetry::snapshot, advice, store, core);
     // After every slow step, because a rolling restart continues once /readyz returns 200.
@@ -184,8 +181,8 @@ public final class Node implements AutoCloseable {
             ground.ticker()),
         core.security().authenticator());
     core.announce(config.advertise().orElse(address), adminAddress);
-    closeOnStop(ClockComparisonTask.start(core, store, ground));
-    closeOnStop(() -> announceRestart(core));
+    started.add(ClockComparisonTask.start(core, store, ground));
+    started.add(() -> announceRestart(core));
     logStart();
   }
 
@@ -196,11 +193,11 @@ public final class Node implements AutoCloseable {
       NodeAdvice advice,
       CqlStore store,
       NodeCore core) {
-    advice.serve(admin, all);
-    closeOnStop(new NodeConsole(config, address, store, ground).serve(admin, all, advice::current));
+    started.add(advice.serve(admin, all));
+    started.add(new NodeConsole(config, address, store, ground).serve(admin, all, advice::current));
     var storage =
         new StorageOperations(config.store(), store.format(), all, ground.wall(), core::clock);
-    closeOnStop(storage).serve(admin);
+    started.add(storage).serve(admin);
   }
 
   private RegionOperations regions(NodeCore core, Optional<RegionBridge> bridge) {
@@ -214,11 +211,11 @@ public final class Node implements AutoCloseable {
   }
 
   private void startCql(CqlEndpoint endpoint, NodeCopy copy, NodeCore core) {
-    closeOnStop(endpoint);
+    started.add(endpoint);
     // The copy sees every write: it starts before the first, and stops after the last.
-    closeOnStop(copy).start();
+    started.add(copy).start();
     NodeAddress advertised = endpoint.start();
-    closeOnStop(() -> endpoint.drain(config.drainTimeout()));
+    started.add(() -> endpoint.drain(config.drainTimeout()));
     core.membership().setCqlAddress(advertised);
     cqlAddress = Optional.of(advertised);
   }
@@ -249,7 +246,7 @@ public final class Node implements AutoCloseable {
   private NodePlatform platform(CqlStore store) {
     return new NodePlatform(
         ground,
-        NodePlatform::daemonThread,
+        PeriodicTask::newThread,
         store,
         store.leases(config.workerRegion()),
         store.regionOrders(),
@@ -303,7 +300,7 @@ public final class Node implements AutoCloseable {
             () -> checks.get().stream().allMatch(ReadinessCheck::ok),
             () -> FailoverViewMapper.health(core.failover()));
     RegionBridge bridge =
-        closeOnStop(
+        started.add(
             RegionBridge.start(
                 config.bridge().get(),
                 config.identity().node(),
@@ -317,7 +314,7 @@ public final class Node implements AutoCloseable {
 
   private NodeStatusSampler monitor(NodeCore core, CqlStore store) {
     RecentRequests requests = new RecentRequests(registry, ground.ticker());
-    return closeOnStop(
+    return started.add(
         new NodeStatusSampler(store, () -> FailoverViewMapper.health(core.failover()), requests));
   }
 
@@ -342,11 +339,6 @@ public final class Node implements AutoCloseable {
       }
     }
     throw new CancellationException();
-  }
-
-  private <T extends AutoCloseable> T closeOnStop(T part) {
-    started.addFirst(part);
-    return part;
   }
 
   /** Returns the client address, with the port actually bound. */
@@ -382,14 +374,7 @@ public final class Node implements AutoCloseable {
 
   @Override
   public void close() {
-    for (AutoCloseable part : started) {
-      try {
-        part.close();
-      } catch (Exception e) {
-        log.error("a component failed to stop", e);
-      }
-    }
-    started.clear();
+    started.close();
     registry.close();
   }
 }

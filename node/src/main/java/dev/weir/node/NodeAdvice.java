@@ -14,6 +14,7 @@ import dev.weir.node.advice.evidence.Reporter;
 import dev.weir.node.advice.evidence.RoutingSampler;
 import dev.weir.node.advice.rules.Advisor;
 import dev.weir.node.cql.CqlEndpoint;
+import dev.weir.node.eventloops.PeriodicTask;
 import dev.weir.node.failover.BreakerState;
 import dev.weir.node.failover.RegionStatus;
 import dev.weir.node.store.CqlStore;
@@ -22,12 +23,8 @@ import dev.weir.topology.NodeAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Connects the advice to a running node.
@@ -36,9 +33,8 @@ import org.slf4j.LoggerFactory;
  *   requests, store, certificate ─► findings ─► telemetry of all nodes ─► advisor ─► current
  * </pre>
  */
-final class NodeAdvice implements AutoCloseable {
+final class NodeAdvice {
 
-  private static final Logger log = LoggerFactory.getLogger(NodeAdvice.class);
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
   /** A spread shrinks late, so each of its nodes may see only this fraction of a hot rate. */
@@ -49,7 +45,6 @@ final class NodeAdvice implements AutoCloseable {
   private final Ground ground;
   private final NodeFindings findings;
   private final Advisor advisor = new Advisor();
-  private final ScheduledExecutorService thread = NodePlatform.daemonThread("weir-advice");
 
   /** Starts to gather evidence. */
   NodeAdvice(
@@ -110,30 +105,18 @@ final class NodeAdvice implements AutoCloseable {
     return findings.current();
   }
 
-  /** Adds {@code GET /advice}, and judges the newest snapshot until {@link #close}. */
-  void serve(AdminServer admin, Supplier<DeploymentSnapshot> snapshots) {
+  /** Adds {@code GET /advice}, and judges the newest snapshot until the result is closed. */
+  PeriodicTask serve(AdminServer admin, Supplier<DeploymentSnapshot> snapshots) {
     admin.addJson("/advice", () -> AdviceReport.of(config.identity().node().name(), current()));
-    var _ =
-        thread.scheduleWithFixedDelay(
-            () -> judge(snapshots), 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-  }
-
-  /** Catches every exception, because a failed task would not be scheduled again. */
-  private void judge(Supplier<DeploymentSnapshot> snapshots) {
-    try {
-      advisor.update(snapshots.get(), ground.ticker().nanos());
-    } catch (RuntimeException e) {
-      log.error("the advice could not be updated", e);
-    }
+    return PeriodicTask.start(
+        "weir-advice",
+        Duration.ZERO,
+        INTERVAL,
+        () -> advisor.update(snapshots.get(), ground.ticker().nanos()));
   }
 
   /** Returns the advice for the whole deployment, worst first. Does not block. */
   List<Advice> current() {
     return advisor.current();
-  }
-
-  @Override
-  public void close() {
-    thread.shutdownNow();
   }
 }

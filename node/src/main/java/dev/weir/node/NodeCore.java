@@ -29,9 +29,7 @@ import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.RangeTable;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -39,8 +37,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.ToLongFunction;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The logic of a node: request pipeline, membership and connection handling. All threads, sockets,
@@ -56,13 +52,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeCore implements AutoCloseable {
 
-  private static final Logger log = LoggerFactory.getLogger(NodeCore.class);
-
   private final NodeConfig config;
   private final NodePlatform platform;
-
-  /** The parts to close, last started first. */
-  private final Deque<AutoCloseable> started = new ArrayDeque<>();
+  private final StopList started = new StopList();
 
   private final RequestObservers observers = new RequestObservers(NodeCore::isProbe);
   private final ClockSkewDetector clocks;
@@ -81,23 +73,23 @@ public final class NodeCore implements AutoCloseable {
     try {
       HybridClock clock = new HybridClock(platform.wall());
       this.clocks = new ClockSkewDetector(config.store().clockDrift());
-      this.membership = closeOnStop(Membership.on(config, platform));
-      this.regionClients = closeOnStop(RegionClients.start(config.regions(), platform.ground()));
+      this.membership = started.add(Membership.on(config, platform));
+      this.regionClients = started.add(RegionClients.start(config.regions(), platform.ground()));
       this.overrides =
-          closeOnStop(
+          started.add(
               RegionOverrides.open(
                   config.identity().region(),
                   platform.overrides(),
                   platform.wall(),
                   platform.thread("weir-orders")));
       this.pipeline =
-          closeOnStop(
+          started.add(
               new RequestPipeline(config, platform, membership, regionClients, overrides, clock));
       this.requestMetrics = new RequestMetrics(platform.registry());
       observers.add(this::count);
       this.serverSecurity = serverSecurity();
       ScheduledExecutorService scheduler = platform.thread("weir-lease");
-      closeOnStop(scheduler::shutdownNow);
+      started.add(scheduler::shutdownNow);
       WorkerLeases numbers = numbers();
       WorkerLeaseService leases =
           new WorkerLeaseService(numbers, scheduler, platform.ticker(), platform.registry());
@@ -147,7 +139,7 @@ public final class NodeCore implements AutoCloseable {
     Optional<DatabaseTls> database = config.store().connection().tls();
     if (security.tls().isPresent() || database.isPresent()) {
       ScheduledExecutorService thread = platform.thread("weir-keys");
-      closeOnStop(thread::shutdownNow);
+      started.add(thread::shutdownNow);
       security
           .tls()
           .ifPresent(tls -> {
@@ -190,11 +182,6 @@ public final class NodeCore implements AutoCloseable {
     public CompletionStage<Void> end(UUID holder, WorkerLease rest, Deadline deadline) {
       return numbers.end(holder, rest, deadline);
     }
-  }
-
-  private <T extends AutoCloseable> T closeOnStop(T part) {
-    started.addFirst(part);
-    return part;
   }
 
   /** Returns the acceptor of client connections. */
@@ -325,13 +312,6 @@ public final class NodeCore implements AutoCloseable {
 
   @Override
   public void close() {
-    for (AutoCloseable part : started) {
-      try {
-        part.close();
-      } catch (Exception e) {
-        log.error("a component failed to stop", e);
-      }
-    }
-    started.clear();
+    started.close();
   }
 }

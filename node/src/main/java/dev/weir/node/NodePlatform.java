@@ -8,7 +8,6 @@ import dev.weir.node.store.LeaseTable;
 import dev.weir.node.store.Store;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.InstantSource;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -34,12 +33,6 @@ public record NodePlatform(
     OverrideStore overrides,
     SharedMap map,
     MeterRegistry registry) {
-
-  /** Creates a scheduler on a real thread. */
-  public static ScheduledExecutorService daemonThread(String name) {
-    return Executors.newSingleThreadScheduledExecutor(
-        Thread.ofPlatform().daemon().name(name).factory());
-  }
 
   Ticker ticker() {
     return ground.ticker();

@@ -9,6 +9,7 @@ import dev.weir.node.cluster.PeerChannel;
 import dev.weir.node.copy.CopyEvent;
 import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.cql.CqlTraffic;
+import dev.weir.node.eventloops.PeriodicTask;
 import dev.weir.node.failover.FailoverStatus;
 import dev.weir.node.operations.NodeStatusSampler;
 import dev.weir.node.overrides.OverrideSet;
@@ -21,18 +22,16 @@ import dev.weir.node.telemetry.LocalNode;
 import dev.weir.node.telemetry.RequestCounters;
 import dev.weir.node.telemetry.Telemetry;
 import dev.weir.topology.NodeId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs {@link Telemetry} on a thread of its own, and shows it the running node. */
 final class NodeTelemetry implements AutoCloseable {
 
-  private static final Logger log = LoggerFactory.getLogger(NodeTelemetry.class);
   private static final long CLOSE_TIMEOUT_SECONDS = 1;
 
   /** The parts of a node outside its core. */
@@ -46,7 +45,7 @@ final class NodeTelemetry implements AutoCloseable {
 
   private final Telemetry telemetry;
   private final Optional<PeerChannel> peers;
-  private final ScheduledExecutorService thread = NodePlatform.daemonThread("weir-telemetry");
+  private final ScheduledExecutorService thread = PeriodicTask.newThread("weir-telemetry");
 
   /** Starts sampling. */
   NodeTelemetry(
@@ -67,18 +66,7 @@ final class NodeTelemetry implements AutoCloseable {
             links,
             ground.ticker(),
             ground.wall());
-    var _ =
-        thread.scheduleWithFixedDelay(
-            this::tick, 0, Telemetry.TICK.toMillis(), TimeUnit.MILLISECONDS);
-  }
-
-  /** Catches exceptions, because one would cancel the timer. */
-  private void tick() {
-    try {
-      telemetry.tick();
-    } catch (RuntimeException e) {
-      log.error("a telemetry task failed", e);
-    }
+    PeriodicTask.schedule(thread, Duration.ZERO, Telemetry.TICK, telemetry::tick);
   }
 
   /** Returns the newest snapshot. It is the same object until there is a newer one. */

@@ -2,9 +2,9 @@ package dev.weir.node.auth;
 
 import dev.weir.client.tls.Tls;
 import dev.weir.messages.WeirException;
+import dev.weir.node.eventloops.PeriodicTask;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,10 +43,7 @@ public final class CertificateReloader {
   }
 
   private static void start(BooleanSupplier refresh, ScheduledExecutorService thread) {
-    CertificateReloader reloader = new CertificateReloader(refresh);
-    var _ =
-        thread.scheduleWithFixedDelay(
-            reloader::reload, INTERVAL.toNanos(), INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+    PeriodicTask.schedule(thread, INTERVAL, INTERVAL, new CertificateReloader(refresh)::reload);
   }
 
   private void reload() {
@@ -58,7 +55,7 @@ public final class CertificateReloader {
     } catch (WeirException e) {
       problem = String.valueOf(e.getMessage());
     } catch (RuntimeException e) {
-      // An escaping exception would cancel the task.
+      // A broken file is logged once, whatever it throws.
       problem = e.toString();
     }
     if (!problem.isEmpty() && !problem.equals(lastProblem)) {

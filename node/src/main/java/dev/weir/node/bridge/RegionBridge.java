@@ -2,6 +2,7 @@ package dev.weir.node.bridge;
 
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
+import dev.weir.node.eventloops.PeriodicTask;
 import dev.weir.node.overrides.RegionOverrides;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeId;
@@ -15,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -50,9 +50,7 @@ public final class RegionBridge implements AutoCloseable {
   private final long started;
   private final RemoteRegionTracker tracker;
   private final MemberReports reports = new MemberReports();
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().daemon().name("weir-bridge").factory());
+  private final ScheduledExecutorService thread = PeriodicTask.newThread("weir-bridge");
 
   /** Confined to {@code thread}, as are the next two fields. */
   private @Nullable RelayedChannel channel;
@@ -103,25 +101,9 @@ public final class RegionBridge implements AutoCloseable {
     RelayedChannel.requirePorts(config);
     RegionBridge bridge =
         new RegionBridge(config, self, source, overrides, clocks.ticker(), clocks.wall(), registry);
-    bridge.every(PUBLISH_INTERVAL, bridge::publish);
-    bridge.every(CHECK_INTERVAL, bridge::checkRegions);
+    PeriodicTask.schedule(bridge.thread, Duration.ZERO, PUBLISH_INTERVAL, bridge::publish);
+    PeriodicTask.schedule(bridge.thread, Duration.ZERO, CHECK_INTERVAL, bridge::checkRegions);
     return bridge;
-  }
-
-  /** Repeats a task, even after it throws. */
-  private void every(Duration interval, Runnable task) {
-    var _ =
-        thread.scheduleWithFixedDelay(
-            () -> {
-              try {
-                task.run();
-              } catch (RuntimeException e) {
-                log.error("a bridge task failed", e);
-              }
-            },
-            0,
-            interval.toMillis(),
-            TimeUnit.MILLISECONDS);
   }
 
   private void publish() {

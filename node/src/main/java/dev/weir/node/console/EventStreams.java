@@ -13,6 +13,7 @@ import dev.weir.node.admin.http.HttpStream;
 import dev.weir.node.auth.ChannelScope;
 import dev.weir.node.auth.Permissions;
 import dev.weir.node.auth.Role;
+import dev.weir.node.eventloops.PeriodicTask;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -51,8 +51,7 @@ final class EventStreams implements AutoCloseable {
   private final Semaphore seats = new Semaphore(MAX_VIEWERS);
 
   /** Owns the fields below. */
-  private final ScheduledExecutorService thread =
-      new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().daemon().name("console").factory());
+  private final ScheduledExecutorService thread = PeriodicTask.newThread("console");
 
   private final List<Viewer> viewers = new ArrayList<>();
   private Tables sent = Tables.EMPTY;

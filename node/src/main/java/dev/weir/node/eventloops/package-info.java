@@ -1,5 +1,5 @@
 /**
- * Netty event loops and transports.
+ * The node's threads: Netty event loops with their transports, and periodic tasks.
  *
  * <p>Start at {@link dev.weir.node.eventloops.EventLoops}. Client connections and database
  * connections share the same threads.

@@ -4,11 +4,10 @@ import dev.weir.node.admin.RecentRequests;
 import dev.weir.node.admin.RegionView;
 import dev.weir.node.admin.TrafficView;
 import dev.weir.node.bridge.DatabaseHealth;
+import dev.weir.node.eventloops.PeriodicTask;
 import dev.weir.node.store.CqlStore;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Provides the local database's health and the recent traffic for {@code weir status}. */
@@ -17,9 +16,7 @@ public final class NodeStatusSampler implements AutoCloseable {
   private final CqlStore store;
   private final Supplier<DatabaseHealth> breaker;
   private final RecentRequests requests;
-  private final ScheduledExecutorService sampler =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().daemon().name("weir-monitor").factory());
+  private final PeriodicTask sampler;
 
   /** Samples {@code requests} until {@link #close}. */
   public NodeStatusSampler(
@@ -27,8 +24,8 @@ public final class NodeStatusSampler implements AutoCloseable {
     this.store = store;
     this.breaker = breaker;
     this.requests = requests;
-    long millis = RecentRequests.INTERVAL.toMillis();
-    var _ = sampler.scheduleWithFixedDelay(requests::sample, millis, millis, TimeUnit.MILLISECONDS);
+    Duration interval = RecentRequests.INTERVAL;
+    this.sampler = PeriodicTask.start("weir-monitor", interval, interval, requests::sample);
   }
 
   /** Unlike readiness, this ignores failover to remote regions. */
@@ -52,6 +49,6 @@ public final class NodeStatusSampler implements AutoCloseable {
 
   @Override
   public void close() {
-    sampler.shutdownNow();
+    sampler.close();
   }
 }

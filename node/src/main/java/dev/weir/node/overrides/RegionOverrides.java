@@ -1,5 +1,6 @@
 package dev.weir.node.overrides;
 
+import dev.weir.node.eventloops.PeriodicTask;
 import dev.weir.topology.Region;
 import java.time.Duration;
 import java.time.Instant;
@@ -61,9 +62,7 @@ public final class RegionOverrides implements AutoCloseable {
       InstantSource wall,
       ScheduledExecutorService scheduler) {
     RegionOverrides overrides = new RegionOverrides(localRegion, table, wall, scheduler);
-    var _ =
-        scheduler.scheduleWithFixedDelay(
-            overrides::poll, 0, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    PeriodicTask.schedule(scheduler, Duration.ZERO, POLL_INTERVAL, overrides::poll);
     return overrides;
   }
 
@@ -139,21 +138,17 @@ public final class RegionOverrides implements AutoCloseable {
   }
 
   private void poll() {
-    try {
-      var _ =
-          table
-              .read()
-              .whenComplete((kept, failure) -> {
-                if (failure == null) {
-                  reconcile(kept);
-                } else {
-                  log.debug("cannot read the overrides: {}", failure.toString());
-                }
-              });
-      logExpired();
-    } catch (RuntimeException e) {
-      log.warn("cannot read the overrides", e);
-    }
+    var _ =
+        table
+            .read()
+            .whenComplete((kept, failure) -> {
+              if (failure == null) {
+                reconcile(kept);
+              } else {
+                log.debug("cannot read the overrides: {}", failure.toString());
+              }
+            });
+    logExpired();
   }
 
   private void reconcile(OverrideSet kept) {

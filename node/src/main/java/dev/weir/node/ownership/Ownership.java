@@ -1,12 +1,14 @@
 package dev.weir.node.ownership;
 
 import dev.weir.messages.Ticker;
+import dev.weir.node.eventloops.PeriodicTask;
 import dev.weir.topology.Member;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.RangeTable;
 import dev.weir.topology.Region;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class Ownership implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(Ownership.class);
-  private static final long POLL_MILLIS = 200;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
   private static final long CLOSE_SECONDS = 1;
 
   private final OwnershipMachine machine;
@@ -113,9 +115,7 @@ public final class Ownership implements AutoCloseable {
         handle(view);
       });
     });
-    var _ =
-        thread.scheduleWithFixedDelay(
-            this::pollMap, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
+    PeriodicTask.schedule(thread, POLL_INTERVAL, POLL_INTERVAL, this::pollMap);
   }
 
   /**

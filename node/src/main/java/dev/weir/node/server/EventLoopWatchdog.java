@@ -1,12 +1,12 @@
 package dev.weir.node.server;
 
 import dev.weir.messages.Ticker;
+import dev.weir.node.eventloops.PeriodicTask;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.EventExecutorGroup;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Detects a blocked event loop, which serves no client while the process looks healthy.
@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class EventLoopWatchdog {
 
-  private static final long PAUSE_MILLIS = 200;
+  private static final Duration PAUSE = Duration.ofMillis(200);
 
   private final Map<EventExecutor, Long> lastNanos = new ConcurrentHashMap<>();
   private final Ticker ticker;
@@ -24,9 +24,7 @@ final class EventLoopWatchdog {
     this.ticker = ticker;
     for (EventExecutor thread : threads) {
       heartbeat(thread);
-      var _ =
-          thread.scheduleWithFixedDelay(
-              () -> heartbeat(thread), PAUSE_MILLIS, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+      PeriodicTask.schedule(thread, PAUSE, PAUSE, () -> heartbeat(thread));
     }
   }
 

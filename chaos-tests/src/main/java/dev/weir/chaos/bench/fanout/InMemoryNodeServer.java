@@ -12,7 +12,7 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Payload;
 import dev.weir.node.InMemoryNode;
 import dev.weir.node.NodeConfig;
-import dev.weir.node.NodePlatform;
+import dev.weir.node.eventloops.PeriodicTask;
 import dev.weir.node.store.InMemoryLeases;
 import dev.weir.node.store.InMemoryStore;
 import dev.weir.node.store.Store;
@@ -61,7 +61,7 @@ public final class InMemoryNodeServer {
           .toCompletableFuture()
           .join();
     }
-    Store slow = answeringLater(store, NodePlatform.daemonThread("store"));
+    Store slow = answeringLater(store, PeriodicTask.newThread("store"));
     try (InMemoryNode node = new InMemoryNode(config, slow, new InMemoryLeases())) {
       ServerBootstraps.serve(node.address().port());
     }

@@ -1,0 +1,62 @@
+package dev.weir.node.eventloops;
+
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Repeats a task with a fixed pause. An executor silently cancels a task that throws; this class
+ * logs the exception, and the task runs again.
+ */
+public final class PeriodicTask implements AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger(PeriodicTask.class);
+
+  private final ScheduledExecutorService thread;
+
+  private PeriodicTask(ScheduledExecutorService thread) {
+    this.thread = thread;
+  }
+
+  /** Runs the task on a thread of its own, first after {@code delay}, until {@link #close}. */
+  public static PeriodicTask start(
+      String threadName, Duration delay, Duration pause, Runnable task) {
+    ScheduledExecutorService thread = newThread(threadName);
+    schedule(thread, delay, pause, task);
+    return new PeriodicTask(thread);
+  }
+
+  /** Runs the task on a shared or simulated thread, until that thread is shut down. */
+  public static void schedule(
+      ScheduledExecutorService thread, Duration delay, Duration pause, Runnable task) {
+    Runnable logged =
+        () -> {
+          try {
+            task.run();
+          } catch (RuntimeException e) {
+            // A shutdown interrupts the task, and closes what the task uses.
+            if (!thread.isShutdown()) {
+              log.error("a periodic task of {} failed", Thread.currentThread().getName(), e);
+            }
+          }
+        };
+    var _ =
+        thread.scheduleWithFixedDelay(
+            logged, delay.toNanos(), pause.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  /** Creates a scheduler on one daemon thread. */
+  public static ScheduledExecutorService newThread(String name) {
+    return Executors.newSingleThreadScheduledExecutor(
+        Thread.ofPlatform().daemon().name(name).factory());
+  }
+
+  /** Interrupts a running task, without waiting. */
+  @Override
+  public void close() {
+    thread.shutdownNow();
+  }
+}
