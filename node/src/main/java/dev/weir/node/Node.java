@@ -313,7 +313,7 @@ public final class Node implements AutoCloseable {
   }
 
   private NodeStatusSampler monitor(NodeCore core, CqlStore store) {
-    RecentRequests requests = new RecentRequests(registry, ground.ticker());
+    RecentRequests requests = new RecentRequests(core.requestMetrics(), ground.ticker());
     return started.add(
         new NodeStatusSampler(store, () -> FailoverViewMapper.health(core.failover()), requests));
   }

@@ -302,6 +302,10 @@ public final class NodeCore implements AutoCloseable {
     return pipeline.inFlight(acceptor.connections());
   }
 
+  RequestMetrics requestMetrics() {
+    return requestMetrics;
+  }
+
   HotChannelTracker hotChannels() {
     return pipeline.hotChannels();
   }

@@ -1,6 +1,7 @@
 package dev.weir.node.admin;
 
 import dev.weir.messages.WeirException;
+import dev.weir.node.metrics.LatencyHistogram;
 import dev.weir.node.metrics.Metric;
 import dev.weir.node.metrics.MetricGroup;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -8,15 +9,15 @@ import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Metrics of answered requests: count, latency and outcome. Thread-safe. */
 public final class RequestMetrics {
 
-  static final String OUTCOME = "outcome";
+  private static final String OUTCOME = "outcome";
   static final String OK = "ok";
 
   public static final MetricGroup METRICS = new MetricGroup("Requests");
@@ -33,7 +34,7 @@ public final class RequestMetrics {
 
   private final MeterRegistry registry;
   private final Map<Class<?>, Operation> operations = new ConcurrentHashMap<>();
-  private final LongAdder answered = new LongAdder();
+  private final LatencyHistogram.Recorder latency = new LatencyHistogram.Recorder();
 
   /** A field, because the capturing lambda would otherwise be allocated for every request. */
   private final Function<Class<?>, Operation> newOperation = Operation::new;
@@ -50,12 +51,26 @@ public final class RequestMetrics {
    */
   public void add(Class<?> request, long nanos, @Nullable Throwable failure) {
     operations.computeIfAbsent(request, newOperation).add(nanos, failure);
-    answered.increment();
+    latency.add(nanos);
   }
 
   /** Returns the number of requests answered so far, including errors. */
   public long answered() {
-    return answered.sum();
+    return latency().total();
+  }
+
+  /** Returns all latencies so far. The timers' buckets are too wide for a percentile. */
+  LatencyHistogram latency() {
+    return latency.read();
+  }
+
+  /** Returns the number of requests so far, by outcome. */
+  Map<String, Long> outcomes() {
+    Map<String, Long> counts = new TreeMap<>();
+    for (Operation operation : operations.values()) {
+      operation.timers.forEach((outcome, timer) -> counts.merge(outcome, timer.count(), Long::sum));
+    }
+    return counts;
   }
 
   /** The timers of one request type, one per outcome. */

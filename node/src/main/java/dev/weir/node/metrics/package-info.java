@@ -3,7 +3,8 @@
  *
  * <p>Each component has one {@code …Metrics} class that declares its metrics in a {@link
  * dev.weir.node.metrics.MetricGroup} and updates them. Only this package builds Micrometer meters,
- * so the reference page is complete. Meters are thread-safe.
+ * so the reference page is complete. Meters are thread-safe. {@link
+ * dev.weir.node.metrics.LatencyHistogram} gives the percentiles of the console and the commands.
  */
 @NullMarked
 package dev.weir.node.metrics;

@@ -12,8 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.stream.IntStream;
+import org.HdrHistogram.AtomicHistogram;
 
 /**
  * Keeps a histogram of the driver's latencies for each database node. It leaves out statements that
@@ -24,16 +23,13 @@ final class CoordinatorLatencies implements RequestTracker {
   /** Further nodes are ignored until the next {@link #take}. */
   private static final int MAX_NODES = 1_024;
 
-  /** Each bucket's upper bound is 9 % above its lower one. */
-  private static final double BUCKET_WIDTH = Math.log(2) / 8;
+  private static final long MAX_NANOS = Duration.ofMinutes(1).toNanos();
 
-  /** From 1 µs to a minute. */
-  private static final int BUCKETS = 208;
-
-  private static final double NANOS_PER_MICRO = 1_000;
+  /** Gives buckets that are at most 6 % wide, in 4 KB. */
+  private static final int SIGNIFICANT_DIGITS = 1;
 
   /** Keyed by address, because each session has its own {@link Node} objects. */
-  private volatile Map<InetSocketAddress, AtomicLongArray> histograms = new ConcurrentHashMap<>();
+  private volatile Map<InetSocketAddress, AtomicHistogram> histograms = new ConcurrentHashMap<>();
 
   @Override
   public void onNodeSuccess(
@@ -51,37 +47,30 @@ final class CoordinatorLatencies implements RequestTracker {
   }
 
   void record(InetSocketAddress node, long nanos) {
-    Map<InetSocketAddress, AtomicLongArray> current = histograms;
-    AtomicLongArray histogram = current.get(node);
+    Map<InetSocketAddress, AtomicHistogram> current = histograms;
+    AtomicHistogram histogram = current.get(node);
     if (histogram == null) {
       if (current.size() >= MAX_NODES) {
         return;
       }
-      histogram = current.computeIfAbsent(node, _ -> new AtomicLongArray(BUCKETS));
+      histogram =
+          current.computeIfAbsent(node, _ -> new AtomicHistogram(MAX_NANOS, SIGNIFICANT_DIGITS));
     }
-    long bucket = (long) (Math.log(nanos / NANOS_PER_MICRO) / BUCKET_WIDTH);
-    histogram.incrementAndGet(Math.clamp(bucket, 0, BUCKETS - 1));
+    histogram.recordValue(Math.clamp(nanos, 0, MAX_NANOS));
   }
 
   /** Returns the latencies since the last call. A statement that ends meanwhile may be missed. */
   List<CoordinatorLatency> take() {
-    Map<InetSocketAddress, AtomicLongArray> taken = histograms;
+    Map<InetSocketAddress, AtomicHistogram> taken = histograms;
     histograms = new ConcurrentHashMap<>();
     return taken.entrySet().stream().map(each -> summary(each.getKey(), each.getValue())).toList();
   }
 
-  private static CoordinatorLatency summary(InetSocketAddress node, AtomicLongArray histogram) {
-    long total = IntStream.range(0, BUCKETS).mapToLong(histogram::get).sum();
-    int bucket = 0;
-    long seen = histogram.get(0);
-    while (2 * seen < total) {
-      seen += histogram.get(++bucket);
-    }
-    double micros = Math.exp((bucket + 0.5) * BUCKET_WIDTH);
+  private static CoordinatorLatency summary(InetSocketAddress node, AtomicHistogram histogram) {
     return new CoordinatorLatency(
         new NodeAddress(node.getAddress().getHostAddress(), node.getPort()),
-        total,
-        Duration.ofNanos(Math.round(micros * NANOS_PER_MICRO)));
+        histogram.getTotalCount(),
+        Duration.ofNanos(histogram.medianEquivalentValue(histogram.getValueAtPercentile(50))));
   }
 
   @Override

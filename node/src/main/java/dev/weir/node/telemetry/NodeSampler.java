@@ -2,6 +2,7 @@ package dev.weir.node.telemetry;
 
 import dev.weir.node.advice.Advice;
 import dev.weir.node.bridge.NodeLoad;
+import dev.weir.node.metrics.LatencyHistogram;
 import dev.weir.node.requests.SlowRequest;
 import dev.weir.node.route.TopChannels;
 import dev.weir.topology.ChannelId;

@@ -2,6 +2,7 @@ package dev.weir.node.telemetry;
 
 import dev.weir.node.advice.Advice;
 import dev.weir.node.bridge.RegionDigest;
+import dev.weir.node.metrics.LatencyHistogram;
 import dev.weir.node.ownership.OwnershipStatus;
 import dev.weir.node.ownership.OwnershipStatus.MemberStatus;
 import dev.weir.node.telemetry.DatabaseState.Condition;

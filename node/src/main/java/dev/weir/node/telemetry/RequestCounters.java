@@ -2,9 +2,9 @@ package dev.weir.node.telemetry;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.metrics.LatencyHistogram;
 import dev.weir.node.requests.AnswerListener;
 import dev.weir.node.requests.AnsweredRequest;
-import java.util.Arrays;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -21,15 +21,11 @@ public final class RequestCounters implements AnswerListener {
       long refused,
       CallerSampler.Window callers) {}
 
-  private final LongAdder[] latency = new LongAdder[LatencyHistogram.BUCKETS];
+  private final LatencyHistogram.Recorder latency = new LatencyHistogram.Recorder();
   private final LongAdder reads = new LongAdder();
   private final LongAdder failed = new LongAdder();
   private final LongAdder refused = new LongAdder();
   private final CallerSampler callers = new CallerSampler();
-
-  public RequestCounters() {
-    Arrays.setAll(latency, _ -> new LongAdder());
-  }
 
   @Override
   public void answered(AnsweredRequest answered) {
@@ -37,7 +33,7 @@ public final class RequestCounters implements AnswerListener {
       return;
     }
     long nanos = answered.nanos();
-    latency[LatencyHistogram.bucket(nanos)].increment();
+    latency.add(nanos);
     WeirException failure = answered.failure();
     if (failure != null) {
       (failure.code() == ErrorCode.OVERLOADED ? refused : failed).increment();
@@ -56,7 +52,7 @@ public final class RequestCounters implements AnswerListener {
   /** An answer that is counted meanwhile falls into this window or the next. */
   Window drain() {
     return new Window(
-        new LatencyHistogram(Arrays.stream(latency).map(LongAdder::sumThenReset).toList()),
+        latency.drain(),
         reads.sumThenReset(),
         failed.sumThenReset(),
         refused.sumThenReset(),

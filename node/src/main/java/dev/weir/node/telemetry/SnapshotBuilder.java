@@ -4,6 +4,7 @@ import dev.weir.node.advice.Advice;
 import dev.weir.node.bridge.NodeReport;
 import dev.weir.node.bridge.RegionDigest;
 import dev.weir.node.bridge.RemoteRegionStatus;
+import dev.weir.node.metrics.LatencyHistogram;
 import dev.weir.node.overrides.OverrideSet;
 import dev.weir.node.overrides.RegionOverride;
 import dev.weir.node.telemetry.DatabaseState.Condition;

@@ -2,11 +2,13 @@ package dev.weir.node.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import dev.weir.messages.Append;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Get;
 import dev.weir.messages.WeirException;
+import dev.weir.node.metrics.LatencyHistogram;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.List;
@@ -18,7 +20,7 @@ class RecentRequestsTest {
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final RequestMetrics times = new RequestMetrics(registry);
   private long nanos;
-  private final RecentRequests recent = new RecentRequests(registry, () -> nanos);
+  private final RecentRequests recent = new RecentRequests(times, () -> nanos);
 
   @Test
   void p99_spansOperationsAndOutcomes() {
@@ -26,25 +28,30 @@ class RecentRequestsTest {
       times.add(Get.class, 2_000_000, null);
     }
     refuseAfter(500);
-    assertThat(recent.view().p99Micros()).isBetween(2_000L, 2_600L);
+    assertThat(recent.view().p99Micros()).isCloseTo(2_000, withinPercentage(25));
     refuseAfter(500);
-    assertThat(recent.view().p99Micros()).isBetween(370_000L, 380_000L);
+    assertThat(recent.view().p99Micros()).isCloseTo(500_000, withinPercentage(25));
     assertThat(recent.view().errors()).containsExactly(new TrafficView.Errors("OVERLOADED", 2));
   }
 
   @Test
-  void p99_staysBelowTheSlowestRequest() {
-    for (int i = 0; i < 100; i++) {
-      times.add(Get.class, 200_000, null);
+  void p99_isTheOneThatTheConsoleShows() {
+    var console = new LatencyHistogram.Recorder();
+    for (int i = 0; i <= 10_000; i++) {
+      long latency = i == 0 ? 90_000_000 : 11_000_000;
+      times.add(Get.class, latency, null);
+      console.add(latency);
     }
-    assertThat(recent.view().p99Micros()).isEqualTo(198);
+    assertThat(recent.view().p99Micros())
+        .isEqualTo(console.drain().percentileMicros(99))
+        .isEqualTo(12_268);
   }
 
   @Test
   void requests_leaveTheWindowAfterTenSeconds() {
     refuseAfter(30_000);
     for (int i = 0; i < 5; i++) {
-      assertThat(recent.view().p99Micros()).as("beyond the last bucket").isEqualTo(30_000_000);
+      assertThat(recent.view().p99Micros()).isCloseTo(30_000_000, withinPercentage(25));
       nanos += RecentRequests.INTERVAL.toNanos();
       recent.sample();
     }

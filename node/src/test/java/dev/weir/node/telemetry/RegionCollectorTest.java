@@ -4,6 +4,7 @@ import static dev.weir.node.telemetry.Samples.HEALTHY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import dev.weir.node.metrics.LatencyHistogram;
 import dev.weir.node.telemetry.DatabaseState.Condition;
 import java.util.List;
 import org.junit.jupiter.api.Test;

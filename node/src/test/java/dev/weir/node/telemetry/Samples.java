@@ -1,6 +1,7 @@
 package dev.weir.node.telemetry;
 
 import dev.weir.node.advice.Advice;
+import dev.weir.node.metrics.LatencyHistogram;
 import dev.weir.node.requests.SlowRequest;
 import dev.weir.node.telemetry.DatabaseState.Condition;
 import dev.weir.topology.ChannelId;

@@ -1,24 +1,47 @@
-package dev.weir.node.telemetry;
+package dev.weir.node.metrics;
 
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Counts of requests by latency. Percentiles cannot be averaged, but counts can be added. Each
- * doubling has four buckets, so a percentile is within 25 % of the true value.
+ * doubling has four buckets, so a percentile is within 25 % of the true value. Telemetry messages
+ * carry the counts, so the buckets must stay as they are.
  *
  * @param counts by bucket; trailing zeros may be missing
  */
-record LatencyHistogram(List<Long> counts) {
+public record LatencyHistogram(List<Long> counts) {
 
   /** The last bucket starts at 59 s. */
-  static final int BUCKETS = 100;
+  public static final int BUCKETS = 100;
 
-  static final LatencyHistogram EMPTY = new LatencyHistogram(List.of());
+  public static final LatencyHistogram EMPTY = new LatencyHistogram(List.of());
 
   private static final int PER_DOUBLING = 4;
 
-  LatencyHistogram {
+  /** Counts latencies without a lock or an allocation. Thread-safe. */
+  public static final class Recorder {
+
+    private final List<LongAdder> counts = Stream.generate(LongAdder::new).limit(BUCKETS).toList();
+
+    public void add(long nanos) {
+      counts.get(bucket(nanos)).increment();
+    }
+
+    /** Returns the counts so far. */
+    public LatencyHistogram read() {
+      return new LatencyHistogram(counts.stream().map(LongAdder::sum).toList());
+    }
+
+    /** Returns the counts so far, and starts again from zero. */
+    public LatencyHistogram drain() {
+      return new LatencyHistogram(counts.stream().map(LongAdder::sumThenReset).toList());
+    }
+  }
+
+  public LatencyHistogram {
     int used = Math.min(counts.size(), BUCKETS);
     while (used > 0 && counts.get(used - 1) == 0) {
       used--;
@@ -27,7 +50,7 @@ record LatencyHistogram(List<Long> counts) {
   }
 
   /** The position of the highest bit picks the doubling, and the next two bits the quarter. */
-  static int bucket(long nanos) {
+  public static int bucket(long nanos) {
     long micros = Math.max(0, nanos / 1_000);
     if (micros < PER_DOUBLING) {
       return (int) micros;
@@ -42,10 +65,19 @@ record LatencyHistogram(List<Long> counts) {
         : (long) (PER_DOUBLING + bucket % PER_DOUBLING) << (bucket / PER_DOUBLING - 1);
   }
 
-  LatencyHistogram plus(LatencyHistogram other) {
+  public LatencyHistogram plus(LatencyHistogram other) {
+    return plus(other, 1);
+  }
+
+  /** Returns the requests since an earlier reading of the same {@link Recorder}. */
+  public LatencyHistogram since(LatencyHistogram earlier) {
+    return plus(earlier, -1);
+  }
+
+  private LatencyHistogram plus(LatencyHistogram other, int sign) {
     return new LatencyHistogram(
         IntStream.range(0, Math.max(counts.size(), other.counts.size()))
-            .mapToObj(bucket -> count(bucket) + other.count(bucket))
+            .mapToObj(bucket -> count(bucket) + sign * other.count(bucket))
             .toList());
   }
 
@@ -53,12 +85,12 @@ record LatencyHistogram(List<Long> counts) {
     return bucket < counts.size() ? counts.get(bucket) : 0;
   }
 
-  long total() {
+  public long total() {
     return counts.stream().mapToLong(Long::longValue).sum();
   }
 
   /** Interpolates within the bucket; 0 without requests. */
-  long percentileMicros(int percent) {
+  public long percentileMicros(int percent) {
     double rank = total() * (percent / 100.0);
     for (int bucket = 0; bucket < counts.size(); bucket++) {
       long count = count(bucket);
