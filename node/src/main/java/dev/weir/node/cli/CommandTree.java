@@ -2,10 +2,10 @@ package dev.weir.node.cli;
 
 import dev.weir.messages.MessageId;
 import dev.weir.node.importer.NumberOrName;
+import dev.weir.node.text.Durations;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.time.format.DateTimeParseException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -58,7 +58,7 @@ final class CommandTree {
         text -> {
           try {
             return reading.apply(NegativeArguments.unmark(text));
-          } catch (IllegalArgumentException | DateTimeParseException e) {
+          } catch (IllegalArgumentException e) {
             throw new TypeConversionException(String.valueOf(e.getMessage()));
           }
         });

@@ -2,6 +2,7 @@ package dev.weir.node.cli;
 
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Slice;
+import dev.weir.node.text.Durations;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,11 +47,13 @@ record TimeOrId(MessageId id, boolean isTime) {
     if (ID.matcher(trimmed).matches()) {
       return new TimeOrId(id(trimmed), false);
     }
+    long millis;
     try {
-      return new TimeOrId(MessageId.floor(time(trimmed, clock).toEpochMilli()), true);
-    } catch (DateTimeException | ArithmeticException _) {
+      millis = time(trimmed, clock).toEpochMilli();
+    } catch (DateTimeException | ArithmeticException | IllegalArgumentException _) {
       throw new IllegalArgumentException("'%s' is not %s".formatted(text, FORMS));
     }
+    return new TimeOrId(MessageId.floor(millis), true);
   }
 
   /**

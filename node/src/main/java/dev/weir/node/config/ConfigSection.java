@@ -1,5 +1,6 @@
 package dev.weir.node.config;
 
+import dev.weir.node.text.Durations;
 import dev.weir.topology.NodeAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -9,8 +10,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The config keys of one component, in the order of their declaration.
@@ -26,8 +25,6 @@ import java.util.regex.Pattern;
  * afterwards.
  */
 public final class ConfigSection {
-
-  private static final Pattern DURATION = Pattern.compile("(\\d+)(ms|s|m|h|d)");
 
   /** A key that still needs its help text. */
   public interface Draft<T> {
@@ -86,7 +83,7 @@ public final class ConfigSection {
         name,
         defaultText,
         min + " to " + max + ", with ms, s, m, h or d",
-        text -> within(parseDuration(text), parseDuration(min), parseDuration(max)));
+        text -> within(Durations.parse(text), Durations.parse(min), Durations.parse(max)));
   }
 
   /** A boolean. Also accepts yes, no, on and off. */
@@ -177,24 +174,5 @@ public final class ConfigSection {
 
   private static String word(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
-  }
-
-  private static Duration parseDuration(String text) {
-    Matcher matcher = DURATION.matcher(text);
-    if (!matcher.matches()) {
-      throw new IllegalArgumentException(text);
-    }
-    long amount = Long.parseLong(matcher.group(1));
-    try {
-      return switch (matcher.group(2)) {
-        case "ms" -> Duration.ofMillis(amount);
-        case "s" -> Duration.ofSeconds(amount);
-        case "m" -> Duration.ofMinutes(amount);
-        case "h" -> Duration.ofHours(amount);
-        default -> Duration.ofDays(amount);
-      };
-    } catch (ArithmeticException e) {
-      throw new IllegalArgumentException(text, e);
-    }
   }
 }

@@ -65,6 +65,12 @@ class SettingsTest {
   }
 
   @Test
+  void duration_isReadAsTheCommandsPrintIt() {
+    Settings settings = settings("wait: 1m30s\n", Map.of(), Map.of());
+    assertThat(settings.get(WAIT)).isEqualTo(Duration.ofSeconds(90));
+  }
+
+  @Test
   void overflowingDuration_isAnError() {
     Settings settings = settings("wait: 200000000000000d\n", Map.of(), Map.of());
     settings.get(WAIT);
