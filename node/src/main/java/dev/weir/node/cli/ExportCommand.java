@@ -192,7 +192,7 @@ final class ExportCommand implements CliCommand {
             "continuing the export of %s after %,d messages".formatted(began, start.messages()));
       }
       ExportPosition end;
-      try (ExportProgress progress = new ExportProgress(output, context.ticker())) {
+      try (ExportProgress progress = new ExportProgress(output, start)) {
         end = export(new Exporter(reader, file, start, progress), channels);
       } catch (WeirException | CancellationException | IOException e) {
         output.note(

@@ -1,49 +1,59 @@
 package dev.weir.node.cli;
 
-import dev.weir.messages.Ticker;
 import dev.weir.node.export.ExportPosition;
 import dev.weir.node.export.Exporter;
-import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import me.tongfei.progressbar.DefaultProgressBarRenderer;
+import me.tongfei.progressbar.ProgressBar;
+import me.tongfei.progressbar.ProgressState;
 
-/** The progress bar of an export. Without a terminal it is a line every ten seconds. */
+/** The progress bar of an export. */
 final class ExportProgress implements Exporter.Listener, AutoCloseable {
 
-  private static final int WIDTH = 30;
+  private static final int STEPS = 1_000;
 
   private final ProgressLine line;
-  private final Ticker ticker;
-  private final Duration interval;
-  private long dueNanos;
-  private boolean isShown;
+  private final ProgressBar bar;
+  private volatile long messages;
 
-  ExportProgress(Output output, Ticker ticker) {
+  ExportProgress(Output output, ExportPosition start) {
+    this.messages = start.messages();
     this.line = new ProgressLine(output);
-    this.ticker = ticker;
-    this.interval = Duration.ofMillis(output.errIsTerminal() ? 200 : 2_000);
-    this.dueNanos = ticker.nanos();
+    this.bar = line.bar("export", STEPS).setRenderer(new WithoutTotal()).build();
   }
 
   @Override
   public void progressed(ExportPosition position, double done) {
-    if (ticker.nanos() - dueNanos < 0 && done < 1) {
-      return;
-    }
-    dueNanos = ticker.nanos() + interval.toNanos();
-    isShown = true;
-    int filled = (int) (done * WIDTH);
-    line.show(
-        "export %3d%% │%s%s│ %,d messages"
-            .formatted(
-                (int) (done * 100),
-                "█".repeat(filled),
-                " ".repeat(WIDTH - filled),
-                position.messages()));
+    messages = position.messages();
+    // A step back would draw on this thread.
+    bar.stepTo(Math.max(bar.getCurrent(), (long) (done * STEPS)));
   }
 
   @Override
   public void close() {
-    if (isShown) {
-      line.end();
+    bar.close();
+    line.end();
+  }
+
+  /** An export knows neither its total nor its remaining time, so the bar shows the count. */
+  private final class WithoutTotal extends DefaultProgressBarRenderer {
+
+    WithoutTotal() {
+      super(
+          ProgressLine.BAR_STYLE,
+          "",
+          1,
+          false,
+          null,
+          ChronoUnit.SECONDS,
+          false,
+          _ -> Optional.empty());
+    }
+
+    @Override
+    protected String ratio(ProgressState progress) {
+      return "%,d messages".formatted(messages);
     }
   }
 }

@@ -12,27 +12,22 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import me.tongfei.progressbar.ConsoleProgressBarConsumer;
 import me.tongfei.progressbar.ProgressBar;
-import me.tongfei.progressbar.ProgressBarBuilder;
-import me.tongfei.progressbar.ProgressBarStyle;
 import org.jspecify.annotations.Nullable;
 
 /** Prints an import's progress and result. */
 final class ImportReport implements ImportListener, AutoCloseable {
 
   private static final int SHOWN_REJECTIONS = 20;
-  private static final int BAR_WIDTH = 90;
-  private static final int BAR_MILLIS = 200;
   private static final int MIN_MESSAGES_FOR_BAR = 2_000;
   private static final long MEGABYTE = 1_000_000;
-  private static final String CLEAR_LINE = "\r\u001b[K";
 
   /** An element of {@code assumed} and {@code left_out}. */
   record RemarkCount(String what, long count) {}
 
   private final Output output;
   private final ImportSource source;
+  private final ProgressLine line;
   private @Nullable ProgressBar bar;
   private final List<Map<String, Object>> rejections = new ArrayList<>();
   private long rejected;
@@ -41,12 +36,13 @@ final class ImportReport implements ImportListener, AutoCloseable {
   ImportReport(Output output, ImportSource source) {
     this.output = output;
     this.source = source;
+    this.line = new ProgressLine(output);
   }
 
   @Override
   public void reading() {
     if (bar == null && output.errIsTerminal() && !isSorted && source.consumed() >= MEGABYTE) {
-      bar = bar("reading", source.size().orElse(-1)).setUnit(" MB", MEGABYTE).build();
+      bar = line.bar("reading", source.size().orElse(-1)).setUnit(" MB", MEGABYTE).build();
     }
     if (bar != null && !isSorted) {
       bar.stepTo(source.consumed());
@@ -58,7 +54,7 @@ final class ImportReport implements ImportListener, AutoCloseable {
     close();
     isSorted = true;
     if (output.errIsTerminal() && messages >= MIN_MESSAGES_FOR_BAR) {
-      bar = bar("messages", messages).build();
+      bar = line.bar("messages", messages).build();
     }
   }
 
@@ -145,6 +141,7 @@ final class ImportReport implements ImportListener, AutoCloseable {
   public void close() {
     if (bar != null) {
       bar.close();
+      line.clear();
       bar = null; // A second close would draw the bar again.
     }
   }
@@ -236,22 +233,12 @@ final class ImportReport implements ImportListener, AutoCloseable {
 
   private void note(String text) {
     if (bar != null) {
-      output.err().print(CLEAR_LINE);
+      line.clear();
     }
     output.note(text);
   }
 
   private static double seconds(ImportSummary summary) {
     return summary.elapsed().toNanos() / 1e9;
-  }
-
-  private ProgressBarBuilder bar(String task, long max) {
-    return new ProgressBarBuilder()
-        .setTaskName(task)
-        .setStyle(ProgressBarStyle.UNICODE_BLOCK)
-        .setInitialMax(max)
-        .clearDisplayOnFinish()
-        .setUpdateIntervalMillis(BAR_MILLIS)
-        .setConsumer(new ConsoleProgressBarConsumer(output.err(), BAR_WIDTH));
   }
 }

@@ -83,7 +83,8 @@ class ExportCommandTest {
     assertThat(Set.copyOf(lines())).hasSize(2_200);
     assertThat(fixture.json().get("messages").asLong()).isEqualTo(2_200);
     assertThat(fixture.json().get("channels").asLong()).isEqualTo(1_101);
-    assertThat(fixture.err()).contains("export   0%", "export 100%").endsWith("2,200 messages\n");
+    assertThat(fixture.err())
+        .containsPattern("\\[Kexport 100% .█+. 2,200 messages \\([0-9:]+\\) \n$");
   }
 
   @ParameterizedTest

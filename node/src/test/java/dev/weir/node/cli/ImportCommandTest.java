@@ -221,6 +221,10 @@ class ImportCommandTest {
 
     assertThat(fixture.run("import", file.toString())).isZero();
     assertThat(fixture.err()).contains("2000/2000").endsWith("seconds since 1970 (2,000)\n");
+    assertThat(fixture.err().split("\r\u001b\\[K"))
+        .filteredOn(drawn -> drawn.startsWith("messages"))
+        .isNotEmpty()
+        .allMatch(bar -> bar.length() < 80);
   }
 
   private static String lines(int from, int count) {
