@@ -1,8 +1,9 @@
 package dev.weir.node.store;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -15,7 +16,8 @@ final class BackgroundLimiter<K> {
   private static final int MAX_REMEMBERED = 10_000;
   private static final Duration PAUSE = Duration.ofMinutes(10);
 
-  private final LruCache<K, Long> startedAtMillis = new LruCache<>(MAX_REMEMBERED);
+  private final Cache<K, Long> startedAtMillis =
+      Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_REMEMBERED).build();
   private final AtomicInteger inFlight = new AtomicInteger();
   private final InstantSource wall;
 
@@ -26,8 +28,8 @@ final class BackgroundLimiter<K> {
   /** Returns whether the task may start. If so, the caller must call {@link #release}. */
   boolean tryAcquire(K key) {
     long now = wall.millis();
-    Optional<Long> last = startedAtMillis.get(key);
-    if (last.isPresent() && now - last.get() < PAUSE.toMillis()) {
+    Long last = startedAtMillis.getIfPresent(key);
+    if (last != null && now - last < PAUSE.toMillis()) {
       return false;
     }
     if (inFlight.incrementAndGet() > MAX_IN_FLIGHT) {

@@ -1,11 +1,12 @@
 package dev.weir.node.store;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.weir.messages.MessageId;
 import dev.weir.node.store.layout.Bucket;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Optional;
 
 /**
  * Caches the buckets that this node has indexed, which saves most appends a second write.
@@ -21,11 +22,12 @@ final class IndexedBucketCache {
   /** Entries are rewritten at this interval, in case the database has lost one. */
   static final Duration REFRESHED_AFTER = Duration.ofMinutes(10);
 
-  private final LruCache<Partition, Long> writtenAtMillis;
+  private final Cache<Partition, Long> writtenAtMillis;
   private final InstantSource wall;
 
   IndexedBucketCache(int maxSize, InstantSource wall) {
-    this.writtenAtMillis = new LruCache<>(maxSize);
+    this.writtenAtMillis =
+        Caffeine.newBuilder().executor(Runnable::run).maximumSize(maxSize).build();
     this.wall = wall;
   }
 
@@ -37,8 +39,8 @@ final class IndexedBucketCache {
     if (!isTrusted(bucket.isFormat1() ? bucket.endMillis() : id.unixMillis())) {
       return false;
     }
-    Optional<Long> written = writtenAtMillis.get(new Partition(channel, bucket));
-    return written.isPresent() && wall.millis() - written.get() < REFRESHED_AFTER.toMillis();
+    Long written = writtenAtMillis.getIfPresent(new Partition(channel, bucket));
+    return written != null && wall.millis() - written < REFRESHED_AFTER.toMillis();
   }
 
   /** Records an acknowledged index entry. */

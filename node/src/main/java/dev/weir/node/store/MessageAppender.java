@@ -1,6 +1,8 @@
 package dev.weir.node.store;
 
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.weir.messages.Append;
 import dev.weir.messages.Call;
 import dev.weir.messages.Durability;
@@ -54,7 +56,7 @@ final class MessageAppender {
   private final Map<Durability, IndexedBucketCache> known = new EnumMap<>(Durability.class);
 
   /** When a read last found each entry. Appends ignore it, so that they still renew entries. */
-  private final LruCache<Partition, Long> checkedAtMillis;
+  private final Cache<Partition, Long> checkedAtMillis;
 
   private final long statementMillis;
   private final WriteLimits limits;
@@ -68,7 +70,8 @@ final class MessageAppender {
     this.older = tables.older;
     this.format = format;
     this.limits = tables.settings.writes();
-    this.checkedAtMillis = new LruCache<>(limits.knownBuckets());
+    this.checkedAtMillis =
+        Caffeine.newBuilder().executor(Runnable::run).maximumSize(limits.knownBuckets()).build();
     this.statementMillis = tables.settings.connection().requestTimeout().toMillis();
     this.wall = tables.wall;
     this.events = tables.events;
@@ -137,12 +140,10 @@ final class MessageAppender {
     Call local = call.kept(Durability.REGION);
     Partition partition = new Partition(channel, bucket);
     long nowMillis = wall.millis();
+    Long checked = checkedAtMillis.getIfPresent(partition);
     if (call.level() == ReadLevel.EVENTUAL
         || isKnown(channel, bucket, id, local)
-        || checkedAtMillis
-            .get(partition)
-            .filter(at -> nowMillis - at < RECHECK_MILLIS)
-            .isPresent()) {
+        || (checked != null && nowMillis - checked < RECHECK_MILLIS)) {
       return CompletableFuture.completedStage(true);
     }
     return index

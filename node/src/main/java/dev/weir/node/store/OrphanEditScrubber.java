@@ -1,5 +1,7 @@
 package dev.weir.node.store;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.weir.messages.MessageId;
 import dev.weir.node.store.layout.Bucket;
 import dev.weir.topology.ChannelId;
@@ -36,7 +38,8 @@ final class OrphanEditScrubber {
   private final Duration scrubAfter;
   private final BooleanSupplier formatIsRead;
   private final StoreEvents events;
-  private final LruCache<OrphanEdit, Long> firstSeenMillis = new LruCache<>(MAX_TRACKED);
+  private final Cache<OrphanEdit, Long> firstSeenMillis =
+      Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_TRACKED).build();
   private final BackgroundLimiter<OrphanEdit> limiter;
 
   OrphanEditScrubber(
@@ -63,7 +66,7 @@ final class OrphanEditScrubber {
     }
     OrphanEdit orphan = new OrphanEdit(channel, row.id(), edited.getAsLong());
     long now = wall.millis();
-    boolean known = now - firstSeenMillis.getOrPut(orphan, now) >= scrubAfter.toMillis();
+    boolean known = now - firstSeenMillis.get(orphan, _ -> now) >= scrubAfter.toMillis();
     if (!known || !limiter.tryAcquire(orphan)) {
       return false;
     }

@@ -1,10 +1,13 @@
 package dev.weir.node.store;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.weir.messages.Ticker;
 import dev.weir.node.store.layout.Bucket;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
@@ -35,17 +38,23 @@ final class ScanSplitPoints {
   private final Ticker ticker;
 
   /** For each bucket: split point to expiry time, in ticker nanoseconds. */
-  private final LruCache<Partition, ConcurrentSkipListMap<Long, Long>> buckets =
-      new LruCache<>(MAX_BUCKETS);
+  private final Cache<Partition, ConcurrentSkipListMap<Long, Long>> buckets;
 
   ScanSplitPoints(Ticker ticker) {
     this.ticker = ticker;
+    // A full cache prefers the buckets that were used most, so unused ones must expire.
+    this.buckets =
+        Caffeine.newBuilder()
+            .executor(Runnable::run)
+            .maximumSize(MAX_BUCKETS)
+            .ticker(ticker::nanos)
+            .expireAfterAccess(Cause.DELETED_ROWS.lasts)
+            .build();
   }
 
   /** The range up to its first split point, or all of it. */
   BucketRange first(ChannelId channel, BucketRange range, ScanDirection direction) {
-    return buckets
-        .get(new Partition(channel, range.bucket()))
+    return points(new Partition(channel, range.bucket()))
         .map(points -> {
           long now = ticker.nanos();
           points.values().removeIf(end -> end - now <= 0);
@@ -56,12 +65,16 @@ final class ScanSplitPoints {
 
   /** Whether a scan had to split the partition. Expired points count until a scan drops them. */
   boolean isSplit(Partition partition) {
-    return buckets.get(partition).filter(points -> !points.isEmpty()).isPresent();
+    return points(partition).filter(points -> !points.isEmpty()).isPresent();
+  }
+
+  private Optional<ConcurrentSkipListMap<Long, Long>> points(Partition partition) {
+    return Optional.ofNullable(buckets.getIfPresent(partition));
   }
 
   void add(ChannelId channel, Bucket bucket, long point, Cause cause) {
     ConcurrentSkipListMap<Long, Long> points =
-        buckets.getOrPut(new Partition(channel, bucket), new ConcurrentSkipListMap<>());
+        buckets.get(new Partition(channel, bucket), _ -> new ConcurrentSkipListMap<>());
     points.put(point, ticker.nanos() + cause.lasts.toNanos());
     if (points.size() > MAX_POINTS) {
       // Never evict the new split point, or the scan would fail there again.

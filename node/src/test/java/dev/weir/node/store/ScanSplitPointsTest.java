@@ -6,6 +6,7 @@ import dev.weir.node.store.layout.Bucket;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 final class ScanSplitPointsTest {
@@ -63,6 +64,21 @@ final class ScanSplitPointsTest {
       assertThat(first(border - 1, 5_000, ScanDirection.UP))
           .isEqualTo(range(border - 1, border - 1));
     }
+  }
+
+  @Test
+  void bucketsThatWereBusyLongAgo_leaveRoomForNewOnes() {
+    for (int round = 0; round < 5; round++) {
+      LongStream.range(0, 1_024).forEach(this::split);
+    }
+    nanos.addAndGet(Duration.ofHours(2).toNanos());
+    LongStream.range(2_000, 2_100).forEach(this::split);
+    assertThat(LongStream.range(2_000, 2_100))
+        .allMatch(channel -> borders.isSplit(new Partition(new ChannelId(channel), BUCKET)));
+  }
+
+  private void split(long channel) {
+    borders.add(new ChannelId(channel), BUCKET, 130, ScanSplitPoints.Cause.DELETED_ROWS);
   }
 
   private void add(long border, ScanSplitPoints.Cause cause) {
