@@ -3,6 +3,7 @@ package dev.weir.chaos.cluster;
 import dev.weir.node.admin.AdminJson;
 import dev.weir.node.admin.FailoverView;
 import dev.weir.node.admin.RegionsView;
+import dev.weir.node.eventloops.PeriodicTask;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -11,9 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import tools.jackson.core.JacksonException;
 
 /**
@@ -42,9 +41,7 @@ public final class BreakerMonitor implements AutoCloseable {
   }
 
   private final Set<Transition> transitions = new LinkedHashSet<>();
-  private final ScheduledExecutorService scheduler =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().daemon().name("breaker-watch").factory());
+  private final ScheduledExecutorService scheduler = PeriodicTask.newThread("breaker-watch");
 
   /** Starts polling nodes without TLS. */
   public BreakerMonitor(List<NodePlan> nodes) {
@@ -57,7 +54,7 @@ public final class BreakerMonitor implements AutoCloseable {
         () ->
             nodes.forEach(
                 node -> admin.poll(node.admin(), "/regions", TIMEOUT).ifPresent(this::add));
-    var _ = scheduler.scheduleWithFixedDelay(poll, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+    PeriodicTask.schedule(scheduler, Duration.ZERO, Duration.ofMillis(PAUSE_MILLIS), poll);
   }
 
   /** Adds the transitions in a response from {@code /regions}. */

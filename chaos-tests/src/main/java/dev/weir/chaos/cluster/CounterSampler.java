@@ -1,13 +1,13 @@
 package dev.weir.chaos.cluster;
 
 import dev.weir.chaos.cluster.NodeCounters.Counter;
+import dev.weir.node.eventloops.PeriodicTask;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -49,9 +49,7 @@ public final class CounterSampler implements AutoCloseable {
         Executors.newScheduledThreadPool(
             nodes.size(), Thread.ofPlatform().daemon().name("counter-sampler").factory());
     for (NodePlan node : nodes) {
-      var _ =
-          scheduler.scheduleWithFixedDelay(
-              () -> sample(node), 0, pause.toNanos(), TimeUnit.NANOSECONDS);
+      PeriodicTask.schedule(scheduler, Duration.ZERO, pause, () -> sample(node));
     }
   }
 

@@ -14,6 +14,7 @@ import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.cql.upstream.Database;
 import dev.weir.node.cql.upstream.DatabaseConnector;
 import dev.weir.node.eventloops.EventLoops;
+import dev.weir.node.eventloops.PeriodicTask;
 import dev.weir.node.eventloops.TlsHandshakePool;
 import dev.weir.node.metrics.Metric;
 import dev.weir.topology.NodeAddress;
@@ -32,7 +33,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -79,7 +79,7 @@ public final class CqlEndpoint implements AutoCloseable {
   private volatile Optional<CqlTopology> topology = Optional.empty();
   private volatile boolean stopping;
   private @Nullable Channel listener;
-  private @Nullable Future<?> refreshes;
+  private @Nullable PeriodicTask refreshes;
 
   /** Creates an endpoint that is not listening yet. The caller closes {@code loops}. */
   public CqlEndpoint(
@@ -150,10 +150,7 @@ public final class CqlEndpoint implements AutoCloseable {
     InetSocketAddress address = advertised((InetSocketAddress) listener.localAddress());
     refresh(address);
     refreshes =
-        listener
-            .eventLoop()
-            .scheduleWithFixedDelay(
-                () -> refresh(address), 0, REFRESH.toNanos(), TimeUnit.NANOSECONDS);
+        PeriodicTask.schedule(listener.eventLoop(), Duration.ZERO, REFRESH, () -> refresh(address));
     listener.config().setAutoRead(true);
     return new NodeAddress(address.getAddress().getHostAddress(), address.getPort());
   }
@@ -256,7 +253,7 @@ public final class CqlEndpoint implements AutoCloseable {
   public void close() {
     drain(Duration.ZERO);
     if (refreshes != null) {
-      refreshes.cancel(false);
+      refreshes.close();
     }
     forEachConnection(connection -> DriverConnection.abort(connection.channel()));
     context.mirror().stop();

@@ -13,6 +13,7 @@ import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.TimeoutTerms;
 import dev.weir.node.cql.statements.TimeoutParser;
 import dev.weir.node.cql.upstream.Upstream;
+import dev.weir.node.eventloops.PeriodicTask;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -24,8 +25,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
@@ -70,7 +69,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   private final Upstream upstream;
   private final StatementRouter router;
   private final RequestQueue requests;
-  private final Future<?> timer;
+  private final PeriodicTask timer;
 
   /** Set by the first frame. */
   private int version;
@@ -107,11 +106,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     upstream = new Upstream(context.connector(), channel.eventLoop(), this);
     router = new StatementRouter(context, session, upstream, channel.eventLoop());
     requests = new RequestQueue(context.config(), context.ticker(), this::route, this::respond);
-    timer =
-        channel
-            .eventLoop()
-            .scheduleWithFixedDelay(
-                this::tick, TICK.toNanos(), TICK.toNanos(), TimeUnit.NANOSECONDS);
+    timer = PeriodicTask.schedule(channel.eventLoop(), TICK, TICK, this::tick);
   }
 
   Channel channel() {
@@ -354,7 +349,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
       writer.closeWhenFlushed();
     } else if (!finished) {
       finished = true;
-      timer.cancel(false);
+      timer.close();
       upstream.close("the driver has disconnected");
       ended.accept(this);
     }

@@ -1,7 +1,8 @@
 package dev.weir.node.embedded;
 
+import dev.weir.node.eventloops.PeriodicTask;
 import java.nio.file.Path;
-import java.util.concurrent.Executors;
+import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -15,7 +16,7 @@ import org.slf4j.LoggerFactory;
 public final class DatabaseRestarter implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(DatabaseRestarter.class);
-  private static final long CHECK_MILLIS = 1_000;
+  private static final Duration CHECK = Duration.ofSeconds(1);
   private static final long STOP_SECONDS = 30;
 
   /** The maximum size of the commit log. */
@@ -23,9 +24,7 @@ public final class DatabaseRestarter implements AutoCloseable {
 
   private final EmbeddedCassandra database;
   private final String member;
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().daemon().name("database-restarter").factory());
+  private final ScheduledExecutorService thread = PeriodicTask.newThread("database-restarter");
 
   /** Keeps the same error from being logged each second. */
   private String lastLogged = "";
@@ -38,9 +37,7 @@ public final class DatabaseRestarter implements AutoCloseable {
   /** Starts watching a running member. Close the restarter before the database. */
   public static DatabaseRestarter of(EmbeddedCassandra database, String member) {
     DatabaseRestarter restarter = new DatabaseRestarter(database, member);
-    var _ =
-        restarter.thread.scheduleWithFixedDelay(
-            restarter::check, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    PeriodicTask.schedule(restarter.thread, CHECK, CHECK, restarter::check);
     return restarter;
   }
 

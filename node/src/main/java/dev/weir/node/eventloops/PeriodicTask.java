@@ -15,10 +15,10 @@ public final class PeriodicTask implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(PeriodicTask.class);
 
-  private final ScheduledExecutorService thread;
+  private final Runnable stop;
 
-  private PeriodicTask(ScheduledExecutorService thread) {
-    this.thread = thread;
+  private PeriodicTask(Runnable stop) {
+    this.stop = stop;
   }
 
   /** Runs the task on a thread of its own, first after {@code delay}, until {@link #close}. */
@@ -26,11 +26,11 @@ public final class PeriodicTask implements AutoCloseable {
       String threadName, Duration delay, Duration pause, Runnable task) {
     ScheduledExecutorService thread = newThread(threadName);
     schedule(thread, delay, pause, task);
-    return new PeriodicTask(thread);
+    return new PeriodicTask(thread::shutdownNow);
   }
 
-  /** Runs the task on a shared or simulated thread, until that thread is shut down. */
-  public static void schedule(
+  /** Runs the task on a shared or simulated thread, until {@link #close} or that thread's end. */
+  public static PeriodicTask schedule(
       ScheduledExecutorService thread, Duration delay, Duration pause, Runnable task) {
     Runnable logged =
         () -> {
@@ -43,9 +43,10 @@ public final class PeriodicTask implements AutoCloseable {
             }
           }
         };
-    var _ =
+    var runs =
         thread.scheduleWithFixedDelay(
             logged, delay.toNanos(), pause.toNanos(), TimeUnit.NANOSECONDS);
+    return new PeriodicTask(() -> runs.cancel(false));
   }
 
   /** Creates a scheduler on one daemon thread. */
@@ -54,9 +55,9 @@ public final class PeriodicTask implements AutoCloseable {
         Thread.ofPlatform().daemon().name(name).factory());
   }
 
-  /** Interrupts a running task, without waiting. */
+  /** Starts no further run, and does not wait. A task on a thread of its own is interrupted. */
   @Override
   public void close() {
-    thread.shutdownNow();
+    stop.run();
   }
 }

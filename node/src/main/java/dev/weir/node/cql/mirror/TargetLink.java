@@ -17,6 +17,7 @@ import dev.weir.node.cql.protocol.TimeoutTerms;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.cql.upstream.DatabaseConnector;
 import dev.weir.node.cql.upstream.Upstream;
+import dev.weir.node.eventloops.PeriodicTask;
 import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -24,8 +25,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -44,7 +43,7 @@ final class TargetLink implements Upstream.Owner {
   private final EventLoop loop;
   private final List<Upstream.HandshakeStep> handshake;
   private final ProbingBreaker breaker;
-  private final Future<?> timer;
+  private final PeriodicTask timer;
 
   /** The target's id for each of the source's. */
   private final Map<ByteBuffer, CompletableFuture<ByteBuffer>> ids = new HashMap<>();
@@ -62,9 +61,7 @@ final class TargetLink implements Upstream.Owner {
     this.handshake = handshake;
     breaker = new ProbingBreaker(ticker, FAILURES_BEFORE_REST, FIRST_REST, MAX_REST);
     upstream = new Upstream(connector, loop, this);
-    timer =
-        loop.scheduleWithFixedDelay(
-            () -> upstream.tick(), TICK.toNanos(), TICK.toNanos(), TimeUnit.NANOSECONDS);
+    timer = PeriodicTask.schedule(loop, TICK, TICK, () -> upstream.tick());
   }
 
   /** Whether a request may be sent. If so, the caller tells the {@link #breaker} how it ends. */
@@ -170,7 +167,7 @@ final class TargetLink implements Upstream.Owner {
   void close() {
     if (!closed) {
       closed = true;
-      timer.cancel(false);
+      timer.close();
       upstream.close("the copy has stopped on this node");
     }
   }
