@@ -1,7 +1,6 @@
 package dev.weir.node.store;
 
 import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -16,13 +15,13 @@ final class BackgroundLimiter<K> {
   private static final int MAX_REMEMBERED = 10_000;
   private static final Duration PAUSE = Duration.ofMinutes(10);
 
-  private final Cache<K, Long> startedAtMillis =
-      Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_REMEMBERED).build();
+  private final Cache<K, Long> startedAtMillis;
   private final AtomicInteger inFlight = new AtomicInteger();
   private final InstantSource wall;
 
   BackgroundLimiter(InstantSource wall) {
     this.wall = wall;
+    this.startedAtMillis = ExpiringCaches.of(MAX_REMEMBERED, PAUSE, wall);
   }
 
   /** Returns whether the task may start. If so, the caller must call {@link #release}. */

@@ -1,7 +1,6 @@
 package dev.weir.node.store;
 
 import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.weir.messages.MessageId;
 import dev.weir.node.store.layout.Bucket;
 import dev.weir.topology.ChannelId;
@@ -26,8 +25,7 @@ final class IndexedBucketCache {
   private final InstantSource wall;
 
   IndexedBucketCache(int maxSize, InstantSource wall) {
-    this.writtenAtMillis =
-        Caffeine.newBuilder().executor(Runnable::run).maximumSize(maxSize).build();
+    this.writtenAtMillis = ExpiringCaches.of(maxSize, REFRESHED_AFTER, wall);
     this.wall = wall;
   }
 

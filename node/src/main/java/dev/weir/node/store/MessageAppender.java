@@ -2,7 +2,6 @@ package dev.weir.node.store;
 
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.weir.messages.Append;
 import dev.weir.messages.Call;
 import dev.weir.messages.Durability;
@@ -71,7 +70,7 @@ final class MessageAppender {
     this.format = format;
     this.limits = tables.settings.writes();
     this.checkedAtMillis =
-        Caffeine.newBuilder().executor(Runnable::run).maximumSize(limits.knownBuckets()).build();
+        ExpiringCaches.of(limits.knownBuckets(), IndexedBucketCache.REFRESHED_AFTER, tables.wall);
     this.statementMillis = tables.settings.connection().requestTimeout().toMillis();
     this.wall = tables.wall;
     this.events = tables.events;

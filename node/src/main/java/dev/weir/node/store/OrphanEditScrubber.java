@@ -1,7 +1,6 @@
 package dev.weir.node.store;
 
 import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.weir.messages.MessageId;
 import dev.weir.node.store.layout.Bucket;
 import dev.weir.topology.ChannelId;
@@ -30,6 +29,9 @@ final class OrphanEditScrubber {
   /** With more orphan edits than this, entries may be evicted before they are old enough. */
   private static final int MAX_TRACKED = 10_000;
 
+  /** An orphan edit that is old enough is forgotten if no read finds it for this long. */
+  private static final Duration REMEMBERED = Duration.ofDays(30);
+
   private record OrphanEdit(ChannelId channel, MessageId id, long editedAtMicros) {}
 
   private final CqlExecutor database;
@@ -38,8 +40,7 @@ final class OrphanEditScrubber {
   private final Duration scrubAfter;
   private final BooleanSupplier formatIsRead;
   private final StoreEvents events;
-  private final Cache<OrphanEdit, Long> firstSeenMillis =
-      Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_TRACKED).build();
+  private final Cache<OrphanEdit, Long> firstSeenMillis;
   private final BackgroundLimiter<OrphanEdit> limiter;
 
   OrphanEditScrubber(
@@ -55,6 +56,7 @@ final class OrphanEditScrubber {
     this.scrubAfter = scrubAfter;
     this.formatIsRead = formatIsRead;
     this.events = events;
+    this.firstSeenMillis = ExpiringCaches.of(MAX_TRACKED, scrubAfter.plus(REMEMBERED), wall);
     this.limiter = new BackgroundLimiter<>(wall);
   }
 
@@ -79,6 +81,7 @@ final class OrphanEditScrubber {
               if (error != null) {
                 events.record(StoreEvent.SCRUB_FAILED);
               } else if (removed) {
+                firstSeenMillis.invalidate(orphan);
                 events.record(StoreEvent.HALF_ROW_SCRUBBED);
               }
             });
