@@ -3,7 +3,7 @@
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder class="ch.qos.logback.core.encoder.LayoutWrappingEncoder">
-      <layout class="dev.weir.node.logging.TextLayout"/>
+      <layout class="dev.weir.node.operations.logging.TextLayout"/>
     </encoder>
   </appender>
   <root level="WARN"><appender-ref ref="console"/></root>

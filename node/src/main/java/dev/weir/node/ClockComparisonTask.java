@@ -2,7 +2,7 @@ package dev.weir.node;
 
 import dev.weir.client.Ground;
 import dev.weir.messages.Deadline;
-import dev.weir.node.eventloops.PeriodicTask;
+import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.store.CqlStore;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,11 +2,11 @@ package dev.weir.node;
 
 import dev.weir.client.tls.Pem;
 import dev.weir.messages.WeirException;
-import dev.weir.node.auth.SecurityConfig;
 import dev.weir.node.cluster.ClusterConfig;
-import dev.weir.node.config.ConfigFile;
-import dev.weir.node.config.ConfigKey;
-import dev.weir.node.config.Settings;
+import dev.weir.node.foundation.auth.SecurityConfig;
+import dev.weir.node.foundation.config.ConfigFile;
+import dev.weir.node.foundation.config.ConfigKey;
+import dev.weir.node.foundation.config.Settings;
 import dev.weir.node.store.DatabaseTls;
 import dev.weir.node.store.StoreConnection;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package dev.weir.node;
 
 import dev.weir.messages.WeirException;
-import dev.weir.node.config.ConfigFile;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseRestarter;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.node.embedded.EmbeddedCassandra;
+import dev.weir.node.foundation.config.ConfigFile;
 import dev.weir.node.store.StoreConnection;
 import dev.weir.topology.NodeAddress;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ public final class EmbeddedNode implements AutoCloseable {
   /**
    * Reads the configuration and sets the replication factor to 1.
    *
-   * @throws dev.weir.node.config.ConfigException with all problems
+   * @throws dev.weir.node.foundation.config.ConfigException with all problems
    */
   public static NodeConfig configure(
       Optional<ConfigFile> file, Map<String, String> environment, Map<String, String> flags) {

@@ -1,10 +1,10 @@
 package dev.weir.node;
 
 import dev.weir.client.Ground;
-import dev.weir.node.eventloops.PeriodicTask;
-import dev.weir.node.overrides.OverrideSet;
-import dev.weir.node.overrides.OverrideStore;
-import dev.weir.node.overrides.RegionOverride;
+import dev.weir.node.failover.overrides.OverrideSet;
+import dev.weir.node.failover.overrides.OverrideStore;
+import dev.weir.node.failover.overrides.RegionOverride;
+import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.ownership.SharedMap;
 import dev.weir.node.server.WeirServer;
 import dev.weir.node.store.LeaseTable;

@@ -1,12 +1,12 @@
 package dev.weir.node;
 
-import dev.weir.node.bridge.DatabaseHealth;
-import dev.weir.node.bridge.EndpointReport;
-import dev.weir.node.bridge.HotChannelRate;
-import dev.weir.node.bridge.LocalRegionSource;
-import dev.weir.node.bridge.NodeReport;
-import dev.weir.node.bridge.RegionDigest;
-import dev.weir.node.bridge.RequestRateMeter;
+import dev.weir.node.failover.bridge.DatabaseHealth;
+import dev.weir.node.failover.bridge.EndpointReport;
+import dev.weir.node.failover.bridge.HotChannelRate;
+import dev.weir.node.failover.bridge.LocalRegionSource;
+import dev.weir.node.failover.bridge.NodeReport;
+import dev.weir.node.failover.bridge.RegionDigest;
+import dev.weir.node.failover.bridge.RequestRateMeter;
 import dev.weir.node.ownership.MemberPhase;
 import dev.weir.node.ownership.OwnershipStatus.MemberStatus;
 import dev.weir.topology.Epoch;

@@ -1,11 +1,11 @@
 package dev.weir.node;
 
-import dev.weir.node.auth.SecurityConfig;
-import dev.weir.node.bridge.BridgeConfig;
 import dev.weir.node.cluster.ClusterConfig;
-import dev.weir.node.config.ConfigKey;
-import dev.weir.node.config.Settings;
 import dev.weir.node.cql.CqlConfig;
+import dev.weir.node.failover.bridge.BridgeConfig;
+import dev.weir.node.foundation.auth.SecurityConfig;
+import dev.weir.node.foundation.config.ConfigKey;
+import dev.weir.node.foundation.config.Settings;
 import dev.weir.node.server.ServerConfig;
 import dev.weir.topology.NodeAddress;
 import java.net.InetAddress;

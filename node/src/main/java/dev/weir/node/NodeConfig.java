@@ -2,26 +2,27 @@ package dev.weir.node;
 
 import dev.weir.messages.MessageId;
 import dev.weir.node.admission.AdmissionLimits;
-import dev.weir.node.auth.AccessConfig;
-import dev.weir.node.auth.SecurityConfig;
-import dev.weir.node.bridge.BridgeConfig;
 import dev.weir.node.cluster.ClusterConfig;
 import dev.weir.node.coalesce.FlightSettings;
-import dev.weir.node.config.ConfigFile;
-import dev.weir.node.config.ConfigKey;
-import dev.weir.node.config.ConfigSection;
-import dev.weir.node.config.Settings;
-import dev.weir.node.console.Banner;
 import dev.weir.node.copy.CopyConfig;
 import dev.weir.node.cql.CqlConfig;
 import dev.weir.node.failover.FailoverSettings;
 import dev.weir.node.failover.RemoteRegionConfig;
-import dev.weir.node.logging.LogFormat;
-import dev.weir.node.logging.LogLevel;
-import dev.weir.node.logging.LogSetup;
+import dev.weir.node.failover.bridge.BridgeConfig;
+import dev.weir.node.foundation.auth.AccessConfig;
+import dev.weir.node.foundation.auth.SecurityConfig;
+import dev.weir.node.foundation.config.ConfigFile;
+import dev.weir.node.foundation.config.ConfigKey;
+import dev.weir.node.foundation.config.ConfigSection;
+import dev.weir.node.foundation.config.Settings;
+import dev.weir.node.foundation.requests.SlowRequests;
+import dev.weir.node.operations.console.Banner;
+import dev.weir.node.operations.logging.LogFormat;
+import dev.weir.node.operations.logging.LogLevel;
+import dev.weir.node.operations.logging.LogSetup;
+import dev.weir.node.operations.tracing.TracingConfig;
 import dev.weir.node.ownership.OwnershipSettings;
-import dev.weir.node.requests.SlowRequests;
-import dev.weir.node.route.HotChannelSettings;
+import dev.weir.node.ownership.route.HotChannelSettings;
 import dev.weir.node.server.NodeIdentity;
 import dev.weir.node.server.ServerConfig;
 import dev.weir.node.store.DatabaseTls;
@@ -29,7 +30,6 @@ import dev.weir.node.store.ReadLimits;
 import dev.weir.node.store.StoreConnection;
 import dev.weir.node.store.StoreSettings;
 import dev.weir.node.store.WriteLimits;
-import dev.weir.node.tracing.TracingConfig;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;
@@ -147,7 +147,7 @@ public record NodeConfig(
   /**
    * Reads the configuration from a file, the environment and flags.
    *
-   * @throws dev.weir.node.config.ConfigException with all problems
+   * @throws dev.weir.node.foundation.config.ConfigException with all problems
    */
   public static NodeConfig read(
       Optional<ConfigFile> file, Map<String, String> environment, Map<String, String> flags) {

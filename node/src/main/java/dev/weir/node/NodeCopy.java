@@ -2,13 +2,13 @@ package dev.weir.node;
 
 import dev.weir.client.Ground;
 import dev.weir.node.admin.AdminServer;
-import dev.weir.node.bridge.RegionBridge;
 import dev.weir.node.copy.CopyEvent;
 import dev.weir.node.copy.CopyHost;
 import dev.weir.node.copy.CopyOperations;
 import dev.weir.node.copy.CopyPoller;
 import dev.weir.node.copy.rows.CopyClock;
 import dev.weir.node.cql.CqlEndpoint;
+import dev.weir.node.failover.bridge.RegionBridge;
 import dev.weir.node.ownership.MemberPhase;
 import dev.weir.node.store.CqlStore;
 import io.micrometer.core.instrument.MeterRegistry;

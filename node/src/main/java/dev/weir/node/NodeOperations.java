@@ -16,7 +16,7 @@ import dev.weir.node.operations.NodeStatusSampler;
 import dev.weir.node.operations.RegionOperations;
 import dev.weir.node.ownership.OwnershipStatus;
 import dev.weir.node.ownership.OwnershipStatus.MemberStatus;
-import dev.weir.node.route.TopChannels;
+import dev.weir.node.ownership.route.TopChannels;
 import dev.weir.node.server.NodeIdentity;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.Epoch;

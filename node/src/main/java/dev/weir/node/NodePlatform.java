@@ -2,7 +2,7 @@ package dev.weir.node;
 
 import dev.weir.client.Ground;
 import dev.weir.messages.Ticker;
-import dev.weir.node.overrides.OverrideStore;
+import dev.weir.node.failover.overrides.OverrideStore;
 import dev.weir.node.ownership.SharedMap;
 import dev.weir.node.store.LeaseTable;
 import dev.weir.node.store.Store;

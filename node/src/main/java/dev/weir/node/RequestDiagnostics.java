@@ -1,11 +1,11 @@
 package dev.weir.node;
 
-import dev.weir.node.eventloops.PeriodicTask;
-import dev.weir.node.requests.RequestObservers;
-import dev.weir.node.requests.SlowRequests;
+import dev.weir.node.foundation.eventloops.PeriodicTask;
+import dev.weir.node.foundation.requests.RequestObservers;
+import dev.weir.node.foundation.requests.SlowRequests;
+import dev.weir.node.operations.tracing.Tracing;
+import dev.weir.node.operations.tracing.TracingMetrics;
 import dev.weir.node.server.NodeIdentity;
-import dev.weir.node.tracing.Tracing;
-import dev.weir.node.tracing.TracingMetrics;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -7,7 +7,7 @@ import dev.weir.messages.History;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Slice;
 import dev.weir.messages.Ticker;
-import dev.weir.node.eventloops.EventLoops;
+import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.util.List;

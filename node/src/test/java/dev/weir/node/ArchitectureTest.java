@@ -1,54 +1,31 @@
 package dev.weir.node;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import dev.weir.node.config.ConfigSection;
-import dev.weir.node.metrics.MetricGroup;
+import dev.weir.node.foundation.config.ConfigSection;
+import dev.weir.node.foundation.metrics.MetricGroup;
+import java.io.IOException;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.security.SecureRandom;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Enforces the layout: each library is used by one package, and components do not depend on each
- * other.
- */
+/** Enforces the layout: each library has its packages, and each folder follows the map. */
 class ArchitectureTest {
-
-  /** Packages that any component may use. */
-  private static final Set<String> SHARED =
-      Set.of(
-          "dev.weir.node.auth",
-          "dev.weir.node.sharedanswers",
-          "dev.weir.node.breaker",
-          "dev.weir.node.budget",
-          "dev.weir.node.copy.missed",
-          "dev.weir.node.requests",
-          "dev.weir.node.overrides",
-          "dev.weir.node.text",
-          "dev.weir.node.config",
-          "dev.weir.node.metrics",
-          "dev.weir.node.eventloops",
-          "dev.weir.node.cluster");
 
   private static JavaClasses classes;
 
@@ -62,22 +39,21 @@ class ArchitectureTest {
 
   @ParameterizedTest
   @CsvSource({
-    "io.netty..,"
-        + " 'dev.weir.node.eventloops,dev.weir.node.server,dev.weir.node.store.netty,dev.weir.node.admin.http,dev.weir.node.cql'",
-    "com.datastax.oss.driver..,"
-        + " 'dev.weir.node.store,dev.weir.node.cql.protocol,dev.weir.node.copy'",
-    "com.netflix.concurrency.., dev.weir.node.admission",
-    "io.smallrye.., dev.weir.node.config",
-    "ch.qos.logback.., dev.weir.node.logging",
-    "org.jgroups.., 'dev.weir.node.cluster,dev.weir.node.ownership,dev.weir.node.bridge'",
-    "org.infinispan.., dev.weir.node.ownership",
-    "io.github.resilience4j.., 'dev.weir.node.breaker,dev.weir.node.failover'",
-    "io.opentelemetry.., dev.weir.node.tracing",
-    "me.tongfei.., dev.weir.node.cli",
+    "io.netty.., foundation.eventloops server store.netty admin.http cql",
+    "com.datastax.oss.driver.., store cql.protocol copy",
+    "com.netflix.concurrency.., admission",
+    "io.smallrye.., foundation.config",
+    "ch.qos.logback.., operations.logging",
+    "org.jgroups.., cluster ownership failover.bridge",
+    "org.infinispan.., ownership",
+    "io.opentelemetry.., operations.tracing",
+    "me.tongfei.., cli",
   })
   void oneLibrary_onePackage(String library, String homes) {
     String[] inside =
-        Arrays.stream(homes.split(",")).map(home -> home + "..").toArray(String[]::new);
+        Arrays.stream(homes.split(" "))
+            .map(home -> "dev.weir.node." + home + "..")
+            .toArray(String[]::new);
     noClasses()
         .that()
         .resideInAPackage("dev.weir.node..")
@@ -89,50 +65,20 @@ class ArchitectureTest {
         .check(classes);
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "auth",
-    "server",
-    "admission",
-    "coalesce",
-    "sharedanswers",
-    "breaker",
-    "budget",
-    "copy.missed",
-    "requests",
-    "tracing",
-    "failover",
-    "cql",
-    "route",
-    "ownership",
-    "bridge",
-    "overrides",
-    "cluster",
-    "store",
-    "copy.rows",
-    "embedded",
-    "admin",
-    "importer",
-    "export",
-    "config",
-    "metrics",
-    "systemd",
-    "logging"
-  })
-  void components_doNotDependOnEachOther(String component) {
-    String own = "dev.weir.node." + component + "..";
+  @Test
+  void resilience4j_staysOutOfTheSubPackagesOfFailover() {
     noClasses()
         .that()
-        .resideInAPackage(own)
+        .resideOutsideOfPackages("dev.weir.node.foundation.breaker", "dev.weir.node.failover")
         .should()
-        .dependOnClassesThat(
-            DescribedPredicate.describe(
-                "live in other packages of the node, except the shared ones",
-                type ->
-                    type.getPackageName().startsWith("dev.weir.node")
-                        && !SHARED.contains(type.getPackageName())
-                        && !type.getPackageName().startsWith("dev.weir.node." + component)))
+        .dependOnClassesThat()
+        .resideInAPackage("io.github.resilience4j..")
         .check(classes);
+  }
+
+  @Test
+  void folders_followTheMap() throws IOException {
+    new FolderMap("### node", "dev.weir.node").check(ArchitectureRules.moduleOf(Node.class));
   }
 
   @Test
@@ -173,45 +119,24 @@ class ArchitectureTest {
 
   @Test
   void packages_haveNoCycles() {
-    slices().matching("dev.weir.(**)").should().beFreeOfCycles().check(classes);
+    ArchitectureRules.NO_CYCLES.check(classes);
   }
 
   @Test
   void time_isAnArgument() {
-    noClasses()
-        .that()
-        .resideOutsideOfPackages("dev.weir.node.cli..", "dev.weir.client")
-        .and()
-        .resideInAPackage("dev.weir..")
-        .should()
-        .callMethod(System.class, "nanoTime")
-        .orShould()
-        .callMethod(System.class, "currentTimeMillis")
-        .orShould()
-        .callMethod(Instant.class, "now")
-        .orShould()
-        .callMethod(ThreadLocalRandom.class, "current")
-        .check(classes);
+    ArchitectureRules.TIME_IS_AN_ARGUMENT.check(classes);
   }
 
   @Test
   void names_saySomething() {
-    noClasses()
-        .that()
-        .resideInAPackage("dev.weir..")
-        .should()
-        .resideInAnyPackage(
-            "..impl..", "..internal..", "..util..", "..common..", "..base..", "..helper..")
-        .orShould()
-        .haveNameMatching(".*\\.(Abstract\\w*|\\w*(Impl|Utils?|Helper|Manager))")
-        .check(classes);
+    ArchitectureRules.NAMES_SAY_SOMETHING.check(classes);
   }
 
   @Test
   void meters_areBuiltOnlyFromDeclarations() {
     noClasses()
         .that()
-        .resideOutsideOfPackage("dev.weir.node.metrics")
+        .resideOutsideOfPackage("dev.weir.node.foundation.metrics")
         .should()
         .dependOnClassesThat()
         .haveNameMatching("io\\.micrometer\\..*\\$Builder")

@@ -23,7 +23,7 @@ import dev.weir.node.copy.rows.RangeResult;
 import dev.weir.node.copy.rows.TableCopier;
 import dev.weir.node.copy.rows.TokenRange;
 import dev.weir.node.embedded.SharedCassandra;
-import dev.weir.node.eventloops.EventLoops;
+import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.store.CqlStore;
 import dev.weir.node.store.DriverResources;
 import dev.weir.node.store.SettableClock;

@@ -4,8 +4,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
-import dev.weir.node.config.ConfigFile;
 import dev.weir.node.embedded.SharedCassandra;
+import dev.weir.node.foundation.config.ConfigFile;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;

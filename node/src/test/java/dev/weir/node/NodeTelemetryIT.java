@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
-import dev.weir.node.telemetry.DatabaseState;
-import dev.weir.node.telemetry.DeploymentSnapshot;
-import dev.weir.node.telemetry.HotKey;
-import dev.weir.node.telemetry.RegionState;
+import dev.weir.node.operations.telemetry.DatabaseState;
+import dev.weir.node.operations.telemetry.DeploymentSnapshot;
+import dev.weir.node.operations.telemetry.HotKey;
+import dev.weir.node.operations.telemetry.RegionState;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -3,12 +3,12 @@ package dev.weir.node;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.node.config.ConfigKey;
-import dev.weir.node.config.ConfigSection;
-import dev.weir.node.metrics.Metric;
-import dev.weir.node.metrics.MetricGroup;
-import dev.weir.node.monitoring.Alert;
-import dev.weir.node.monitoring.Alerts;
+import dev.weir.node.foundation.config.ConfigKey;
+import dev.weir.node.foundation.config.ConfigSection;
+import dev.weir.node.foundation.metrics.Metric;
+import dev.weir.node.foundation.metrics.MetricGroup;
+import dev.weir.node.operations.monitoring.Alert;
+import dev.weir.node.operations.monitoring.Alerts;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package dev.weir.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.node.config.ConfigException;
 import dev.weir.node.failover.RemoteRegionConfig;
+import dev.weir.node.foundation.config.ConfigException;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.Region;
 import java.util.List;

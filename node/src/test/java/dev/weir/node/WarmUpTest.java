@@ -13,7 +13,7 @@ import dev.weir.messages.Request;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
-import dev.weir.node.eventloops.EventLoops;
+import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.util.List;

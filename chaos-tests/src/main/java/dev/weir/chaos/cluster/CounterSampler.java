@@ -1,7 +1,7 @@
 package dev.weir.chaos.cluster;
 
 import dev.weir.chaos.cluster.NodeCounters.Counter;
-import dev.weir.node.eventloops.PeriodicTask;
+import dev.weir.node.foundation.eventloops.PeriodicTask;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -7,7 +7,7 @@ import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.EmbeddedCassandra;
 import dev.weir.node.embedded.StartupCacheFile;
-import dev.weir.node.text.FileErrors;
+import dev.weir.node.foundation.text.FileErrors;
 import dev.weir.topology.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;

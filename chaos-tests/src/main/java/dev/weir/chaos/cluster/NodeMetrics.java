@@ -2,7 +2,7 @@ package dev.weir.chaos.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.weir.node.metrics.CommonLabels;
+import dev.weir.node.foundation.metrics.CommonLabels;
 import java.time.Duration;
 import java.util.Map;
 import java.util.regex.Pattern;

@@ -3,7 +3,7 @@ package dev.weir.chaos.cluster;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.embedded.ChildProcess;
-import dev.weir.node.text.MultilineError;
+import dev.weir.node.foundation.text.MultilineError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package dev.weir.chaos.demo;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.messages.WeirException;
-import dev.weir.node.text.ControlCharacters;
+import dev.weir.node.foundation.text.ControlCharacters;
 import dev.weir.topology.NodeAddress;
 import java.time.Clock;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package dev.weir.chaos.demo;
 
-import dev.weir.node.text.ControlCharacters;
+import dev.weir.node.foundation.text.ControlCharacters;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;

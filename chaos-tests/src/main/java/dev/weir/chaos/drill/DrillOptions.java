@@ -1,6 +1,6 @@
 package dev.weir.chaos.drill;
 
-import static dev.weir.node.text.ShellQuoting.quoted;
+import static dev.weir.node.foundation.text.ShellQuoting.quoted;
 
 import dev.weir.chaos.cluster.AdminHttpClient;
 import dev.weir.chaos.demo.DemoCommand;

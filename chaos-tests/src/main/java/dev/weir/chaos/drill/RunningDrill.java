@@ -4,7 +4,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.AdminJson;
 import dev.weir.node.cli.WeirHome;
-import dev.weir.node.text.FileErrors;
+import dev.weir.node.foundation.text.FileErrors;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

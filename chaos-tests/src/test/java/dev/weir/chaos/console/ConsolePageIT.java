@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Keyboard;
 import com.microsoft.playwright.Page;
-import dev.weir.node.auth.AccessConfig;
-import dev.weir.node.auth.ChannelScope;
-import dev.weir.node.auth.ClientAuthenticator;
-import dev.weir.node.auth.Permissions;
-import dev.weir.node.auth.Role;
-import dev.weir.node.auth.TokenIssuer;
+import dev.weir.node.foundation.auth.AccessConfig;
+import dev.weir.node.foundation.auth.ChannelScope;
+import dev.weir.node.foundation.auth.ClientAuthenticator;
+import dev.weir.node.foundation.auth.Permissions;
+import dev.weir.node.foundation.auth.Role;
+import dev.weir.node.foundation.auth.TokenIssuer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;

@@ -22,7 +22,7 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.EmbeddedCassandra;
-import dev.weir.node.eventloops.EventLoops;
+import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.store.CqlStore;
 import dev.weir.node.store.DriverResources;
 import dev.weir.node.store.StoreConnection;

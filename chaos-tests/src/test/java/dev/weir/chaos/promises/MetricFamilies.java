@@ -1,6 +1,6 @@
 package dev.weir.chaos.promises;
 
-import dev.weir.node.metrics.CommonLabels;
+import dev.weir.node.foundation.metrics.CommonLabels;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

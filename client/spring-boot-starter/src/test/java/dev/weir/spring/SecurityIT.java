@@ -3,8 +3,8 @@ package dev.weir.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.client.WeirClient;
-import dev.weir.node.auth.Role;
-import dev.weir.node.auth.TestCertificateAuthority;
+import dev.weir.node.foundation.auth.Role;
+import dev.weir.node.foundation.auth.TestCertificateAuthority;
 import dev.weir.node.server.SecuredServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

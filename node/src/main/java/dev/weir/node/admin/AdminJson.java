@@ -2,7 +2,7 @@ package dev.weir.node.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.weir.node.text.ControlCharacters;
+import dev.weir.node.foundation.text.ControlCharacters;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.json.JsonMapper;

@@ -1,7 +1,7 @@
 package dev.weir.node.admin;
 
 import dev.weir.node.admin.http.HttpAnswer;
-import dev.weir.node.auth.Permissions;
+import dev.weir.node.foundation.auth.Permissions;
 
 /** Answers an authorized GET request on the request's own thread. May block. */
 @FunctionalInterface

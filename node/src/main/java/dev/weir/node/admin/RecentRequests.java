@@ -1,7 +1,7 @@
 package dev.weir.node.admin;
 
 import dev.weir.messages.Ticker;
-import dev.weir.node.metrics.LatencyHistogram;
+import dev.weir.node.foundation.metrics.LatencyHistogram;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package dev.weir.node.admin;
 
 import dev.weir.messages.WeirException;
-import dev.weir.node.metrics.LatencyHistogram;
-import dev.weir.node.metrics.Metric;
-import dev.weir.node.metrics.MetricGroup;
+import dev.weir.node.foundation.metrics.LatencyHistogram;
+import dev.weir.node.foundation.metrics.Metric;
+import dev.weir.node.foundation.metrics.MetricGroup;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;

@@ -11,7 +11,7 @@ import dev.weir.messages.Served;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admission.AdmissionEvents.Reason;
-import dev.weir.node.budget.QueuedCaller;
+import dev.weir.node.foundation.requests.QueuedCaller;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.weir.node.admission;
 
 import dev.weir.messages.Body;
-import dev.weir.node.config.ConfigKey;
-import dev.weir.node.config.ConfigSection;
-import dev.weir.node.config.Settings;
+import dev.weir.node.foundation.config.ConfigKey;
+import dev.weir.node.foundation.config.ConfigSection;
+import dev.weir.node.foundation.config.Settings;
 
 /** Limits on the number and size of requests. */
 public record AdmissionLimits(

@@ -1,7 +1,7 @@
 package dev.weir.node.admission;
 
-import dev.weir.node.metrics.Metric;
-import dev.weir.node.metrics.MetricGroup;
+import dev.weir.node.foundation.metrics.Metric;
+import dev.weir.node.foundation.metrics.MetricGroup;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.EnumMap;

@@ -4,7 +4,7 @@ import dev.weir.messages.Answer;
 import dev.weir.messages.Call;
 import dev.weir.messages.Request;
 import dev.weir.messages.Served;
-import dev.weir.node.budget.QueuedCaller;
+import dev.weir.node.foundation.requests.QueuedCaller;
 import java.util.concurrent.CompletableFuture;
 
 /**

@@ -1,7 +1,7 @@
 package dev.weir.node.cli;
 
 import dev.weir.node.admin.MemberView;
-import dev.weir.node.text.ShellQuoting;
+import dev.weir.node.foundation.text.ShellQuoting;
 import dev.weir.topology.NodeAddress;
 import java.time.Duration;
 import java.util.List;

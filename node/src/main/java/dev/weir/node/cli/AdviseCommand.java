@@ -1,7 +1,7 @@
 package dev.weir.node.cli;
 
-import dev.weir.node.advice.Advice;
-import dev.weir.node.advice.AdviceReport;
+import dev.weir.node.operations.advice.Advice;
+import dev.weir.node.operations.advice.AdviceReport;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine.Command;

@@ -1,8 +1,8 @@
 package dev.weir.node.cli;
 
 import dev.weir.messages.MessageId;
+import dev.weir.node.foundation.text.Durations;
 import dev.weir.node.importer.NumberOrName;
-import dev.weir.node.text.Durations;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;

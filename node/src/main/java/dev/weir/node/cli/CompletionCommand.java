@@ -2,7 +2,7 @@ package dev.weir.node.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.weir.node.text.ShellQuoting;
+import dev.weir.node.foundation.text.ShellQuoting;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;

@@ -2,9 +2,9 @@ package dev.weir.node.cli;
 
 import dev.weir.node.ConfigWarnings;
 import dev.weir.node.NodeConfig;
-import dev.weir.node.config.ConfigExample;
-import dev.weir.node.config.ConfigException;
-import dev.weir.node.config.ConfigFile;
+import dev.weir.node.foundation.config.ConfigExample;
+import dev.weir.node.foundation.config.ConfigException;
+import dev.weir.node.foundation.config.ConfigFile;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;

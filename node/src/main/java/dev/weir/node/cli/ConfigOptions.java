@@ -1,6 +1,6 @@
 package dev.weir.node.cli;
 
-import dev.weir.node.config.ConfigFile;
+import dev.weir.node.foundation.config.ConfigFile;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -3,7 +3,7 @@ package dev.weir.node.cli;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.AdminJson;
 import dev.weir.node.admin.CopyPlanView;
-import dev.weir.node.config.YamlFile;
+import dev.weir.node.foundation.config.YamlFile;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;

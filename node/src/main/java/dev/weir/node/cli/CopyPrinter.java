@@ -4,7 +4,7 @@ import dev.weir.node.admin.AdminJson;
 import dev.weir.node.admin.CopyPlanView;
 import dev.weir.node.admin.CopyView;
 import dev.weir.node.admin.CopyView.Pass;
-import dev.weir.node.text.Durations;
+import dev.weir.node.foundation.text.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -3,7 +3,7 @@ package dev.weir.node.cli;
 import dev.weir.node.admin.CqlView;
 import dev.weir.node.admin.CqlView.Caller;
 import dev.weir.node.admin.CqlView.Partition;
-import dev.weir.node.text.Durations;
+import dev.weir.node.foundation.text.Durations;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

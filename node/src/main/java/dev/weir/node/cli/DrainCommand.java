@@ -4,7 +4,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.MemberView;
 import dev.weir.node.admin.NodeView;
-import dev.weir.node.text.Durations;
+import dev.weir.node.foundation.text.Durations;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -2,7 +2,7 @@ package dev.weir.node.cli;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.text.SpellingSuggestions;
+import dev.weir.node.foundation.text.SpellingSuggestions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;

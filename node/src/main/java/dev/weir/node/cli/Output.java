@@ -2,9 +2,9 @@ package dev.weir.node.cli;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.text.ControlCharacters;
-import dev.weir.node.text.FileErrors;
-import dev.weir.node.text.MultilineError;
+import dev.weir.node.foundation.text.ControlCharacters;
+import dev.weir.node.foundation.text.FileErrors;
+import dev.weir.node.foundation.text.MultilineError;
 import java.io.PrintStream;
 import java.nio.file.FileSystemException;
 import java.util.LinkedHashMap;

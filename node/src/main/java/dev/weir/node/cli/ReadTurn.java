@@ -5,7 +5,7 @@ import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.CopyView;
 import dev.weir.node.admin.CopyView.Reads;
-import dev.weir.node.text.Durations;
+import dev.weir.node.foundation.text.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

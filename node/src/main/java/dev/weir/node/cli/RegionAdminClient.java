@@ -12,7 +12,7 @@ import dev.weir.node.admin.OrderResultView;
 import dev.weir.node.admin.RangesView;
 import dev.weir.node.admin.RegionsView;
 import dev.weir.node.admin.StorageView;
-import dev.weir.node.advice.AdviceReport;
+import dev.weir.node.operations.advice.AdviceReport;
 import dev.weir.topology.NodeAddress;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package dev.weir.node.cli;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.OrderResultView;
 import dev.weir.node.admin.RegionsView;
-import dev.weir.node.text.Durations;
+import dev.weir.node.foundation.text.Durations;
 import dev.weir.topology.Region;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

@@ -3,7 +3,7 @@ package dev.weir.node.cli;
 import dev.weir.node.admin.OrderView;
 import dev.weir.node.admin.RegionView;
 import dev.weir.node.admin.RegionsView;
-import dev.weir.node.text.Durations;
+import dev.weir.node.foundation.text.Durations;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

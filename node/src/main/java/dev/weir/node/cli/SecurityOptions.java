@@ -5,7 +5,7 @@ import dev.weir.client.TokenFile;
 import dev.weir.client.tls.Tls;
 import dev.weir.messages.Payload;
 import dev.weir.messages.WeirException;
-import dev.weir.node.text.ShellQuoting;
+import dev.weir.node.foundation.text.ShellQuoting;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Supplier;

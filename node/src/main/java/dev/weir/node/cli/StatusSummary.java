@@ -2,7 +2,7 @@ package dev.weir.node.cli;
 
 import dev.weir.node.admin.NodeView;
 import dev.weir.node.admin.TrafficView;
-import dev.weir.node.metrics.LatencyBuckets;
+import dev.weir.node.foundation.metrics.LatencyBuckets;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;

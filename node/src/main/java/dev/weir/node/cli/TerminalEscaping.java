@@ -1,6 +1,6 @@
 package dev.weir.node.cli;
 
-import dev.weir.node.text.ControlCharacters;
+import dev.weir.node.foundation.text.ControlCharacters;
 
 /**
  * Makes text safe for a terminal. {@link Output} applies it; tables need it to measure their cells.

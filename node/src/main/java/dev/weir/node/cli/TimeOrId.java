@@ -2,7 +2,7 @@ package dev.weir.node.cli;
 
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Slice;
-import dev.weir.node.text.Durations;
+import dev.weir.node.foundation.text.Durations;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,7 +2,7 @@ package dev.weir.node.cli;
 
 import dev.weir.messages.Deadline;
 import dev.weir.messages.WeirException;
-import dev.weir.node.text.Durations;
+import dev.weir.node.foundation.text.Durations;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

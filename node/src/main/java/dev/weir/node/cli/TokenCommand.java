@@ -2,10 +2,10 @@ package dev.weir.node.cli;
 
 import dev.weir.client.tls.Pem;
 import dev.weir.messages.WeirException;
-import dev.weir.node.auth.ChannelScope;
-import dev.weir.node.auth.Permissions;
-import dev.weir.node.auth.Role;
-import dev.weir.node.auth.TokenIssuer;
+import dev.weir.node.foundation.auth.ChannelScope;
+import dev.weir.node.foundation.auth.Permissions;
+import dev.weir.node.foundation.auth.Role;
+import dev.weir.node.foundation.auth.TokenIssuer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,8 +2,8 @@ package dev.weir.node.cli;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.logging.LogSetup;
-import dev.weir.node.text.ControlCharacters;
+import dev.weir.node.foundation.text.ControlCharacters;
+import dev.weir.node.operations.logging.LogSetup;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

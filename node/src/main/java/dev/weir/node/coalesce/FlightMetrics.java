@@ -1,8 +1,8 @@
 package dev.weir.node.coalesce;
 
 import dev.weir.messages.Explanation.Role;
-import dev.weir.node.metrics.Metric;
-import dev.weir.node.metrics.MetricGroup;
+import dev.weir.node.foundation.metrics.Metric;
+import dev.weir.node.foundation.metrics.MetricGroup;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.function.Function;

@@ -1,12 +1,12 @@
 package dev.weir.node.copy;
 
-import dev.weir.node.copy.missed.MissedWrite;
 import dev.weir.node.copy.rows.KeyPrefix;
 import dev.weir.node.copy.state.CopyTables;
 import dev.weir.node.copy.state.MissedKey;
 import dev.weir.node.copy.state.MissedKeyTable;
 import dev.weir.node.copy.state.RangeSet;
 import dev.weir.node.cql.mirror.MirrorPlan;
+import dev.weir.node.cql.missed.MissedWrite;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.BitSet;

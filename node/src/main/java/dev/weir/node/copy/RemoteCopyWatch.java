@@ -1,6 +1,5 @@
 package dev.weir.node.copy;
 
-import dev.weir.node.copy.missed.MissedWrite;
 import dev.weir.node.copy.state.ControlTable;
 import dev.weir.node.copy.state.CopyRecord;
 import dev.weir.node.copy.state.CopyTables;
@@ -8,6 +7,7 @@ import dev.weir.node.copy.state.Participant;
 import dev.weir.node.copy.state.ParticipantTable;
 import dev.weir.node.copy.state.RangeSet;
 import dev.weir.node.cql.mirror.MirrorPlan;
+import dev.weir.node.cql.missed.MissedWrite;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package dev.weir.node.copy;
 
-import dev.weir.node.breaker.ProbingBreaker;
 import dev.weir.node.copy.LogReader.Batch;
 import dev.weir.node.copy.rows.DatabaseFailure;
 import dev.weir.node.copy.rows.KeyPrefix;
@@ -13,6 +12,7 @@ import dev.weir.node.copy.state.MissedKey;
 import dev.weir.node.copy.state.Participant;
 import dev.weir.node.copy.state.Pass;
 import dev.weir.node.copy.state.Survey;
+import dev.weir.node.foundation.breaker.ProbingBreaker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

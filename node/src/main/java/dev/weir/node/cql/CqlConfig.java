@@ -1,10 +1,10 @@
 package dev.weir.node.cql;
 
-import dev.weir.node.config.ConfigKey;
-import dev.weir.node.config.ConfigSection;
-import dev.weir.node.config.Settings;
 import dev.weir.node.cql.statements.CqlTokenizer;
 import dev.weir.node.cql.statements.Statement;
+import dev.weir.node.foundation.config.ConfigKey;
+import dev.weir.node.foundation.config.ConfigSection;
+import dev.weir.node.foundation.config.Settings;
 import dev.weir.topology.NodeAddress;
 import java.time.Duration;
 import java.util.HashSet;

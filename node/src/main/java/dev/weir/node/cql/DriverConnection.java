@@ -13,7 +13,7 @@ import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.TimeoutTerms;
 import dev.weir.node.cql.statements.TimeoutParser;
 import dev.weir.node.cql.upstream.Upstream;
-import dev.weir.node.eventloops.PeriodicTask;
+import dev.weir.node.foundation.eventloops.PeriodicTask;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;

@@ -1,12 +1,12 @@
 package dev.weir.node.cql;
 
 import dev.weir.messages.Ticker;
-import dev.weir.node.auth.ClientAuthenticator;
 import dev.weir.node.cql.discovery.CqlTopology;
 import dev.weir.node.cql.mirror.Mirror;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.cql.upstream.Database;
 import dev.weir.node.cql.upstream.DatabaseConnector;
+import dev.weir.node.foundation.auth.ClientAuthenticator;
 import java.util.function.Supplier;
 
 /** What all connections of an endpoint share. Every part is thread-safe. */

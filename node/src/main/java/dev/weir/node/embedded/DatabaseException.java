@@ -2,7 +2,7 @@ package dev.weir.node.embedded;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.text.MultilineError;
+import dev.weir.node.foundation.text.MultilineError;
 
 /** A failure of the embedded database. The message gives the cause and the remedy. */
 public final class DatabaseException extends WeirException implements MultilineError {

@@ -1,6 +1,6 @@
 package dev.weir.node.embedded;
 
-import dev.weir.node.eventloops.PeriodicTask;
+import dev.weir.node.foundation.eventloops.PeriodicTask;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;

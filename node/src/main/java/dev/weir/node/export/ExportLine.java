@@ -2,7 +2,7 @@ package dev.weir.node.export;
 
 import dev.weir.messages.Message;
 import dev.weir.messages.Payload;
-import dev.weir.node.text.ControlCharacters;
+import dev.weir.node.foundation.text.ControlCharacters;
 import dev.weir.topology.ChannelId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;

@@ -15,7 +15,7 @@ import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
-import dev.weir.node.requests.RetryPolicy;
+import dev.weir.node.foundation.requests.RetryPolicy;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.util.List;

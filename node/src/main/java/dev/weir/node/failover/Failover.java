@@ -6,7 +6,7 @@ import dev.weir.messages.Request;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Ticker;
-import dev.weir.node.budget.RetryBudget;
+import dev.weir.node.foundation.requests.RetryBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

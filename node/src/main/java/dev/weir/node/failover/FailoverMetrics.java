@@ -1,9 +1,9 @@
 package dev.weir.node.failover;
 
 import dev.weir.messages.ErrorCode;
-import dev.weir.node.budget.RetryBudget;
-import dev.weir.node.metrics.Metric;
-import dev.weir.node.metrics.MetricGroup;
+import dev.weir.node.foundation.metrics.Metric;
+import dev.weir.node.foundation.metrics.MetricGroup;
+import dev.weir.node.foundation.requests.RetryBudget;
 import dev.weir.topology.Region;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;

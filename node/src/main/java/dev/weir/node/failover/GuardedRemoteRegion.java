@@ -2,9 +2,9 @@ package dev.weir.node.failover;
 
 import dev.weir.messages.Deadline;
 import dev.weir.messages.Ticker;
-import dev.weir.node.breaker.CircuitBreakers;
-import dev.weir.node.breaker.CircuitBreakers.BreakerSignal;
-import dev.weir.node.breaker.CircuitBreakers.TickerClock;
+import dev.weir.node.foundation.breaker.CircuitBreakers;
+import dev.weir.node.foundation.breaker.CircuitBreakers.BreakerSignal;
+import dev.weir.node.foundation.breaker.CircuitBreakers.TickerClock;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig.SlidingWindowType;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package dev.weir.node.failover;
 
-import dev.weir.node.breaker.CircuitBreakers;
-import dev.weir.node.breaker.CircuitBreakers.BreakerSignal;
-import dev.weir.node.breaker.CircuitBreakers.TickerClock;
+import dev.weir.node.foundation.breaker.CircuitBreakers;
+import dev.weir.node.foundation.breaker.CircuitBreakers.BreakerSignal;
+import dev.weir.node.foundation.breaker.CircuitBreakers.TickerClock;
 import dev.weir.topology.GradualReturn;
 import dev.weir.topology.Region;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;

@@ -1,10 +1,10 @@
 package dev.weir.node.failover;
 
 import dev.weir.messages.MessageId;
-import dev.weir.node.config.ConfigKey;
-import dev.weir.node.config.ConfigSection;
-import dev.weir.node.config.DnsNames;
-import dev.weir.node.config.Settings;
+import dev.weir.node.foundation.config.ConfigKey;
+import dev.weir.node.foundation.config.ConfigSection;
+import dev.weir.node.foundation.config.DnsNames;
+import dev.weir.node.foundation.config.Settings;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.Region;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 /**
- * Failover between regions: circuit breakers, retries, hedges, and repair after an outage. Only
- * this package uses Resilience4j.
+ * Failover between regions: circuit breakers, retries, hedges, and repair after an outage. The root
+ * package connects it to {@code bridge} and {@code overrides}, which it does not use.
  *
  * <p>Start at {@link dev.weir.node.failover.Failover}, then {@link
  * dev.weir.node.failover.FailoverRequest} and {@link dev.weir.node.failover.RegionBreaker}.

@@ -1,6 +1,6 @@
 package dev.weir.node.importer;
 
-import dev.weir.node.requests.RetryPolicy;
+import dev.weir.node.foundation.requests.RetryPolicy;
 import java.nio.file.Path;
 import java.time.Duration;
 

@@ -6,7 +6,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Messages;
 import dev.weir.messages.Request;
 import dev.weir.messages.WeirException;
-import dev.weir.node.requests.RetryPolicy;
+import dev.weir.node.foundation.requests.RetryPolicy;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

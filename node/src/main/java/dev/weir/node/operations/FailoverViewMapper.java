@@ -1,11 +1,11 @@
 package dev.weir.node.operations;
 
 import dev.weir.node.admin.FailoverView;
-import dev.weir.node.bridge.DatabaseHealth;
 import dev.weir.node.failover.BreakerState;
 import dev.weir.node.failover.BreakerTransition;
 import dev.weir.node.failover.FailoverStatus;
 import dev.weir.node.failover.RegionStatus;
+import dev.weir.node.failover.bridge.DatabaseHealth;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;

@@ -1,9 +1,9 @@
 package dev.weir.node.operations;
 
-import dev.weir.node.telemetry.DeploymentSnapshot;
-import dev.weir.node.telemetry.NodeDetails;
-import dev.weir.node.telemetry.NodeState;
-import dev.weir.node.telemetry.RegionState;
+import dev.weir.node.operations.telemetry.DeploymentSnapshot;
+import dev.weir.node.operations.telemetry.NodeDetails;
+import dev.weir.node.operations.telemetry.NodeState;
+import dev.weir.node.operations.telemetry.RegionState;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package dev.weir.node.ownership;
 
 import dev.weir.messages.Ticker;
-import dev.weir.node.eventloops.PeriodicTask;
+import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.topology.Member;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;

@@ -1,7 +1,7 @@
 package dev.weir.node.ownership;
 
-import dev.weir.node.metrics.Metric;
-import dev.weir.node.metrics.MetricGroup;
+import dev.weir.node.foundation.metrics.Metric;
+import dev.weir.node.foundation.metrics.MetricGroup;
 import dev.weir.node.ownership.OwnershipStatus.MemberStatus;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.RangeTable;

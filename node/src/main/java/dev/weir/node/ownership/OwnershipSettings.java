@@ -1,8 +1,8 @@
 package dev.weir.node.ownership;
 
-import dev.weir.node.config.ConfigKey;
-import dev.weir.node.config.ConfigSection;
-import dev.weir.node.config.Settings;
+import dev.weir.node.foundation.config.ConfigKey;
+import dev.weir.node.foundation.config.ConfigSection;
+import dev.weir.node.foundation.config.Settings;
 import dev.weir.topology.Candidate;
 import dev.weir.topology.ChannelRange;
 import java.time.Duration;

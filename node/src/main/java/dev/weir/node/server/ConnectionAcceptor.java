@@ -6,7 +6,7 @@ import dev.weir.client.protocol.ResponseFrame;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.HybridClock;
 import dev.weir.messages.Ticker;
-import dev.weir.node.auth.ClientAuthenticator;
+import dev.weir.node.foundation.auth.ClientAuthenticator;
 import dev.weir.topology.RangeTable;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.buffer.ByteBuf;

@@ -1,7 +1,7 @@
 package dev.weir.node.server;
 
 import dev.weir.messages.Ticker;
-import dev.weir.node.eventloops.PeriodicTask;
+import dev.weir.node.foundation.eventloops.PeriodicTask;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.EventExecutorGroup;
 import java.time.Duration;

@@ -10,7 +10,7 @@ import dev.weir.messages.ImportDeletions;
 import dev.weir.messages.Message;
 import dev.weir.messages.Page;
 import dev.weir.messages.Served;
-import dev.weir.node.sharedanswers.SharedAnswer;
+import dev.weir.node.foundation.requests.SharedAnswer;
 import dev.weir.topology.ChannelId;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;

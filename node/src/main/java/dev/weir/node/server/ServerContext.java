@@ -2,7 +2,7 @@ package dev.weir.node.server;
 
 import dev.weir.messages.HybridClock;
 import dev.weir.messages.Ticker;
-import dev.weir.node.auth.ClientAuthenticator;
+import dev.weir.node.foundation.auth.ClientAuthenticator;
 import dev.weir.topology.RangeTable;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

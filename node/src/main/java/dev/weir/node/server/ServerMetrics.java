@@ -1,9 +1,9 @@
 package dev.weir.node.server;
 
 import dev.weir.messages.ErrorCode;
-import dev.weir.node.eventloops.EventLoops;
-import dev.weir.node.metrics.Metric;
-import dev.weir.node.metrics.MetricGroup;
+import dev.weir.node.foundation.eventloops.EventLoops;
+import dev.weir.node.foundation.metrics.Metric;
+import dev.weir.node.foundation.metrics.MetricGroup;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.netty4.NettyAllocatorMetrics;
 import io.micrometer.core.instrument.binder.netty4.NettyEventExecutorMetrics;

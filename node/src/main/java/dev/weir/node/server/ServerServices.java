@@ -6,7 +6,7 @@ import dev.weir.client.protocol.Spread;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.RequestHandler;
-import dev.weir.node.requests.RequestObservers;
+import dev.weir.node.foundation.requests.RequestObservers;
 import dev.weir.topology.ChannelId;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

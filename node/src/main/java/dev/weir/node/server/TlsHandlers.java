@@ -2,7 +2,7 @@ package dev.weir.node.server;
 
 import dev.weir.client.tls.Tls;
 import dev.weir.messages.ErrorCode;
-import dev.weir.node.eventloops.TlsHandshakePool;
+import dev.weir.node.foundation.eventloops.TlsHandshakePool;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;

@@ -33,7 +33,7 @@ import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
-import dev.weir.node.overrides.OverrideStore;
+import dev.weir.node.failover.overrides.OverrideStore;
 import dev.weir.node.store.format.FormatGate;
 import dev.weir.node.store.format.FormatKeyspace;
 import dev.weir.node.store.format.FormatRow;

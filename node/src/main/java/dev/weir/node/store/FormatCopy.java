@@ -19,7 +19,7 @@ import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Slice;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
-import dev.weir.node.requests.RetryPolicy;
+import dev.weir.node.foundation.requests.RetryPolicy;
 import dev.weir.node.store.layout.Bucket;
 import dev.weir.node.store.layout.LayoutScale;
 import dev.weir.node.store.layout.StorageFormat;

@@ -10,7 +10,7 @@ import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.WeirException;
-import dev.weir.node.requests.RequestProgress;
+import dev.weir.node.foundation.requests.RequestProgress;
 import dev.weir.node.store.layout.Bucket;
 import dev.weir.node.store.layout.ChannelLayout;
 import dev.weir.topology.ChannelId;

@@ -1,8 +1,8 @@
 package dev.weir.node.store;
 
-import dev.weir.node.config.ConfigKey;
-import dev.weir.node.config.ConfigSection;
-import dev.weir.node.config.Settings;
+import dev.weir.node.foundation.config.ConfigKey;
+import dev.weir.node.foundation.config.ConfigSection;
+import dev.weir.node.foundation.config.Settings;
 
 /** Limits the database work for one page. A page that hits a limit ends early and says so. */
 public record ReadLimits(

@@ -1,8 +1,8 @@
 package dev.weir.node.store;
 
-import dev.weir.node.config.ConfigKey;
-import dev.weir.node.config.ConfigSection;
-import dev.weir.node.config.Settings;
+import dev.weir.node.foundation.config.ConfigKey;
+import dev.weir.node.foundation.config.ConfigSection;
+import dev.weir.node.foundation.config.Settings;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.Region;
 import java.nio.file.Path;

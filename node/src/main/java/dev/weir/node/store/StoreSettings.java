@@ -1,9 +1,9 @@
 package dev.weir.node.store;
 
 import dev.weir.messages.Durability;
-import dev.weir.node.config.ConfigKey;
-import dev.weir.node.config.ConfigSection;
-import dev.weir.node.config.Settings;
+import dev.weir.node.foundation.config.ConfigKey;
+import dev.weir.node.foundation.config.ConfigSection;
+import dev.weir.node.foundation.config.Settings;
 import dev.weir.node.store.layout.LayoutScale;
 import java.time.Duration;
 

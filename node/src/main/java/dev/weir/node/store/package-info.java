@@ -9,8 +9,8 @@
  * jar.
  *
  * <p>Opening and closing a store block. All other methods return a stage that the node's {@link
- * dev.weir.node.eventloops.EventLoops} complete, on the calling thread if it is one of them.
- * Background cleanup is bounded and runs on the same threads.
+ * dev.weir.node.foundation.eventloops.EventLoops} complete, on the calling thread if it is one of
+ * them. Background cleanup is bounded and runs on the same threads.
  */
 @NullMarked
 package dev.weir.node.store;

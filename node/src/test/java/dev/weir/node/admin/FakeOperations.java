@@ -1,7 +1,7 @@
 package dev.weir.node.admin;
 
 import dev.weir.messages.WeirException;
-import dev.weir.node.auth.ServerSecurity;
+import dev.weir.node.foundation.auth.ServerSecurity;
 import dev.weir.topology.NodeAddress;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.InstantSource;

@@ -8,7 +8,7 @@ import dev.weir.messages.Append;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Get;
 import dev.weir.messages.WeirException;
-import dev.weir.node.metrics.LatencyHistogram;
+import dev.weir.node.foundation.metrics.LatencyHistogram;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.List;

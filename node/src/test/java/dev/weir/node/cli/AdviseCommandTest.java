@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.node.admin.AdminServer;
 import dev.weir.node.admin.FakeOperations;
-import dev.weir.node.advice.Advice;
-import dev.weir.node.advice.AdviceReport;
-import dev.weir.node.advice.Rule;
-import dev.weir.node.auth.ServerSecurity;
+import dev.weir.node.foundation.auth.ServerSecurity;
+import dev.weir.node.operations.advice.Advice;
+import dev.weir.node.operations.advice.AdviceReport;
+import dev.weir.node.operations.advice.Rule;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.weir.node.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.node.monitoring.Alert;
-import dev.weir.node.monitoring.Alerts;
+import dev.weir.node.operations.monitoring.Alert;
+import dev.weir.node.operations.monitoring.Alerts;
 import java.time.InstantSource;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;

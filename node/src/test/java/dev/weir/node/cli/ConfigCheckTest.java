@@ -2,7 +2,7 @@ package dev.weir.node.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.node.auth.TestCertificateAuthority;
+import dev.weir.node.foundation.auth.TestCertificateAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

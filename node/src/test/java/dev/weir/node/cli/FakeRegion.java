@@ -5,7 +5,7 @@ import dev.weir.node.admin.EpochView;
 import dev.weir.node.admin.FakeOperations;
 import dev.weir.node.admin.MemberView;
 import dev.weir.node.admin.RangesView;
-import dev.weir.node.auth.ServerSecurity;
+import dev.weir.node.foundation.auth.ServerSecurity;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.ArrayList;

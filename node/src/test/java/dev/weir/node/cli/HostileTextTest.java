@@ -3,7 +3,7 @@ package dev.weir.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.messages.MessageId;
-import dev.weir.node.text.HostileText;
+import dev.weir.node.foundation.text.HostileText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

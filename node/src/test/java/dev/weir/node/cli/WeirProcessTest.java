@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.node.admin.AdminServer;
 import dev.weir.node.admin.FakeOperations;
-import dev.weir.node.auth.ServerSecurity;
+import dev.weir.node.foundation.auth.ServerSecurity;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.File;

@@ -20,7 +20,7 @@ import dev.weir.messages.Slice;
 import dev.weir.messages.Token;
 import dev.weir.messages.Tokens;
 import dev.weir.messages.WeirException;
-import dev.weir.node.budget.RetryBudget;
+import dev.weir.node.foundation.requests.RetryBudget;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeId;
 import java.util.ArrayList;

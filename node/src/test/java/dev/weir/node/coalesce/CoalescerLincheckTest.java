@@ -15,7 +15,7 @@ import dev.weir.messages.Request;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Token;
-import dev.weir.node.budget.RetryBudget;
+import dev.weir.node.foundation.requests.RetryBudget;
 import dev.weir.topology.NodeId;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

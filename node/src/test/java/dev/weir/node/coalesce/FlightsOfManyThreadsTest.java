@@ -16,7 +16,7 @@ import dev.weir.messages.Slice;
 import dev.weir.messages.Token;
 import dev.weir.messages.WeirException;
 import dev.weir.node.TestSeeds;
-import dev.weir.node.budget.RetryBudget;
+import dev.weir.node.foundation.requests.RetryBudget;
 import dev.weir.topology.NodeId;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.weir.node.coalesce;
 
 import dev.weir.messages.RequestHandler;
-import dev.weir.node.budget.RetryBudget;
+import dev.weir.node.foundation.requests.RetryBudget;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

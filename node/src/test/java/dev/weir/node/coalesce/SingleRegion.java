@@ -2,13 +2,13 @@ package dev.weir.node.coalesce;
 
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Ticker;
-import dev.weir.node.budget.RetryBudget;
 import dev.weir.node.failover.Clocks;
 import dev.weir.node.failover.Failover;
 import dev.weir.node.failover.Failover.FailoverTargets;
 import dev.weir.node.failover.FailoverEvents;
 import dev.weir.node.failover.FailoverSettings;
 import dev.weir.node.failover.RegionTarget;
+import dev.weir.node.foundation.requests.RetryBudget;
 import dev.weir.topology.Region;
 import java.time.InstantSource;
 import java.util.List;

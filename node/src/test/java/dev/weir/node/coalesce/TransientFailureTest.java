@@ -6,7 +6,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.History;
 import dev.weir.messages.Page;
 import dev.weir.messages.Slice;
-import dev.weir.node.budget.RetryBudget;
+import dev.weir.node.foundation.requests.RetryBudget;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeId;
 import java.util.ArrayList;

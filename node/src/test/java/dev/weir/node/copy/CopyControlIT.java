@@ -22,7 +22,7 @@ import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.EmbeddedCassandra;
 import dev.weir.node.embedded.SharedCassandra;
-import dev.weir.node.telemetry.TimelineEvent;
+import dev.weir.node.operations.telemetry.TimelineEvent;
 import dev.weir.topology.NodeAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;

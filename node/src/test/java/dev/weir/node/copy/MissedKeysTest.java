@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.type.DataTypes;
-import dev.weir.node.copy.missed.MissedWrite;
 import dev.weir.node.copy.state.MissedKey;
+import dev.weir.node.cql.missed.MissedWrite;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashSet;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.weir.node.NodeConfig;
-import dev.weir.node.config.ConfigException;
-import dev.weir.node.config.ConfigFile;
+import dev.weir.node.foundation.config.ConfigException;
+import dev.weir.node.foundation.config.ConfigFile;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -18,7 +18,7 @@ import com.datastax.oss.protocol.internal.response.error.WriteTimeout;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.embedded.SharedCassandra;
-import dev.weir.node.eventloops.EventLoops;
+import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.store.netty.ContactPointResolver;
 import dev.weir.node.store.netty.DriverEventLoops;
 import dev.weir.node.store.netty.StreamZeroGuard;

@@ -2,13 +2,13 @@ package dev.weir.node.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.node.telemetry.DatabaseState;
-import dev.weir.node.telemetry.DeploymentSnapshot;
-import dev.weir.node.telemetry.NodeDetails;
-import dev.weir.node.telemetry.NodeState;
-import dev.weir.node.telemetry.Rates;
-import dev.weir.node.telemetry.RegionState;
-import dev.weir.node.telemetry.RegionState.Freshness;
+import dev.weir.node.operations.telemetry.DatabaseState;
+import dev.weir.node.operations.telemetry.DeploymentSnapshot;
+import dev.weir.node.operations.telemetry.NodeDetails;
+import dev.weir.node.operations.telemetry.NodeState;
+import dev.weir.node.operations.telemetry.Rates;
+import dev.weir.node.operations.telemetry.RegionState;
+import dev.weir.node.operations.telemetry.RegionState.Freshness;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.weir.node.admin.ReadinessCheck;
+import dev.weir.node.operations.telemetry.DeploymentSnapshot;
 import dev.weir.node.store.StoreConnection;
 import dev.weir.node.store.StoreSettings;
 import dev.weir.node.store.format.FormatRow;
 import dev.weir.node.store.format.ModelKeyspace;
-import dev.weir.node.telemetry.DeploymentSnapshot;
 import dev.weir.topology.NodeAddress;
 import java.time.Duration;
 import java.time.Instant;

@@ -4,7 +4,7 @@ import dev.weir.client.protocol.Reply;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.WorkerLease;
-import dev.weir.node.requests.RequestObservers;
+import dev.weir.node.foundation.requests.RequestObservers;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -9,7 +9,7 @@ import dev.weir.messages.Body;
 import dev.weir.messages.HybridClock;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
-import dev.weir.node.auth.ClientAuthenticator;
+import dev.weir.node.foundation.auth.ClientAuthenticator;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;

@@ -19,7 +19,7 @@ import dev.weir.messages.Payload;
 import dev.weir.messages.Request;
 import dev.weir.messages.TraceContext;
 import dev.weir.messages.WeirException;
-import dev.weir.node.auth.Role;
+import dev.weir.node.foundation.auth.Role;
 import dev.weir.topology.ChannelId;
 import java.io.IOException;
 import java.nio.file.Files;

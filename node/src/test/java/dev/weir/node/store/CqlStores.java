@@ -1,7 +1,7 @@
 package dev.weir.node.store;
 
 import dev.weir.node.embedded.SharedCassandra;
-import dev.weir.node.eventloops.EventLoops;
+import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.store.format.FormatRow;
 import dev.weir.node.store.format.FormatStage;
 import dev.weir.node.store.layout.StorageFormat;

@@ -7,7 +7,7 @@ import dev.weir.messages.History;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Slice;
-import dev.weir.node.eventloops.EventLoops;
+import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.store.format.FormatRow;
 import dev.weir.node.store.format.FormatStage;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;

@@ -12,7 +12,7 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Payload;
 import dev.weir.node.InMemoryNode;
 import dev.weir.node.NodeConfig;
-import dev.weir.node.eventloops.PeriodicTask;
+import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.store.InMemoryLeases;
 import dev.weir.node.store.InMemoryStore;
 import dev.weir.node.store.Store;

@@ -5,7 +5,7 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.cli.ExitStatus;
 import dev.weir.node.cli.Output;
 import dev.weir.node.cli.TextTable;
-import dev.weir.node.text.FileErrors;
+import dev.weir.node.foundation.text.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.weir.chaos.drill.report;
 
-import dev.weir.node.text.ControlCharacters;
+import dev.weir.node.foundation.text.ControlCharacters;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

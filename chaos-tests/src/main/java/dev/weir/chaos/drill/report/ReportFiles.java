@@ -2,8 +2,8 @@ package dev.weir.chaos.drill.report;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.text.ControlCharacters;
-import dev.weir.node.text.FileErrors;
+import dev.weir.node.foundation.text.ControlCharacters;
+import dev.weir.node.foundation.text.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.weir.chaos.drill.spec;
 
-import dev.weir.node.config.ConfigKey;
-import dev.weir.node.config.ConfigSection;
+import dev.weir.node.foundation.config.ConfigKey;
+import dev.weir.node.foundation.config.ConfigSection;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package dev.weir.chaos.drill.spec;
 
-import dev.weir.node.config.ConfigException;
-import dev.weir.node.config.ConfigFile;
+import dev.weir.node.foundation.config.ConfigException;
+import dev.weir.node.foundation.config.ConfigFile;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

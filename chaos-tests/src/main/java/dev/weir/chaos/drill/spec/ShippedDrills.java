@@ -1,8 +1,8 @@
 package dev.weir.chaos.drill.spec;
 
 import dev.weir.messages.WeirException;
-import dev.weir.node.config.ConfigFile;
-import dev.weir.node.text.SpellingSuggestions;
+import dev.weir.node.foundation.config.ConfigFile;
+import dev.weir.node.foundation.text.SpellingSuggestions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

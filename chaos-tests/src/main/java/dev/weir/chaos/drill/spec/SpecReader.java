@@ -1,8 +1,8 @@
 package dev.weir.chaos.drill.spec;
 
-import dev.weir.node.config.ConfigFile;
-import dev.weir.node.config.ConfigKey;
-import dev.weir.node.config.Settings;
+import dev.weir.node.foundation.config.ConfigFile;
+import dev.weir.node.foundation.config.ConfigKey;
+import dev.weir.node.foundation.config.Settings;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.weir.chaos.sim.database;
 
-import dev.weir.node.overrides.RegionOverride;
+import dev.weir.node.failover.overrides.RegionOverride;
 import dev.weir.node.store.LeaseRow;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.chaos.drill.spec.DrillSpec;
 import dev.weir.chaos.evidence.FaultEvidence;
-import dev.weir.node.config.ConfigFile;
+import dev.weir.node.foundation.config.ConfigFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

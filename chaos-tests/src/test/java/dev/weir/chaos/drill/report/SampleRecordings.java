@@ -14,7 +14,7 @@ import dev.weir.chaos.history.TimeSpan;
 import dev.weir.messages.Durability;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.ReadLevel;
-import dev.weir.node.config.ConfigFile;
+import dev.weir.node.foundation.config.ConfigFile;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.config.ConfigException;
-import dev.weir.node.config.ConfigFile;
-import dev.weir.node.config.ConfigProblem;
+import dev.weir.node.foundation.config.ConfigException;
+import dev.weir.node.foundation.config.ConfigFile;
+import dev.weir.node.foundation.config.ConfigProblem;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -44,6 +44,9 @@ final class LimitBugs {
                 fieldGives("InFlightLimitHandler.max", ReplacementValue.of(Integer.MAX_VALUE)),
                 1),
         PlantedBug.of("budget-ignored", "The retry budget is ignored.", "I17")
-            .in(NODE + "budget.RetryBudget", "tryWithdraw", returns(ReplacementValue.of(true))));
+            .in(
+                NODE + "foundation.requests.RetryBudget",
+                "tryWithdraw",
+                returns(ReplacementValue.of(true))));
   }
 }

@@ -3,8 +3,8 @@ package dev.weir.chart;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.node.NodeConfig;
-import dev.weir.node.auth.TestCertificateAuthority;
-import dev.weir.node.config.ConfigFile;
+import dev.weir.node.foundation.auth.TestCertificateAuthority;
+import dev.weir.node.foundation.config.ConfigFile;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.KeyToPath;

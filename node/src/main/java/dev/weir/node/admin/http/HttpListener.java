@@ -1,7 +1,7 @@
 package dev.weir.node.admin.http;
 
 import dev.weir.client.tls.Tls;
-import dev.weir.node.eventloops.EventLoops;
+import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.topology.NodeAddress;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;

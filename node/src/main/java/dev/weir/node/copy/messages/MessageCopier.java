@@ -1,6 +1,5 @@
 package dev.weir.node.copy.messages;
 
-import dev.weir.node.copy.missed.MissedWrite;
 import dev.weir.node.copy.rows.CopyClock;
 import dev.weir.node.copy.rows.DatabaseFailure;
 import dev.weir.node.copy.rows.FailureList;
@@ -14,6 +13,7 @@ import dev.weir.node.copy.rows.RowCounts;
 import dev.weir.node.copy.rows.TableCopier;
 import dev.weir.node.copy.rows.TokenRange;
 import dev.weir.node.copy.rows.read.RowScan;
+import dev.weir.node.cql.missed.MissedWrite;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -21,7 +21,7 @@ import dev.weir.node.copy.rows.Pacer;
 import dev.weir.node.copy.rows.Pacer.Work;
 import dev.weir.node.copy.rows.RangeResult.Side;
 import dev.weir.node.copy.rows.TokenRange;
-import dev.weir.node.requests.RetryPolicy;
+import dev.weir.node.foundation.requests.RetryPolicy;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.time.Instant;

@@ -7,7 +7,7 @@ import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.cql.statements.RowAccess;
 import dev.weir.node.cql.upstream.DatabaseConnector;
-import dev.weir.node.eventloops.Transport;
+import dev.weir.node.foundation.eventloops.Transport;
 import dev.weir.topology.NodeId;
 import java.time.Duration;
 import java.time.Instant;

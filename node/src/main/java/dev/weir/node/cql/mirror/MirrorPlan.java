@@ -1,6 +1,6 @@
 package dev.weir.node.cql.mirror;
 
-import dev.weir.node.copy.missed.MissedWrite;
+import dev.weir.node.cql.missed.MissedWrite;
 import dev.weir.node.cql.upstream.Database;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;

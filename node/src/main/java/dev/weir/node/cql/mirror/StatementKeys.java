@@ -1,7 +1,7 @@
 package dev.weir.node.cql.mirror;
 
-import dev.weir.node.copy.missed.MissedWrite;
 import dev.weir.node.cql.mirror.MirrorPlan.Form;
+import dev.weir.node.cql.missed.MissedWrite;
 import dev.weir.node.cql.protocol.BodyReader;
 import dev.weir.node.cql.protocol.StatementFrame;
 import dev.weir.node.cql.statements.RowAccess;

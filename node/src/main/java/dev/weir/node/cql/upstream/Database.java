@@ -1,6 +1,6 @@
 package dev.weir.node.cql.upstream;
 
-import dev.weir.node.budget.RetryBudget;
+import dev.weir.node.foundation.requests.RetryBudget;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package dev.weir.node.cql.upstream;
 
 import dev.weir.messages.Ticker;
-import dev.weir.node.budget.RetryBudget;
 import dev.weir.node.cql.protocol.RequestKind;
-import dev.weir.node.eventloops.Transport;
+import dev.weir.node.foundation.eventloops.Transport;
+import dev.weir.node.foundation.requests.RetryBudget;
 import dev.weir.topology.NodeId;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;

@@ -2,9 +2,9 @@ package dev.weir.node.importer.format;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.foundation.text.FileErrors;
 import dev.weir.node.importer.ImportWarnings;
 import dev.weir.node.importer.MessageSource;
-import dev.weir.node.text.FileErrors;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;

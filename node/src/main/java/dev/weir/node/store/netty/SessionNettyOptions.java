@@ -1,7 +1,7 @@
 package dev.weir.node.store.netty;
 
 import com.datastax.oss.driver.internal.core.context.NettyOptions;
-import dev.weir.node.eventloops.Transport;
+import dev.weir.node.foundation.eventloops.Transport;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
-import dev.weir.node.copy.missed.MissedWrite;
 import dev.weir.node.copy.rows.RangeResult;
+import dev.weir.node.cql.missed.MissedWrite;
 import dev.weir.node.embedded.SharedCassandra;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,7 +3,6 @@ package dev.weir.node.copy.rows.transfer;
 import static com.datastax.oss.driver.api.core.ConsistencyLevel.ALL;
 import static com.datastax.oss.driver.api.core.ConsistencyLevel.LOCAL_QUORUM;
 
-import dev.weir.node.copy.missed.MissedWrite;
 import dev.weir.node.copy.rows.CopyClock;
 import dev.weir.node.copy.rows.DatabaseFailure;
 import dev.weir.node.copy.rows.KeyPrefix;
@@ -20,6 +19,7 @@ import dev.weir.node.copy.rows.schema.CqlTable;
 import dev.weir.node.copy.rows.schema.SchemaComparison;
 import dev.weir.node.copy.rows.schema.TableShape;
 import dev.weir.node.copy.rows.transfer.BothSides.Look;
+import dev.weir.node.cql.missed.MissedWrite;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;

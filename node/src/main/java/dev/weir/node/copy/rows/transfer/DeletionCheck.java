@@ -1,12 +1,12 @@
 package dev.weir.node.copy.rows.transfer;
 
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
-import dev.weir.node.breaker.ProbingBreaker;
 import dev.weir.node.copy.rows.CopyClock;
 import dev.weir.node.copy.rows.DatabaseFailure;
 import dev.weir.node.copy.rows.KeyPrefix;
 import dev.weir.node.copy.rows.read.TableReader;
 import dev.weir.node.copy.rows.read.TableRow;
+import dev.weir.node.foundation.breaker.ProbingBreaker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

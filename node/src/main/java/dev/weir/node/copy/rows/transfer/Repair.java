@@ -1,11 +1,11 @@
 package dev.weir.node.copy.rows.transfer;
 
-import dev.weir.node.copy.missed.MissedWrite;
-import dev.weir.node.copy.missed.MissedWrite.Marker;
 import dev.weir.node.copy.rows.KeyPrefix;
 import dev.weir.node.copy.rows.read.TableReader;
 import dev.weir.node.copy.rows.read.TableRow;
 import dev.weir.node.copy.rows.transfer.BothSides.Look;
+import dev.weir.node.cql.missed.MissedWrite;
+import dev.weir.node.cql.missed.MissedWrite.Marker;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;

@@ -3,7 +3,6 @@ package dev.weir.node.copy.rows.transfer;
 import static java.util.Comparator.comparingLong;
 import static java.util.concurrent.TimeUnit.MICROSECONDS;
 
-import dev.weir.node.copy.missed.MissedWrite.Marker;
 import dev.weir.node.copy.rows.CopyClock;
 import dev.weir.node.copy.rows.KeyPrefix;
 import dev.weir.node.copy.rows.read.Cell;
@@ -14,6 +13,7 @@ import dev.weir.node.copy.rows.schema.Column.Role;
 import dev.weir.node.copy.rows.schema.TableShape;
 import dev.weir.node.copy.rows.transfer.BothSides.Look;
 import dev.weir.node.copy.rows.transfer.RowDifference.Mismatch;
+import dev.weir.node.cql.missed.MissedWrite.Marker;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -16,7 +16,7 @@ import dev.weir.node.copy.rows.RangeResult.Side;
 import dev.weir.node.copy.rows.TokenRange;
 import dev.weir.node.copy.rows.schema.Column.Kind;
 import dev.weir.node.copy.rows.schema.CqlTable;
-import dev.weir.node.requests.RetryPolicy;
+import dev.weir.node.foundation.requests.RetryPolicy;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.data.ByteUtils;
-import dev.weir.node.copy.missed.MissedWrite;
 import dev.weir.node.copy.rows.CopyClock;
 import dev.weir.node.copy.rows.KeyPrefix;
 import dev.weir.node.copy.rows.Pacer;
@@ -21,6 +20,7 @@ import dev.weir.node.copy.rows.TokenRange;
 import dev.weir.node.copy.rows.TwoKeyspaces;
 import dev.weir.node.copy.rows.schema.Column;
 import dev.weir.node.copy.rows.schema.CqlTable;
+import dev.weir.node.cql.missed.MissedWrite;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;

@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.weir.node.copy.missed.MissedWrite;
-import dev.weir.node.copy.missed.MissedWrite.Marker;
 import dev.weir.node.copy.rows.RangeResult;
 import dev.weir.node.copy.rows.TableRules;
 import dev.weir.node.copy.rows.TableRules.Ttl;
+import dev.weir.node.cql.missed.MissedWrite;
+import dev.weir.node.cql.missed.MissedWrite.Marker;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

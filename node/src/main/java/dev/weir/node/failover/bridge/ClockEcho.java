@@ -1,0 +1,12 @@
+package dev.weir.node.failover.bridge;
+
+import dev.weir.topology.NodeId;
+
+/**
+ * Acknowledges a digest, so that its sender can compute the clock offset.
+ *
+ * @param sender the digest's sender
+ * @param sentMicros when the digest was sent, by its sender's clock
+ * @param heldMicros the time between receiving the digest and sending this echo
+ */
+public record ClockEcho(NodeId sender, long sentMicros, long heldMicros) {}

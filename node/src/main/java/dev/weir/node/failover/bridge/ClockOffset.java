@@ -1,0 +1,12 @@
+package dev.weir.node.failover.bridge;
+
+import dev.weir.topology.Region;
+
+/**
+ * The offset of a remote region's clock. The site master measures it with a digest and its echo, as
+ * NTP does (RFC 5905).
+ *
+ * @param offsetMicros positive if the remote clock is ahead
+ * @param errorMicros the maximum error: half the round trip
+ */
+public record ClockOffset(Region region, long offsetMicros, long errorMicros) {}

@@ -1,0 +1,103 @@
+package dev.weir.node.foundation.eventloops;
+
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.FastThreadLocal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Netty event loops, by default one per processor. Nothing that runs on them may block.
+ *
+ * <p>A component closes the loops that it is given. Use {@link #lent} to share them. Thread-safe.
+ */
+public final class EventLoops implements AutoCloseable {
+
+  /** Returned by {@link #currentIndex} on any other thread. */
+  public static final int NOT_A_LOOP = -1;
+
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
+
+  private final Transport transport;
+  private final EventLoopGroup group;
+  private final List<EventLoop> each;
+  private final FastThreadLocal<Integer> number;
+  private final boolean lent;
+
+  private EventLoops(
+      Transport transport,
+      EventLoopGroup group,
+      List<EventLoop> each,
+      FastThreadLocal<Integer> number,
+      boolean lent) {
+    this.transport = transport;
+    this.group = group;
+    this.each = each;
+    this.number = number;
+    this.lent = lent;
+  }
+
+  /** Starts one thread per processor, named after {@code name}. */
+  public static EventLoops start(String name) {
+    return start(name, Runtime.getRuntime().availableProcessors());
+  }
+
+  /** Starts a given number of threads, for lightly used sockets. */
+  public static EventLoops start(String name, int threads) {
+    Transport transport = Transport.best();
+    EventLoopGroup group =
+        new MultiThreadIoEventLoopGroup(
+            threads, new DefaultThreadFactory(name, true), transport.handlers());
+    List<EventLoop> each = new ArrayList<>();
+    FastThreadLocal<Integer> number = new FastThreadLocal<>();
+    for (EventExecutor executor : group) {
+      int own = each.size();
+      each.add((EventLoop) executor);
+      executor.execute(() -> number.set(own));
+    }
+    return new EventLoops(transport, group, List.copyOf(each), number, false);
+  }
+
+  /** A view of the same threads whose {@link #close} does nothing. */
+  public EventLoops lent() {
+    return new EventLoops(transport, group, each, number, true);
+  }
+
+  public Transport transport() {
+    return transport;
+  }
+
+  public EventLoopGroup group() {
+    return group;
+  }
+
+  public int count() {
+    return each.size();
+  }
+
+  /** The loop with this zero-based index. */
+  public EventLoop loop(int which) {
+    return each.get(which);
+  }
+
+  /** The index of the calling thread's loop, or {@link #NOT_A_LOOP}. */
+  public int currentIndex() {
+    Integer own = number.getIfExists();
+    return own == null ? NOT_A_LOOP : own;
+  }
+
+  /** Stops the threads and waits up to five seconds for them. */
+  @Override
+  public void close() {
+    if (!lent) {
+      group
+          .shutdownGracefully(0, STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+          .awaitUninterruptibly(STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+  }
+}

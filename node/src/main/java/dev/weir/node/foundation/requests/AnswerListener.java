@@ -1,0 +1,12 @@
+package dev.weir.node.foundation.requests;
+
+/** Hears of each request that the pipeline has answered or failed. */
+@FunctionalInterface
+public interface AnswerListener {
+
+  /**
+   * Runs on the connection's event loop before the response is written, so several threads call it
+   * at once. Must be fast, and must not keep {@code answered}.
+   */
+  void answered(AnsweredRequest answered);
+}

@@ -1,0 +1,23 @@
+package dev.weir.node.foundation.requests;
+
+import dev.weir.messages.Explanation;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** A read's place in a flight. Read it only at the read's end. */
+public interface FlightWaiter {
+
+  /** The flight that answered the read, or else the last one it waited for; null if none began. */
+  @Nullable RequestProgress flight();
+
+  /** The flight that the read joined, which a faster one may have overtaken; null if none began. */
+  @Nullable RequestProgress firstFlight();
+
+  Explanation.Role role();
+
+  /** How many reads the flight answered, or else how many have joined it. */
+  int waiters();
+
+  /** What {@code --explain} would show; empty unless the flight succeeded. */
+  Optional<Explanation> explanation();
+}

@@ -1,0 +1,83 @@
+package dev.weir.node.operations.advice;
+
+import static dev.weir.node.operations.advice.Advice.Severity.CRITICAL;
+import static dev.weir.node.operations.advice.Advice.Severity.NOTICE;
+import static dev.weir.node.operations.advice.Advice.Severity.WARNING;
+
+import dev.weir.node.operations.advice.Advice.Severity;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** All rules, causes before their effects. Scripts rely on the names. */
+public enum Rule {
+  DATABASE_UNAVAILABLE(CRITICAL, 2, 10),
+  REGION_STALE(CRITICAL, 2, 10),
+  REGION_SPLIT(CRITICAL, 5, 10),
+  NODE_NOT_READY(WARNING, 5, 10),
+  NODE_WITHOUT_DATABASE(WARNING, 4, 10),
+  SLOW_DATABASE_NODE(WARNING, 12, 30),
+  TOMBSTONE_SCAN(WARNING, 0, 60),
+  SCATTERED_CURSORS(WARNING, 0, 30),
+  OVERLOAD(WARNING, 3, 15),
+  HEAP_FULL(WARNING, 30, 30),
+  CLOCK_OFFSET(WARNING, 5, 10),
+  CERTIFICATE_EXPIRY(WARNING, 0, 0),
+  OVERRIDE_IN_FORCE(WARNING, 0, 0),
+  CALLERS_BYPASS_OWNERS(WARNING, 12, 30),
+  HOT_CHANNEL(NOTICE, 2, 10),
+  NO_SAVINGS(NOTICE, 5, 30),
+  CQL_NO_SAVINGS(NOTICE, 5, 30);
+
+  private static final List<Rule> ALL = List.of(values());
+  private static final Map<String, Rule> BY_NAME =
+      Arrays.stream(values()).collect(Collectors.toUnmodifiableMap(Rule::toString, rule -> rule));
+
+  private final Severity severity;
+  private final Duration delay;
+  private final Duration linger;
+
+  Rule(Severity severity, int delaySeconds, int lingerSeconds) {
+    this.severity = severity;
+    this.delay = Duration.ofSeconds(delaySeconds);
+    this.linger = Duration.ofSeconds(lingerSeconds);
+  }
+
+  /** Returns the rule with this name, if this version has it. */
+  public static Optional<Rule> named(String name) {
+    return Optional.ofNullable(BY_NAME.get(name));
+  }
+
+  public Severity severity() {
+    return severity;
+  }
+
+  /** How long the condition must hold before the advice appears. */
+  public Duration delay() {
+    return delay;
+  }
+
+  /** How long the advice stays after its condition has ended. */
+  public Duration linger() {
+    return linger;
+  }
+
+  int rank() {
+    return ALL.indexOf(this);
+  }
+
+  /** Creates a finding of this rule. */
+  public Advice advice(String subject, String cause, String evidence, String command) {
+    return new Advice(toString(), severity, subject, cause, evidence, command);
+  }
+
+  /** The name that operators see, such as {@code hot-channel}. */
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

@@ -1,0 +1,47 @@
+package dev.weir.node.operations.advice.evidence;
+
+import dev.weir.node.cql.CqlReport;
+import dev.weir.node.operations.advice.Advice;
+import dev.weir.node.operations.advice.Rule;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+
+/** Finds a CQL endpoint whose recent reads share no queries. Not thread-safe. */
+public final class CqlSavings {
+
+  private static final int WINDOWS = 3;
+  private static final int MIN_READS = 3_000;
+  private static final int SAVED_PERCENT = 1;
+
+  private record Totals(long seconds, long reads, long shareable, long joined) {}
+
+  private final Deque<Totals> past = new ArrayDeque<>(List.of(new Totals(0, 0, 0, 0)));
+
+  /** Takes the endpoint's report at the end of a window, and judges the last windows. */
+  public List<Advice> judge(Reporter reporter, CqlReport report) {
+    Totals then = past.size() < WINDOWS ? past.element() : past.remove();
+    past.add(new Totals(report.seconds(), report.reads(), report.shareable(), report.joined()));
+    long reads = report.reads() - then.reads;
+    long joined = report.joined() - then.joined;
+    if (report.share().equals("off")
+        || reads < MIN_READS
+        || 100 * joined >= SAVED_PERCENT * reads) {
+      return List.of();
+    }
+    return List.of(
+        Rule.CQL_NO_SAVINGS.advice(
+            reporter.region().name(),
+            "The CQL endpoint of %s %s nothing on this load: %s"
+                .formatted(
+                    reporter.node(),
+                    report.share().equals("measure") ? "would save" : "saves",
+                    report.shareable() == then.shareable
+                        ? "none of its reads may share a query. Check cql.tables."
+                        : "almost no identical reads overlap. If your peak looks the same at all"
+                            + " nodes, you do not need the endpoint."),
+            "%,d of %,d reads joined another's query in %d s."
+                .formatted(joined, reads, report.seconds() - then.seconds),
+            reporter.command("weir cql report")));
+  }
+}

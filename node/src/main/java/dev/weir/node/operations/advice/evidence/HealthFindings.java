@@ -1,0 +1,47 @@
+package dev.weir.node.operations.advice.evidence;
+
+import dev.weir.node.foundation.text.ShellQuoting;
+import dev.weir.node.operations.advice.Advice;
+import dev.weir.node.operations.advice.Rule;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+
+/** The rules about a node's own state. */
+public final class HealthFindings {
+
+  private static final Duration RENEW_WITHIN = Duration.ofDays(14);
+
+  private HealthFindings() {}
+
+  /** The finding of a node that cannot use its database, for the given reason. */
+  public static Advice withoutDatabase(Reporter reporter, String reason) {
+    return Rule.NODE_WITHOUT_DATABASE.advice(
+        reporter.node().name(),
+        "%s cannot use the database, although its peers can. Check the network between the two."
+            .formatted(reporter.node()),
+        "%s reports: %s.".formatted(reporter.node(), reason),
+        reporter.command("weir status"));
+  }
+
+  /** Judges the certificate that the node serves. */
+  public static Optional<Advice> certificate(Reporter reporter, Instant expiry, Instant now) {
+    Duration left = Duration.between(now, expiry);
+    if (left.compareTo(RENEW_WITHIN) > 0) {
+      return Optional.empty();
+    }
+    Instant at = expiry.truncatedTo(ChronoUnit.SECONDS);
+    return Optional.of(
+        Rule.CERTIFICATE_EXPIRY.advice(
+            reporter.node().name(),
+            "The certificate of %s %s. Replace server.tls.certificate; the node reloads it."
+                .formatted(reporter.node(), left.isPositive() ? "expires soon" : "has expired"),
+            left.isPositive()
+                ? "It is valid until %s: %d d %d h are left."
+                    .formatted(at, left.toDays(), left.toHoursPart())
+                : "It was valid until %s.".formatted(at),
+            "openssl s_client -connect %s </dev/null | openssl x509 -noout -subject -enddate"
+                .formatted(ShellQuoting.quoted(reporter.admin().toString()))));
+  }
+}

@@ -1,0 +1,36 @@
+package dev.weir.node.operations.advice.rules;
+
+import static java.util.stream.Collectors.toSet;
+
+import dev.weir.node.operations.advice.Advice;
+import dev.weir.node.operations.advice.Rule;
+import dev.weir.node.operations.telemetry.DatabaseState.Condition;
+import dev.weir.node.operations.telemetry.DeploymentSnapshot;
+import dev.weir.node.operations.telemetry.NodeState;
+import dev.weir.node.operations.telemetry.RegionState;
+import java.util.Set;
+
+/** Tells a fault of a region's database from a fault of one node's way to it. */
+final class DatabaseFault {
+
+  private DatabaseFault() {}
+
+  /** The region's state is the median of its nodes, so one node of two can make it unhealthy. */
+  static boolean affects(RegionState region, DeploymentSnapshot snapshot) {
+    if (region.database().condition() == Condition.HEALTHY) {
+      return false;
+    }
+    Set<String> reporting =
+        snapshot.nodes().stream()
+            .filter(node -> node.region().equals(region.region()) && node.details().isPresent())
+            .map(NodeState::node)
+            .collect(toSet());
+    long cutOff =
+        snapshot.findings().stream()
+            .filter(finding -> finding.rule().equals(Rule.NODE_WITHOUT_DATABASE.toString()))
+            .map(Advice::subject)
+            .filter(reporting::contains)
+            .count();
+    return !(reporting.size() == 2 && cutOff == 1);
+  }
+}

@@ -1,0 +1,128 @@
+package dev.weir.node.operations.advice.rules;
+
+import static java.util.Comparator.comparingLong;
+import static java.util.stream.Collectors.joining;
+
+import dev.weir.node.operations.advice.Advice;
+import dev.weir.node.operations.advice.Rule;
+import dev.weir.node.operations.telemetry.DeploymentSnapshot;
+import dev.weir.node.operations.telemetry.DeploymentSnapshot.HistoryPoint;
+import dev.weir.node.operations.telemetry.HotKey;
+import dev.weir.node.operations.telemetry.NodeDetails;
+import dev.weir.node.operations.telemetry.NodeState;
+import dev.weir.node.operations.telemetry.Rates;
+import dev.weir.node.operations.telemetry.RegionState;
+import dev.weir.node.operations.telemetry.RegionState.Freshness;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The rules about the load: too much of it, where it goes, and what Weir saves on it. */
+final class LoadRules {
+
+  /** Per second and region. A lighter load has few overlapping reads, and says nothing. */
+  static final int MIN_READS = 200;
+
+  private static final int HOT_READS = 1_000;
+  private static final int REFUSED_PERCENT = 1;
+  private static final int SAVED_PERCENT = 1;
+  private static final int SAVINGS_SECONDS = 30;
+
+  private LoadRules() {}
+
+  static Stream<Advice> apply(DeploymentSnapshot snapshot) {
+    return Stream.of(
+            snapshot.regions().stream()
+                .filter(LoadRules::isOverloaded)
+                .map(region -> overload(region, snapshot)),
+            snapshot.hot().stream()
+                .filter(hot -> hot.kind() == HotKey.Kind.CHANNEL && hot.reads() >= HOT_READS)
+                .map(hot -> hotChannel(hot, snapshot)),
+            noSavings(snapshot).stream())
+        .flatMap(findings -> findings);
+  }
+
+  private static boolean isOverloaded(RegionState region) {
+    Rates rates = region.rates();
+    return region.freshness() == Freshness.FRESH
+        && rates.refused() > 0
+        && 100 * rates.refused() >= REFUSED_PERCENT * rates.requests();
+  }
+
+  private static Advice overload(RegionState region, DeploymentSnapshot snapshot) {
+    String worst =
+        snapshot.nodes().stream()
+            .filter(node -> node.region().equals(region.region()) && node.details().isPresent())
+            .max(comparingLong(node -> node.details().orElseThrow().rates().refused()))
+            .map(LoadRules::refusals)
+            .orElse("");
+    String busiest =
+        snapshot.hot().stream()
+            .filter(hot -> hot.kind() == HotKey.Kind.CHANNEL && hot.queries() > 0)
+            .max(comparingLong(HotKey::queries))
+            .map(hot ->
+                " Channel %s causes the most queries, %,d/s.%s"
+                    .formatted(hot.key(), hot.queries(), callers(hot)))
+            .orElse("");
+    return Rule.OVERLOAD.advice(
+        region.region(),
+        "%s refuses requests, because its database or its nodes cannot keep up."
+            .formatted(region.region()),
+        "%,d of %,d requests/s are refused.%s%s"
+            .formatted(region.rates().refused(), region.rates().requests(), worst, busiest),
+        Commands.in(region.region(), snapshot, "weir top"));
+  }
+
+  private static String refusals(NodeState node) {
+    NodeDetails details = node.details().orElseThrow();
+    return " %s refuses %,d/s, with %,d in flight and a limit of %,d."
+        .formatted(node.node(), details.rates().refused(), details.inFlight(), details.limit());
+  }
+
+  private static Advice hotChannel(HotKey hot, DeploymentSnapshot snapshot) {
+    List<String> regions =
+        snapshot.nodes().stream()
+            .filter(node -> hot.owners().contains(node.node()))
+            .map(NodeState::region)
+            .toList();
+    boolean readHere = regions.isEmpty() || regions.contains(snapshot.region());
+    return Rule.HOT_CHANNEL.advice(
+        hot.key(),
+        "Channel %s is hot. Weir saves %d %% of its queries."
+            .formatted(hot.key(), hot.savedPercent()),
+        "%,d reads/s cause %,d queries/s.%s".formatted(hot.reads(), hot.queries(), callers(hot)),
+        Commands.in(readHere ? snapshot.region() : regions.getFirst(), snapshot, "weir top"));
+  }
+
+  private static String callers(HotKey hot) {
+    return hot.callers().isEmpty()
+        ? ""
+        : hot.callers().stream()
+            .map(caller -> "%s (%,d/s)".formatted(caller.name(), caller.reads()))
+            .collect(joining(", ", " Busiest callers: ", "."));
+  }
+
+  /**
+   * Judges all regions together, because failover moves queries between them. CQL endpoints judge
+   * their own reads, because they may only be measuring.
+   */
+  private static Optional<Advice> noSavings(DeploymentSnapshot snapshot) {
+    List<HistoryPoint> history = snapshot.history();
+    List<HistoryPoint> recent =
+        history.subList(Math.max(0, history.size() - SAVINGS_SECONDS), history.size());
+    long reads = recent.stream().mapToLong(point -> point.rates().clientReads()).sum();
+    long queries = recent.stream().mapToLong(point -> point.rates().databaseReads()).sum();
+    if (reads < (long) MIN_READS * SAVINGS_SECONDS * Math.max(1, snapshot.regions().size())
+        || 100 * (reads - queries) >= SAVED_PERCENT * reads
+        || snapshot.hot().stream().anyMatch(hot -> hot.kind() == HotKey.Kind.PARTITION)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Rule.NO_SAVINGS.advice(
+            "deployment",
+            "Weir saves nothing on this load: almost no reads overlap, and each pays for an extra"
+                + " hop. If your peak looks the same, you do not need Weir's coalescing.",
+            "%,d reads caused %,d queries in %d s.".formatted(reads, queries, recent.size()),
+            "weir top"));
+  }
+}

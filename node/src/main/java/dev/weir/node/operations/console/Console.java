@@ -1,0 +1,41 @@
+package dev.weir.node.operations.console;
+
+import dev.weir.node.admin.AdminServer;
+import dev.weir.node.operations.advice.Advice;
+import dev.weir.node.operations.telemetry.DeploymentSnapshot;
+import dev.weir.topology.NodeAddress;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Serves the page at {@code /} and its data at {@code /console/events}. */
+public final class Console implements AutoCloseable {
+
+  private final EventStreams streams;
+
+  /**
+   * What the page shows. The suppliers must not block.
+   *
+   * @param contact this node's client address, for the commands that need it
+   * @param snapshot returns the same object until there is a newer one
+   * @param advice worst first
+   */
+  public record Sources(
+      Banner banner,
+      NodeAddress contact,
+      Supplier<DeploymentSnapshot> snapshot,
+      Supplier<List<Advice>> advice,
+      HotChannelNames names) {}
+
+  /** Adds the console's routes to the admin port. Blocks while it reads the page's files. */
+  public Console(AdminServer admin, Sources sources, InstantSource wall) {
+    streams = new EventStreams(new PageTables(sources)::newest, wall);
+    ConsoleFiles.read().forEach(admin::addPublicFile);
+    admin.add("/console/events", streams::open);
+  }
+
+  @Override
+  public void close() {
+    streams.close();
+  }
+}

@@ -1,0 +1,52 @@
+package dev.weir.node.operations.telemetry;
+
+import dev.weir.node.copy.CopyEvent;
+import dev.weir.node.cql.CqlTraffic;
+import dev.weir.node.failover.FailoverStatus;
+import dev.weir.node.failover.bridge.NodeLoad;
+import dev.weir.node.failover.overrides.OverrideSet;
+import dev.weir.node.foundation.requests.SlowRequest;
+import dev.weir.node.operations.advice.Advice;
+import dev.weir.node.ownership.OwnershipStatus;
+import dev.weir.node.ownership.route.TopChannels;
+import java.util.List;
+import java.util.Optional;
+
+/** What telemetry reads from the running node. One thread calls it; no method may block. */
+public interface LocalNode {
+
+  /** Returns the first failing readiness check in words; empty if the node is ready. */
+  String problem();
+
+  /** Describes why the store cannot use the local database, whatever the breaker says. */
+  Optional<String> storeProblem();
+
+  /** Returns the admin address; empty until the node has joined its region. */
+  String admin();
+
+  FailoverStatus failover();
+
+  OwnershipStatus ownership();
+
+  OverrideSet overrides();
+
+  NodeLoad load();
+
+  TopChannels clientReads();
+
+  /** Returns the part of {@link #clientReads} that nodes of remote regions sent. */
+  TopChannels regionalReads();
+
+  TopChannels databaseReads();
+
+  /** Returns the CQL endpoint's counts; empty without an endpoint. */
+  Optional<CqlTraffic> cql();
+
+  /** Returns the latest slow and failed requests, newest first. */
+  List<SlowRequest> slow();
+
+  List<Advice> findings();
+
+  /** Returns the steps of a copy that this node has recorded since the last call. */
+  List<CopyEvent> takeCopyEvents();
+}

@@ -1,0 +1,48 @@
+package dev.weir.node.operations.telemetry;
+
+import java.util.Optional;
+
+/**
+ * A node's own figures.
+ *
+ * @param startedMillis when it started, in Unix milliseconds
+ * @param admin its admin address as HOST:PORT; empty until it has joined its region
+ * @param problem its first failing readiness check; empty if it is ready
+ * @param inFlight requests that run at the database or are queued for it
+ * @param limit the adaptive limit of requests at the database
+ * @param storageFormat the highest storage format that it can use; empty from an older node
+ */
+public record NodeDetails(
+    String version,
+    long startedMillis,
+    String admin,
+    String problem,
+    Rates rates,
+    long p99Micros,
+    long inFlight,
+    long limit,
+    Memory memory,
+    Optional<Integer> storageFormat) {
+
+  /** The highest storage format of this version. */
+  static final int STORAGE_FORMAT = 2;
+
+  /**
+   * The JVM's heap.
+   *
+   * @param liveBytes in use after the latest collections
+   * @param gcMillis the pauses for garbage collection in the last second
+   */
+  public record Memory(long usedBytes, long liveBytes, long maxBytes, long gcMillis) {}
+
+  public NodeDetails {
+    version = BoundedText.name(version);
+    admin = BoundedText.sentence(admin);
+    problem = BoundedText.sentence(problem);
+  }
+
+  /** Whether the node passes all readiness checks. */
+  public boolean ready() {
+    return problem.isEmpty();
+  }
+}

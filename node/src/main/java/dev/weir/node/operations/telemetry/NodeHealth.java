@@ -1,0 +1,37 @@
+package dev.weir.node.operations.telemetry;
+
+import dev.weir.node.failover.RegionStatus;
+import dev.weir.node.operations.telemetry.DatabaseState.Condition;
+
+/**
+ * The part of a sample whose change is sent at once.
+ *
+ * @param problem the first failing readiness check; empty if the node is ready
+ */
+record NodeHealth(DatabaseState database, String problem) {
+
+  static NodeHealth of(LocalNode node) {
+    DatabaseState database =
+        node.storeProblem()
+            .map(problem -> new DatabaseState(Condition.DOWN, problem))
+            .orElseGet(() -> byBreaker(node.failover().regions().getFirst()));
+    return new NodeHealth(database, node.problem());
+  }
+
+  private static DatabaseState byBreaker(RegionStatus local) {
+    return switch (local.state()) {
+      case CLOSED -> new DatabaseState(Condition.HEALTHY, "healthy");
+      case OPEN -> new DatabaseState(Condition.DOWN, "failing or too slow: " + local.lastReason());
+      case HALF_OPEN -> new DatabaseState(Condition.DOWN, "answers again, and is being probed");
+      case RETURNING ->
+          new DatabaseState(
+              Condition.RECOVERING, "back for " + local.sharePercent() + " % of the channels");
+    };
+  }
+
+  /** Ignores the texts, because they hold figures that change all the time. */
+  boolean differsFrom(NodeHealth other) {
+    return database.condition() != other.database.condition()
+        || problem.isEmpty() != other.problem.isEmpty();
+  }
+}

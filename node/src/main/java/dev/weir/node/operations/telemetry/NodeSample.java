@@ -1,0 +1,37 @@
+package dev.weir.node.operations.telemetry;
+
+import dev.weir.node.foundation.metrics.LatencyHistogram;
+import dev.weir.node.foundation.requests.SlowRequest;
+import dev.weir.node.operations.advice.Advice;
+import java.util.List;
+
+/**
+ * What a node sends to its region's collector each second.
+ *
+ * @param database the local database, as this node sees it
+ * @param latency of the answers to clients in the last second
+ * @param slow the slow and failed requests since the previous sample
+ * @param events an excerpt of the node's timeline
+ */
+record NodeSample(
+    String node,
+    DatabaseState database,
+    NodeDetails details,
+    LatencyHistogram latency,
+    List<HotKey> hot,
+    List<SlowRequest> slow,
+    List<TimelineEvent> events,
+    List<Advice> findings)
+    implements TelemetryMessage {
+
+  /** A node keeps up to 10 slow and 10 failed requests a second. */
+  static final int MAX_SLOW = 20;
+
+  NodeSample {
+    node = BoundedText.name(node);
+    hot = TelemetryMessage.first(HotKey.MAX_KEYS, hot);
+    slow = TelemetryMessage.first(MAX_SLOW, slow);
+    events = TelemetryMessage.first(Timeline.MAX_EXCERPT, events);
+    findings = TelemetryMessage.first(Advice.MAX_PER_NODE, findings);
+  }
+}

@@ -1,0 +1,38 @@
+package dev.weir.node.operations.telemetry;
+
+import dev.weir.node.failover.bridge.RegionDigest;
+import dev.weir.node.foundation.metrics.LatencyHistogram;
+import dev.weir.node.operations.advice.Advice;
+import java.util.List;
+
+/**
+ * A region's merged samples. Each summary replaces the previous one, so a lost one needs no repair.
+ *
+ * @param urgent whether a state has changed, so that receivers pass it on at once
+ * @param split whether the collector is cut off from most of its region
+ * @param slow the region's latest slow and failed requests, newest first
+ * @param events an excerpt of the collector's timeline, which covers all regions
+ */
+record RegionSummary(
+    boolean urgent,
+    boolean split,
+    DatabaseState database,
+    Rates rates,
+    LatencyHistogram latency,
+    List<NodeState> nodes,
+    List<HotKey> hot,
+    List<DeploymentSnapshot.Slow> slow,
+    List<TimelineEvent> events,
+    List<Advice> findings)
+    implements TelemetryMessage {
+
+  static final int MAX_FINDINGS = 32;
+
+  RegionSummary {
+    nodes = TelemetryMessage.first(RegionDigest.MAX_NODES, nodes);
+    hot = TelemetryMessage.first(HotKey.MAX_KEYS, hot);
+    slow = TelemetryMessage.first(DeploymentSnapshot.MAX_SLOW, slow);
+    events = TelemetryMessage.first(Timeline.MAX_EXCERPT, events);
+    findings = TelemetryMessage.first(MAX_FINDINGS, findings);
+  }
+}

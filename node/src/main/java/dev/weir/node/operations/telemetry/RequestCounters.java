@@ -1,0 +1,61 @@
+package dev.weir.node.operations.telemetry;
+
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.WeirException;
+import dev.weir.node.foundation.metrics.LatencyHistogram;
+import dev.weir.node.foundation.requests.AnswerListener;
+import dev.weir.node.foundation.requests.AnsweredRequest;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Counts the answers to clients. An answer costs two additions; only a sampled read allocates or
+ * takes a lock. Thread-safe.
+ */
+public final class RequestCounters implements AnswerListener {
+
+  /** The answers between two calls of {@link #drain}. */
+  record Window(
+      LatencyHistogram latency,
+      long reads,
+      long failed,
+      long refused,
+      CallerSampler.Window callers) {}
+
+  private final LatencyHistogram.Recorder latency = new LatencyHistogram.Recorder();
+  private final LongAdder reads = new LongAdder();
+  private final LongAdder failed = new LongAdder();
+  private final LongAdder refused = new LongAdder();
+  private final CallerSampler callers = new CallerSampler();
+
+  @Override
+  public void answered(AnsweredRequest answered) {
+    if (answered.fromNode()) {
+      return;
+    }
+    long nanos = answered.nanos();
+    latency.add(nanos);
+    WeirException failure = answered.failure();
+    if (failure != null) {
+      (failure.code() == ErrorCode.OVERLOADED ? refused : failed).increment();
+    }
+    if (answered.request().isRead()) {
+      reads.increment();
+      if (callers.wants(nanos)) {
+        answered
+            .request()
+            .routingKey()
+            .ifPresent(channel -> callers.add(channel, answered.caller()));
+      }
+    }
+  }
+
+  /** An answer that is counted meanwhile falls into this window or the next. */
+  Window drain() {
+    return new Window(
+        latency.drain(),
+        reads.sumThenReset(),
+        failed.sumThenReset(),
+        refused.sumThenReset(),
+        callers.drain());
+  }
+}

@@ -1,0 +1,36 @@
+package dev.weir.node.operations.telemetry;
+
+/**
+ * Something that happened in a region. The record's value is its identity.
+ *
+ * @param atMillis Unix milliseconds, by the clock of {@code node}
+ * @param node a node that saw it; empty for an override
+ * @param text what happened, in words that are the same on all nodes that saw it
+ * @param detail the reason or the figures; may be empty
+ */
+public record TimelineEvent(
+    long atMillis, String region, String node, Kind kind, String text, String detail) {
+
+  /** What the event is about. */
+  public enum Kind {
+    /** A circuit breaker opened, began its return or closed. */
+    BREAKER,
+    /** A region's database became unusable or usable, or its copy took a step. */
+    DATABASE,
+    /** Ranges moved. */
+    OWNERSHIP,
+    /** An override began or ended. */
+    OVERRIDE,
+    /** A node started or left. */
+    RESTART,
+    /** A remote region's digests stopped or resumed. */
+    LINK
+  }
+
+  public TimelineEvent {
+    region = BoundedText.name(region);
+    node = BoundedText.name(node);
+    text = BoundedText.sentence(text);
+    detail = BoundedText.sentence(detail);
+  }
+}

@@ -1,0 +1,30 @@
+package dev.weir.node.ownership.route;
+
+import dev.weir.node.foundation.config.ConfigKey;
+import dev.weir.node.foundation.config.ConfigSection;
+import dev.weir.node.foundation.config.Settings;
+import java.time.Duration;
+
+/**
+ * Decides when the readers of a hot channel are spread over several nodes.
+ *
+ * @param lasting how long clients follow the advice before they return to the owner
+ */
+public record HotChannelSettings(int readsPerSecond, int nodes, Duration lasting) {
+
+  public static final ConfigSection KEYS = new ConfigSection("Hot channels");
+
+  private static final ConfigKey<Integer> READS =
+      KEYS.number("hot.reads-per-second", 2_000, 1, 10_000_000, "reads per second")
+          .help("Above this rate per node, a channel's readers are spread over more nodes.");
+  private static final ConfigKey<Integer> NODES =
+      KEYS.number("hot.nodes", 8, 1, 255, "nodes")
+          .help("The most nodes that serve one hot channel. 1 disables spreading.");
+
+  private static final Duration ADVICE_LIFETIME = Duration.ofSeconds(10);
+
+  /** Reads the {@link #KEYS}. */
+  public static HotChannelSettings read(Settings settings) {
+    return new HotChannelSettings(settings.get(READS), settings.get(NODES), ADVICE_LIFETIME);
+  }
+}

@@ -1,0 +1,180 @@
+package dev.weir.node.foundation.auth;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.math.BigInteger;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.PrivateKey;
+import java.security.Signature;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Base64;
+import java.util.HexFormat;
+
+/**
+ * Issues test certificates quickly, with any validity period. The JDK cannot create certificates,
+ * so this class writes the DER (X.690) itself.
+ */
+public final class TestCertificateAuthority {
+
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyyyMMddHHmmss'Z'").withZone(ZoneOffset.UTC);
+
+  private static final int INTEGER = 0x02;
+  private static final int BITS = 0x03;
+  private static final int OCTETS = 0x04;
+  private static final int UTF8 = 0x0c;
+  private static final int GENERALIZED_TIME = 0x18;
+  private static final int SEQUENCE = 0x30;
+  private static final int SET = 0x31;
+  private static final int VERSION = 0xa0;
+  private static final int EXTENSIONS = 0xa3;
+  private static final int IP_ADDRESS = 0x87;
+  private static final byte[] SHA256_WITH_ECDSA = der(SEQUENCE, hex("06082a8648ce3d040302"));
+  private static final byte[] COMMON_NAME = hex("0603550403");
+  private static final byte[] SUBJECT_ALTERNATIVE_NAME = hex("0603551d11");
+  private static final byte[] BASIC_CONSTRAINTS = hex("0603551d13");
+  private static final byte[] IS_AUTHORITY = hex("30030101ff");
+
+  private final String name;
+  private final KeyPair keys = pair("EC");
+  private final Path directory;
+  private int serial;
+
+  public TestCertificateAuthority(Path directory, String name) {
+    this.directory = directory;
+    this.name = name;
+    Instant now = Instant.now();
+    byte[] extension = der(SEQUENCE, BASIC_CONSTRAINTS, hex("0101ff"), der(OCTETS, IS_AUTHORITY));
+    write(
+        certificate(),
+        "CERTIFICATE",
+        signed(name, keys, now.minusSeconds(3_600), now.plusSeconds(36_000), extension));
+  }
+
+  public Path certificate() {
+    return directory.resolve(name + ".pem");
+  }
+
+  /** Issues a loopback certificate that expires in an hour, or expired an hour ago. */
+  public Leaf issue(String subject, boolean good) {
+    Instant until = Instant.now().plus(Duration.ofHours(good ? 1 : -1));
+    return issue(subject, until);
+  }
+
+  public Leaf issue(String subject, Instant until) {
+    KeyPair own = pair("EC");
+    byte[] address = InetAddress.getLoopbackAddress().getAddress();
+    byte[] extension =
+        der(
+            SEQUENCE,
+            SUBJECT_ALTERNATIVE_NAME,
+            der(OCTETS, der(SEQUENCE, der(IP_ADDRESS, address))));
+    Leaf leaf = new Leaf(directory.resolve(subject + ".pem"), directory.resolve(subject + ".key"));
+    write(leaf.key(), "PRIVATE KEY", own.getPrivate().getEncoded());
+    write(
+        leaf.certificate(),
+        "CERTIFICATE",
+        signed(subject, own, until.minus(Duration.ofDays(1)), until, extension));
+    return leaf;
+  }
+
+  /** The files of a certificate and its key. */
+  public record Leaf(Path certificate, Path key) {}
+
+  /** Creates a token issuer's key pair. Writes the public key and returns the private one. */
+  public static PrivateKey issuer(Path publicKey, String algorithm) {
+    KeyPair pair = pair(algorithm);
+    write(publicKey, "PUBLIC KEY", pair.getPublic().getEncoded());
+    return pair.getPrivate();
+  }
+
+  private byte[] signed(
+      String subject, KeyPair own, Instant from, Instant until, byte[] extension) {
+    byte[] content =
+        der(
+            SEQUENCE,
+            der(VERSION, der(INTEGER, new byte[] {2})),
+            der(INTEGER, BigInteger.valueOf(++serial).toByteArray()),
+            SHA256_WITH_ECDSA,
+            nameOf(name),
+            der(SEQUENCE, time(from), time(until)),
+            nameOf(subject),
+            own.getPublic().getEncoded(),
+            der(EXTENSIONS, der(SEQUENCE, extension)));
+    try {
+      Signature signature = Signature.getInstance("SHA256withECDSA");
+      signature.initSign(keys.getPrivate());
+      signature.update(content);
+      return der(SEQUENCE, content, SHA256_WITH_ECDSA, der(BITS, new byte[1], signature.sign()));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private static byte[] nameOf(String commonName) {
+    byte[] text = der(UTF8, commonName.getBytes(StandardCharsets.UTF_8));
+    return der(SEQUENCE, der(SET, der(SEQUENCE, COMMON_NAME, text)));
+  }
+
+  private static byte[] time(Instant at) {
+    return der(GENERALIZED_TIME, TIME.format(at).getBytes(StandardCharsets.US_ASCII));
+  }
+
+  private static byte[] hex(String text) {
+    return HexFormat.of().parseHex(text);
+  }
+
+  private static byte[] der(int tag, byte[]... parts) {
+    ByteArrayOutputStream content = new ByteArrayOutputStream();
+    for (byte[] part : parts) {
+      content.writeBytes(part);
+    }
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    all.write(tag);
+    int length = content.size();
+    if (length > 0xff) {
+      all.writeBytes(new byte[] {(byte) 0x82, (byte) (length >> 8)});
+    } else if (length > 0x7f) {
+      all.write(0x81);
+    }
+    all.write(length);
+    all.writeBytes(content.toByteArray());
+    return all.toByteArray();
+  }
+
+  private static KeyPair pair(String algorithm) {
+    try {
+      KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
+      if (algorithm.equals("EC")) {
+        generator.initialize(256);
+      }
+      return generator.generateKeyPair();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** Replaces the file atomically, as a rotation should. */
+  private static void write(Path file, String kind, byte[] content) {
+    String text =
+        "-----BEGIN %s-----%n%s%n-----END %s-----%n"
+            .formatted(kind, Base64.getMimeEncoder().encodeToString(content), kind);
+    try {
+      Path fresh = Files.writeString(file.resolveSibling(file.getFileName() + ".new"), text);
+      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,147 @@
+package dev.weir.node.operations.telemetry;
+
+import dev.weir.node.copy.CopyEvent;
+import dev.weir.node.cql.CqlTraffic;
+import dev.weir.node.failover.BreakerState;
+import dev.weir.node.failover.BreakerTransition;
+import dev.weir.node.failover.FailoverStatus;
+import dev.weir.node.failover.RegionStatus;
+import dev.weir.node.failover.bridge.NodeLoad;
+import dev.weir.node.failover.overrides.OverrideSet;
+import dev.weir.node.foundation.requests.SlowRequest;
+import dev.weir.node.operations.advice.Advice;
+import dev.weir.node.ownership.MemberPhase;
+import dev.weir.node.ownership.OwnershipStatus;
+import dev.weir.node.ownership.route.TopChannels;
+import dev.weir.topology.ChannelId;
+import dev.weir.topology.Member;
+import dev.weir.topology.NodeAddress;
+import dev.weir.topology.NodeId;
+import dev.weir.topology.Region;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** An idle, healthy node whose state a test changes. */
+final class FakeLocalNode implements LocalNode {
+
+  volatile Optional<String> storeProblem = Optional.empty();
+  volatile OwnershipStatus ownership;
+  volatile OverrideSet overrides = OverrideSet.NONE;
+  volatile Optional<CqlTraffic> cql = Optional.empty();
+  volatile List<SlowRequest> slow = List.of();
+  volatile List<Advice> findings = List.of();
+
+  private final Region region;
+  private volatile long nanos;
+  private final TopChannels reads = new TopChannels(() -> nanos);
+  private final TopChannels regionalReads = new TopChannels(() -> nanos);
+  private final List<BreakerTransition> transitions = new CopyOnWriteArrayList<>();
+  private volatile BreakerState breaker = BreakerState.CLOSED;
+
+  FakeLocalNode(String region, String... members) {
+    this.region = new Region(region);
+    this.ownership = members(members);
+  }
+
+  static OwnershipStatus members(String... names) {
+    NodeAddress address = new NodeAddress("127.0.0.1", 7_400);
+    return new OwnershipStatus(
+        Optional.empty(),
+        Stream.of(names)
+            .map(name -> new Member(new NodeId(name), address))
+            .map(member ->
+                new OwnershipStatus.MemberStatus(
+                    member, address, Optional.empty(), 1, MemberPhase.SERVING, true, 8, 8))
+            .toList(),
+        false,
+        false);
+  }
+
+  /** Ends the first second, in which each read of the channel reaches the database. */
+  void read(ChannelId channel, int ofClients, int ofRemoteRegions) {
+    IntStream.range(0, ofClients + ofRemoteRegions).forEach(_ -> reads.add(channel));
+    IntStream.range(0, ofRemoteRegions).forEach(_ -> regionalReads.add(channel));
+    nanos = 1_000_000_000;
+    reads.tick();
+    regionalReads.tick();
+  }
+
+  void moveBreaker(BreakerState to, long atMillis) {
+    transitions.add(new BreakerTransition(atMillis * 1_000, region, breaker, to, "a reason"));
+    breaker = to;
+  }
+
+  @Override
+  public String problem() {
+    return "";
+  }
+
+  @Override
+  public Optional<String> storeProblem() {
+    return storeProblem;
+  }
+
+  @Override
+  public String admin() {
+    return "127.0.0.1:7600";
+  }
+
+  @Override
+  public FailoverStatus failover() {
+    RegionStatus local = new RegionStatus(region, true, breaker, 10, 0, "a reason", 0, true);
+    return new FailoverStatus(List.of(local), 0, 0, 0, 0, transitions);
+  }
+
+  @Override
+  public OwnershipStatus ownership() {
+    return ownership;
+  }
+
+  @Override
+  public OverrideSet overrides() {
+    return overrides;
+  }
+
+  @Override
+  public NodeLoad load() {
+    return new NodeLoad(0, 3, 64);
+  }
+
+  @Override
+  public TopChannels clientReads() {
+    return reads;
+  }
+
+  @Override
+  public TopChannels regionalReads() {
+    return regionalReads;
+  }
+
+  @Override
+  public TopChannels databaseReads() {
+    return reads;
+  }
+
+  @Override
+  public Optional<CqlTraffic> cql() {
+    return cql;
+  }
+
+  @Override
+  public List<SlowRequest> slow() {
+    return slow;
+  }
+
+  @Override
+  public List<Advice> findings() {
+    return findings;
+  }
+
+  @Override
+  public List<CopyEvent> takeCopyEvents() {
+    return List.of();
+  }
+}
