@@ -11,7 +11,7 @@ import dev.weir.node.failover.bridge.RegionBridge;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.ownership.OwnershipStatus;
 import dev.weir.node.store.CqlStore;
-import dev.weir.node.store.StoreConnection;
+import dev.weir.node.store.driver.StoreConnection;
 import dev.weir.topology.NodeAddress;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.net.InetSocketAddress;

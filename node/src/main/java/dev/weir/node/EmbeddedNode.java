@@ -7,7 +7,7 @@ import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.node.embedded.EmbeddedCassandra;
 import dev.weir.node.foundation.config.ConfigFile;
-import dev.weir.node.store.StoreConnection;
+import dev.weir.node.store.driver.StoreConnection;
 import dev.weir.topology.NodeAddress;
 import java.nio.file.Path;
 import java.util.List;

@@ -39,7 +39,7 @@ class ArchitectureTest {
 
   @ParameterizedTest
   @CsvSource({
-    "io.netty.., foundation.eventloops server store.netty admin.http cql",
+    "io.netty.., foundation.eventloops server store.driver admin.http cql",
     "com.datastax.oss.driver.., store cql.protocol copy",
     "com.netflix.concurrency.., admission",
     "io.smallrye.., foundation.config",

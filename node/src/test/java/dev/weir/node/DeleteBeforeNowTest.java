@@ -8,7 +8,7 @@ import dev.weir.client.WeirClient;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
-import dev.weir.node.store.InMemoryStore;
+import dev.weir.node.store.memory.InMemoryStore;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.BeforeEach;

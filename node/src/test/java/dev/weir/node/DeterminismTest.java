@@ -16,7 +16,7 @@ import dev.weir.messages.Request;
 import dev.weir.messages.Slice;
 import dev.weir.node.server.InMemoryConnection;
 import dev.weir.node.server.InMemoryRemoteEnd;
-import dev.weir.node.store.InMemoryStore;
+import dev.weir.node.store.memory.InMemoryStore;
 import dev.weir.topology.ChannelId;
 import java.nio.ByteBuffer;
 import java.time.Duration;

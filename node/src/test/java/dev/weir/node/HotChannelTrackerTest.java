@@ -6,7 +6,7 @@ import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.History;
 import dev.weir.messages.Slice;
-import dev.weir.node.store.InMemoryStore;
+import dev.weir.node.store.memory.InMemoryStore;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.util.List;

@@ -7,7 +7,7 @@ import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
-import dev.weir.node.store.InMemoryStore;
+import dev.weir.node.store.memory.InMemoryStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,7 @@ import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.Acknowledged;
 import dev.weir.messages.MessageId;
-import dev.weir.node.store.InMemoryStore;
+import dev.weir.node.store.memory.InMemoryStore;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;

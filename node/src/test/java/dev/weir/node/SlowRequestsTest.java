@@ -20,7 +20,7 @@ import dev.weir.messages.TraceContext;
 import dev.weir.node.failover.HealthProbe;
 import dev.weir.node.foundation.requests.SlowRequest;
 import dev.weir.node.foundation.requests.SlowRequests;
-import dev.weir.node.store.InMemoryStore;
+import dev.weir.node.store.memory.InMemoryStore;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -13,7 +13,7 @@ import dev.weir.messages.TraceContext;
 import dev.weir.node.foundation.requests.RequestObservers;
 import dev.weir.node.operations.tracing.OtlpReceiver;
 import dev.weir.node.operations.tracing.OtlpReceiver.Received;
-import dev.weir.node.store.InMemoryStore;
+import dev.weir.node.store.memory.InMemoryStore;
 import dev.weir.topology.ChannelId;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.opentelemetry.proto.trace.v1.Status;

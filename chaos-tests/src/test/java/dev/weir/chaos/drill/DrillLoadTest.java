@@ -22,7 +22,7 @@ import dev.weir.node.server.NodeIdentity;
 import dev.weir.node.server.ServerConfig;
 import dev.weir.node.server.ServerServices;
 import dev.weir.node.server.WeirServer;
-import dev.weir.node.store.InMemoryStore;
+import dev.weir.node.store.memory.InMemoryStore;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;

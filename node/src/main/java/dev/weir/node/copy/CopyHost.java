@@ -3,7 +3,7 @@ package dev.weir.node.copy;
 import dev.weir.node.copy.messages.MessageCopy;
 import dev.weir.node.copy.rows.CopyClock;
 import dev.weir.node.cql.mirror.Mirror;
-import dev.weir.node.store.StoreConnection;
+import dev.weir.node.store.driver.StoreConnection;
 import java.time.Duration;
 import java.util.Set;
 import java.util.UUID;

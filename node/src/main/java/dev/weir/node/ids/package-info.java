@@ -1,5 +1,6 @@
 /**
- * Leases worker numbers, and generates message ids for clients that have none.
+ * Hands out the worker numbers that {@code lease} leases, and generates message ids for clients
+ * that have none.
  *
  * <p>{@link dev.weir.node.ids.WorkerLeaseService} connects the server's lease requests to the
  * store. {@link dev.weir.node.ids.ServerSideMessageIds} generates ids with the node's own lease.

@@ -7,6 +7,7 @@ import dev.weir.messages.Call;
 import dev.weir.messages.ChannelPage;
 import dev.weir.messages.Channels;
 import dev.weir.messages.MessageId;
+import dev.weir.node.store.driver.CqlExecutor;
 import dev.weir.node.store.layout.Bucket;
 import dev.weir.node.store.layout.ChannelLayout;
 import dev.weir.topology.ChannelId;

@@ -4,6 +4,8 @@ import dev.weir.messages.Call;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
+import dev.weir.node.store.driver.CqlExecutor;
+import dev.weir.node.store.driver.DriverErrors;
 import dev.weir.node.store.layout.Bucket;
 import dev.weir.node.store.layout.ChannelLayout;
 import dev.weir.topology.ChannelId;

@@ -9,6 +9,8 @@ import dev.weir.messages.Call;
 import dev.weir.messages.ChannelNames;
 import dev.weir.messages.GetChannelNames;
 import dev.weir.messages.NameChannels;
+import dev.weir.node.store.driver.CqlExecutor;
+import dev.weir.node.store.driver.StatementGroup;
 import dev.weir.topology.ChannelId;
 import java.time.Instant;
 import java.time.InstantSource;

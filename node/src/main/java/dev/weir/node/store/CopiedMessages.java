@@ -7,6 +7,8 @@ import dev.weir.messages.AppendAll;
 import dev.weir.messages.Call;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
+import dev.weir.node.store.driver.CqlExecutor;
+import dev.weir.node.store.driver.StatementGroup;
 import dev.weir.node.store.format.FormatGate;
 import dev.weir.node.store.layout.Bucket;
 import dev.weir.topology.ChannelId;

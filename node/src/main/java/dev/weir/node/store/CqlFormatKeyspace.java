@@ -9,6 +9,8 @@ import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.metadata.NodeState;
 import dev.weir.messages.WeirException;
+import dev.weir.node.store.driver.DriverErrors;
+import dev.weir.node.store.driver.KeyspaceReplication;
 import dev.weir.node.store.format.FormatKeyspace;
 import dev.weir.node.store.format.FormatRow;
 import dev.weir.node.store.layout.StorageFormat;

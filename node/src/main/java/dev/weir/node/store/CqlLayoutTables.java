@@ -6,6 +6,7 @@ import com.datastax.oss.driver.api.core.type.TupleType;
 import dev.weir.messages.Call;
 import dev.weir.messages.Durability;
 import dev.weir.messages.ReadLevel;
+import dev.weir.node.store.driver.CqlExecutor;
 import dev.weir.node.store.layout.Change;
 import dev.weir.node.store.layout.ChangeLog;
 import dev.weir.node.store.layout.LayoutTables;

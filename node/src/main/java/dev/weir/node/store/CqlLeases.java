@@ -1,12 +1,19 @@
 package dev.weir.node.store;
 
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import dev.weir.messages.Call;
 import dev.weir.messages.MessageId;
+import dev.weir.node.ids.lease.LeaseOutcome;
+import dev.weir.node.ids.lease.LeaseRow;
+import dev.weir.node.ids.lease.LeaseSlots;
+import dev.weir.node.ids.lease.LeaseTable;
+import dev.weir.node.store.driver.CqlExecutor;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
@@ -82,7 +89,22 @@ final class CqlLeases implements LeaseTable {
             ? List.of(region, LeaseSlots.worker(slot), LeaseSlots.eighth(slot))
             : List.of(region, slot);
     Object[] bound = Stream.of(set, key, values(row)).flatMap(List::stream).toArray();
-    return database.writeIf(statement.bind(bound), call).thenApply(LeaseOutcome::of);
+    return database.writeIf(statement.bind(bound), call).thenApply(CqlLeases::outcomeOf);
+  }
+
+  private static LeaseOutcome outcomeOf(AsyncResultSet result) {
+    // The driver cannot report this once the row is consumed.
+    boolean applied = result.wasApplied();
+    Row row = result.one();
+    if (applied || row == null || !row.getColumnDefinitions().contains("holder")) {
+      return new LeaseOutcome(applied, Optional.empty());
+    }
+    return new LeaseOutcome(false, leaseOf(row));
+  }
+
+  private static Optional<LeaseRow> leaseOf(Row row) {
+    return Optional.ofNullable(row.getUuid("holder"))
+        .map(holder -> new LeaseRow(holder, row.getLong("since"), row.getLong("until")));
   }
 
   private static List<Object> values(LeaseRow row) {
@@ -108,7 +130,7 @@ final class CqlLeases implements LeaseTable {
           Map<Integer, LeaseRow> rows = new HashMap<>();
           for (Row row : found) {
             if (row.getInt("region") == region) {
-              LeaseRow.of(row).ifPresent(lease -> rows.put(slot.applyAsInt(row), lease));
+              leaseOf(row).ifPresent(lease -> rows.put(slot.applyAsInt(row), lease));
             }
           }
           return rows;

@@ -6,6 +6,8 @@ import com.datastax.oss.driver.api.core.metadata.schema.KeyspaceMetadata;
 import com.datastax.oss.driver.api.core.servererrors.UnavailableException;
 import dev.weir.messages.Call;
 import dev.weir.messages.MessageId;
+import dev.weir.node.store.driver.CqlExecutor;
+import dev.weir.node.store.driver.DriverErrors;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;

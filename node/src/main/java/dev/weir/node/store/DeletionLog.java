@@ -8,6 +8,8 @@ import dev.weir.messages.Durability;
 import dev.weir.messages.ImportDeletions;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
+import dev.weir.node.store.driver.CqlExecutor;
+import dev.weir.node.store.driver.StatementGroup;
 import dev.weir.topology.ChannelId;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -3,6 +3,7 @@ package dev.weir.node.store;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import dev.weir.messages.MessageId;
+import dev.weir.node.store.driver.CqlExecutor;
 import dev.weir.node.store.layout.LayoutScale;
 import dev.weir.topology.ChannelId;
 import java.time.InstantSource;

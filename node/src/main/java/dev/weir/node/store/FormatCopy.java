@@ -20,6 +20,8 @@ import dev.weir.messages.Slice;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.node.foundation.requests.RetryPolicy;
+import dev.weir.node.store.driver.CqlExecutor;
+import dev.weir.node.store.driver.StatementGroup;
 import dev.weir.node.store.layout.Bucket;
 import dev.weir.node.store.layout.LayoutScale;
 import dev.weir.node.store.layout.StorageFormat;

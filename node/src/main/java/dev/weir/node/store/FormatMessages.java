@@ -15,6 +15,7 @@ import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.Ticker;
+import dev.weir.node.store.driver.CqlExecutor;
 import dev.weir.node.store.layout.Bucket;
 import dev.weir.node.store.layout.Layouts;
 import dev.weir.node.store.layout.StorageFormat;

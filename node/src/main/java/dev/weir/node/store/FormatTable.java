@@ -13,6 +13,7 @@ import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import dev.weir.messages.Call;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.store.driver.CqlExecutor;
 import dev.weir.node.store.format.FormatRow;
 import dev.weir.node.store.format.FormatStage;
 import java.time.Duration;

@@ -6,6 +6,7 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Slice;
+import dev.weir.node.store.driver.DriverErrors;
 import dev.weir.node.store.layout.Bucket;
 import dev.weir.node.store.layout.ChannelLayout;
 import dev.weir.node.store.layout.Layouts;

@@ -4,6 +4,8 @@ import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import dev.weir.messages.Call;
 import dev.weir.messages.ImportChannels;
+import dev.weir.node.store.driver.CqlExecutor;
+import dev.weir.node.store.driver.StatementGroup;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.time.InstantSource;

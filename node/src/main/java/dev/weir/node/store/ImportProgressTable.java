@@ -8,6 +8,7 @@ import dev.weir.messages.Call;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.ImportProgress;
 import dev.weir.messages.WeirException;
+import dev.weir.node.store.driver.CqlExecutor;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.util.UUID;
@@ -19,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  * Stores the progress of imports, so that an interrupted one can resume. {@link ImportClaimTable}
  * tracks which imports are running.
  */
-final class ImportProgressTable {
+public final class ImportProgressTable {
 
   /** An import counts as running for this long after its last heartbeat. */
-  static final int LIFE_SECONDS = 60;
+  public static final int LIFE_SECONDS = 60;
 
   private static final Duration YIELDING = Duration.ofMillis(250);
 
@@ -41,7 +42,7 @@ final class ImportProgressTable {
     delete = database.prepare("DELETE FROM imports USING TIMESTAMP ? WHERE import_id = ?");
   }
 
-  static WeirException channelTaken(ChannelId channel) {
+  public static WeirException channelTaken(ChannelId channel) {
     return channelTaken(channel, false);
   }
 
@@ -78,7 +79,7 @@ final class ImportProgressTable {
     return run != null && run.getLong("done") >= request.done();
   }
 
-  static WeirException unknown(UUID previous) {
+  public static WeirException unknown(UUID previous) {
     return new WeirException(
         ErrorCode.IMPORT_UNKNOWN,
         "the database has no record of this progress for import %s".formatted(previous));

@@ -11,6 +11,7 @@ import dev.weir.messages.Body;
 import dev.weir.messages.Call;
 import dev.weir.messages.Edit;
 import dev.weir.messages.MessageId;
+import dev.weir.node.store.driver.CqlExecutor;
 import dev.weir.node.store.layout.Bucket;
 import dev.weir.topology.ChannelId;
 import java.util.ArrayList;

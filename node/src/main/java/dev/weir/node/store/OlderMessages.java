@@ -2,6 +2,7 @@ package dev.weir.node.store;
 
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import dev.weir.messages.Call;
+import dev.weir.node.store.driver.CqlExecutor;
 import dev.weir.node.store.layout.ChannelLayout;
 import dev.weir.node.store.layout.StorageFormat;
 import dev.weir.topology.ChannelId;

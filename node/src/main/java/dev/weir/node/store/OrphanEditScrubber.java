@@ -2,6 +2,7 @@ package dev.weir.node.store;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import dev.weir.messages.MessageId;
+import dev.weir.node.store.driver.CqlExecutor;
 import dev.weir.node.store.layout.Bucket;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;

@@ -8,6 +8,7 @@ import dev.weir.messages.Ticker;
 import dev.weir.node.failover.overrides.OverrideSet;
 import dev.weir.node.failover.overrides.OverrideStore;
 import dev.weir.node.failover.overrides.RegionOverride;
+import dev.weir.node.store.driver.CqlExecutor;
 import dev.weir.topology.Region;
 import java.time.Duration;
 import java.time.Instant;

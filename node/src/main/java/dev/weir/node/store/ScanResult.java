@@ -18,10 +18,10 @@ import java.util.Optional;
  * @param messages in scan order
  * @param edge the id up to which {@code messages} is complete
  */
-record ScanResult(List<Message> messages, End end, long edge) {
+public record ScanResult(List<Message> messages, End end, long edge) {
 
   /** Why a scan ended. */
-  enum End {
+  public enum End {
     /** No further message exists in this direction. */
     NOTHING_FURTHER,
     /** The requested count is reached; more may follow. */
@@ -30,7 +30,7 @@ record ScanResult(List<Message> messages, End end, long edge) {
     CUT
   }
 
-  ScanResult {
+  public ScanResult {
     messages = List.copyOf(messages);
   }
 
@@ -39,14 +39,14 @@ record ScanResult(List<Message> messages, End end, long edge) {
   }
 
   /** The page of a downward scan from the channel's end. */
-  static Page newestPage(ScanResult down) {
+  public static Page newestPage(ScanResult down) {
     return down.messages().isEmpty() && !down.isCut()
         ? Page.EMPTY
         : downwards(down, before(down.edge()));
   }
 
   /** The page of a downward scan from below {@code id}. */
-  static Page pageBefore(MessageId id, ScanResult down) {
+  public static Page pageBefore(MessageId id, ScanResult down) {
     return downwards(down, before(id.value()));
   }
 
@@ -54,7 +54,7 @@ record ScanResult(List<Message> messages, End end, long edge) {
    * The page of a downward scan from the channel's end to above {@code id}. If the scan got that
    * far, the older cursor continues with {@code id} itself.
    */
-  static Page pageSince(MessageId id, ScanResult down) {
+  public static Page pageSince(MessageId id, ScanResult down) {
     long seen = down.end() == End.NOTHING_FURTHER ? next(id.value()) : down.edge();
     MessageId newest = down.messages().isEmpty() ? id : down.messages().getFirst().id();
     return new Page(
@@ -65,7 +65,7 @@ record ScanResult(List<Message> messages, End end, long edge) {
   }
 
   /** The page of an upward scan from above {@code id}. */
-  static Page pageAfter(MessageId id, ScanResult up) {
+  public static Page pageAfter(MessageId id, ScanResult up) {
     long oldest =
         up.messages().isEmpty() ? next(id.value()) : up.messages().getFirst().id().value();
     return new Page(
@@ -79,7 +79,7 @@ record ScanResult(List<Message> messages, End end, long edge) {
    * Joins a downward scan from {@code id} and an upward scan from above it. The upper part is
    * trimmed to fit the frame.
    */
-  static Page pageAround(MessageId id, ScanResult down, ScanResult up) {
+  public static Page pageAround(MessageId id, ScanResult down, ScanResult up) {
     ScanResult upper = fitting(up, id, Page.MAX_BYTES - bytes(down.messages()));
     List<Message> messages = new ArrayList<>(upper.messages().reversed());
     messages.addAll(down.messages());
@@ -137,10 +137,10 @@ record ScanResult(List<Message> messages, End end, long edge) {
   }
 
   /** Collects the messages of a page, or of one side of it, up to a count and a size. */
-  static final class Builder {
+  public static final class Builder {
 
     /** The result of offering a message. */
-    enum Outcome {
+    public enum Outcome {
       TAKEN,
       /** The page has reached its message limit, and a further message exists. */
       FULL,
@@ -153,13 +153,13 @@ record ScanResult(List<Message> messages, End end, long edge) {
     private final List<Message> messages = new ArrayList<>();
     private long bytes;
 
-    Builder(int limit, int maxBytes) {
+    public Builder(int limit, int maxBytes) {
       this.limit = limit;
       this.maxBytes = maxBytes;
     }
 
     /** Adds the message if it fits. The first message always fits. */
-    Outcome offer(Message message) {
+    public Outcome offer(Message message) {
       if (isFull()) {
         return Outcome.FULL;
       }
@@ -180,7 +180,7 @@ record ScanResult(List<Message> messages, End end, long edge) {
       return limit - messages.size();
     }
 
-    ScanResult build(End end, long edge) {
+    public ScanResult build(End end, long edge) {
       return new ScanResult(messages, end, edge);
     }
   }

@@ -4,6 +4,7 @@ import dev.weir.messages.Durability;
 import dev.weir.node.foundation.config.ConfigKey;
 import dev.weir.node.foundation.config.ConfigSection;
 import dev.weir.node.foundation.config.Settings;
+import dev.weir.node.store.driver.StoreConnection;
 import dev.weir.node.store.layout.LayoutScale;
 import java.time.Duration;
 

@@ -7,6 +7,7 @@ import com.datastax.oss.driver.api.core.metadata.Metadata;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.metadata.TokenMap;
 import com.datastax.oss.driver.api.core.metadata.token.Token;
+import dev.weir.node.store.driver.DriverErrors;
 import dev.weir.topology.ChannelId;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;

@@ -1,12 +1,12 @@
 /**
- * Message storage in ScyllaDB or Cassandra, or in memory.
+ * Weir's tables in ScyllaDB or Cassandra.
  *
  * <p>Start at {@link dev.weir.node.store.CqlStore}. {@code HistoryReader} and {@code BucketScan}
  * read pages; {@code MessageAppender} and {@code MessageDeleter} write. {@code FormatMessages}
  * gives them the channel's buckets. Each table's statements are in one class. {@link
- * dev.weir.node.store.WorkerLeases} leases the worker numbers in message ids. {@link
- * dev.weir.node.store.InMemoryStore} passes the same {@code StoreContract}, which is in the test
- * jar.
+ * dev.weir.node.ids.lease.WorkerLeases} leases the worker numbers in message ids. {@link
+ * dev.weir.node.store.memory.InMemoryStore} passes the same {@code StoreContract}, which is in the
+ * test jar.
  *
  * <p>Opening and closing a store block. All other methods return a stage that the node's {@link
  * dev.weir.node.foundation.eventloops.EventLoops} complete, on the calling thread if it is one of

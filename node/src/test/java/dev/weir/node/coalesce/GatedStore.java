@@ -13,7 +13,7 @@ import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
-import dev.weir.node.store.InMemoryStore;
+import dev.weir.node.store.memory.InMemoryStore;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.time.InstantSource;

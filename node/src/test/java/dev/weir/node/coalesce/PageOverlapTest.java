@@ -16,7 +16,7 @@ import dev.weir.messages.Slice;
 import dev.weir.node.foundation.requests.SharedAnswer;
 import dev.weir.node.foundation.requests.SharedAnswer.EncodeOnce;
 import dev.weir.node.foundation.requests.SharedAnswer.PagePart;
-import dev.weir.node.store.InMemoryStore;
+import dev.weir.node.store.memory.InMemoryStore;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;

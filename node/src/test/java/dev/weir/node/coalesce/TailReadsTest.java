@@ -12,7 +12,7 @@ import dev.weir.messages.Page;
 import dev.weir.messages.Served;
 import dev.weir.messages.Slice;
 import dev.weir.node.coalesce.CoalescerFixture.Query;
-import dev.weir.node.store.InMemoryStore;
+import dev.weir.node.store.memory.InMemoryStore;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.EmbeddedCassandra;
 import dev.weir.node.embedded.SharedCassandra;
-import dev.weir.node.store.StoreConnection;
+import dev.weir.node.store.driver.StoreConnection;
 import dev.weir.topology.NodeAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

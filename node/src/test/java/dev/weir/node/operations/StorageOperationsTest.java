@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.weir.node.admin.ReadinessCheck;
 import dev.weir.node.operations.telemetry.DeploymentSnapshot;
-import dev.weir.node.store.StoreConnection;
 import dev.weir.node.store.StoreSettings;
+import dev.weir.node.store.driver.StoreConnection;
 import dev.weir.node.store.format.FormatRow;
 import dev.weir.node.store.format.ModelKeyspace;
 import dev.weir.topology.NodeAddress;

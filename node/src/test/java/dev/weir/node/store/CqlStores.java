@@ -2,6 +2,9 @@ package dev.weir.node.store;
 
 import dev.weir.node.embedded.SharedCassandra;
 import dev.weir.node.foundation.eventloops.EventLoops;
+import dev.weir.node.store.driver.CqlSessions;
+import dev.weir.node.store.driver.DriverResources;
+import dev.weir.node.store.driver.StoreConnection;
 import dev.weir.node.store.format.FormatRow;
 import dev.weir.node.store.format.FormatStage;
 import dev.weir.node.store.layout.StorageFormat;
@@ -16,14 +19,14 @@ import java.util.Optional;
 import java.util.Random;
 
 /** Opens stores on the database and keyspace that this JVM's tests share. */
-final class CqlStores {
+public final class CqlStores {
 
   static final String KEYSPACE = "store_test";
 
   private CqlStores() {}
 
   /** The defaults, with a longer timeout for busy machines. */
-  static StoreSettings settings() {
+  public static StoreSettings settings() {
     return settings(SharedCassandra.get().host(), SharedCassandra.get().port(), KEYSPACE);
   }
 

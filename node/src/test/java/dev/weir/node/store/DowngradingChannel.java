@@ -8,6 +8,7 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Slice;
 import dev.weir.node.foundation.eventloops.EventLoops;
+import dev.weir.node.store.driver.DriverResources;
 import dev.weir.node.store.format.FormatRow;
 import dev.weir.node.store.format.FormatStage;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;

@@ -8,6 +8,8 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Slice;
+import dev.weir.node.store.driver.CqlExecutor;
+import dev.weir.node.store.driver.CqlSessions;
 import dev.weir.node.store.layout.Bucket;
 import java.time.Duration;
 import java.util.ArrayList;

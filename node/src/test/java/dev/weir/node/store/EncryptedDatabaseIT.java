@@ -12,6 +12,7 @@ import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.node.embedded.EmbeddedCassandra;
 import dev.weir.node.foundation.auth.TestCertificateAuthority;
+import dev.weir.node.store.driver.DatabaseTls;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

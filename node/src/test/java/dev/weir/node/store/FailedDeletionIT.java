@@ -8,6 +8,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.ImportInto;
 import dev.weir.messages.MessageId;
 import dev.weir.node.embedded.SharedCassandra;
+import dev.weir.node.store.driver.CqlSessions;
 import java.time.Duration;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import dev.weir.messages.Durability;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Slice;
+import dev.weir.node.store.driver.CqlExecutor;
+import dev.weir.node.store.driver.CqlSessions;
 import dev.weir.node.store.layout.Change;
 import dev.weir.node.store.layout.ChangeLog;
 import dev.weir.node.store.layout.StorageFormat;

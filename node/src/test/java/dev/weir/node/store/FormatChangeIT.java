@@ -11,6 +11,8 @@ import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Slice;
 import dev.weir.node.embedded.SharedCassandra;
+import dev.weir.node.store.driver.CqlExecutor;
+import dev.weir.node.store.driver.CqlSessions;
 import dev.weir.node.store.format.FormatChange;
 import dev.weir.node.store.format.FormatGate;
 import dev.weir.node.store.format.FormatStage;

@@ -6,6 +6,7 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import dev.weir.messages.Body;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Slice;
+import dev.weir.node.store.driver.CqlSessions;
 import dev.weir.node.store.layout.LayoutScale;
 import dev.weir.node.store.layout.StorageFormat;
 import dev.weir.topology.ChannelId;

@@ -7,6 +7,7 @@ import dev.weir.messages.ImportChannels;
 import dev.weir.messages.ImportProgress;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Slice;
+import dev.weir.node.store.driver.CqlSessions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -9,6 +9,7 @@ import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.embedded.SharedCassandra;
+import dev.weir.node.store.driver.CqlSessions;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;

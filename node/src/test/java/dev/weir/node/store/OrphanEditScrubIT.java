@@ -8,6 +8,7 @@ import dev.weir.messages.Get;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Slice;
+import dev.weir.node.store.driver.CqlSessions;
 import dev.weir.node.store.format.FormatRow;
 import dev.weir.node.store.format.FormatStage;
 import dev.weir.node.store.layout.StorageFormat;

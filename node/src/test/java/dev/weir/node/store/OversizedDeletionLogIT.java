@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.MessageId;
+import dev.weir.node.store.driver.CqlExecutor;
 import dev.weir.node.store.layout.LayoutScale;
 import java.time.Duration;
 import java.util.List;

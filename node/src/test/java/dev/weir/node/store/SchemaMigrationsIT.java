@@ -7,6 +7,8 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
 import dev.weir.node.embedded.SharedCassandra;
+import dev.weir.node.store.driver.CqlSessions;
+import dev.weir.node.store.driver.StoreConnection;
 import dev.weir.topology.NodeAddress;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;

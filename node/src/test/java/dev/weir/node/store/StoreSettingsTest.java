@@ -3,6 +3,7 @@ package dev.weir.node.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.weir.node.store.driver.StoreConnection;
 import dev.weir.topology.NodeAddress;
 import java.util.List;
 import java.util.Map;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Slice;
+import dev.weir.node.store.driver.CqlSessions;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiPredicate;

@@ -3,7 +3,7 @@ package dev.weir.chaos.sim.database;
 import dev.weir.messages.Body;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
-import dev.weir.node.store.RowCells;
+import dev.weir.node.store.memory.RowCells;
 import java.util.Optional;
 
 /** A channel's name. Replicas store only messages, so naming edits one reserved message. */

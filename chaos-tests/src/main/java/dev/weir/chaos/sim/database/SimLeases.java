@@ -2,9 +2,9 @@ package dev.weir.chaos.sim.database;
 
 import dev.weir.chaos.sim.database.DatabaseFailure.Kind;
 import dev.weir.messages.Call;
-import dev.weir.node.store.LeaseOutcome;
-import dev.weir.node.store.LeaseRow;
-import dev.weir.node.store.LeaseTable;
+import dev.weir.node.ids.lease.LeaseOutcome;
+import dev.weir.node.ids.lease.LeaseRow;
+import dev.weir.node.ids.lease.LeaseTable;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

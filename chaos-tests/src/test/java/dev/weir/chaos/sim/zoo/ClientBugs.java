@@ -105,11 +105,11 @@ final class ClientBugs {
                 "I7",
                 "I8")
             .in(
-                NODE + "store.LeaseCache",
+                NODE + "ids.lease.LeaseCache",
                 "isFree",
                 callGives("LeaseRow.isOver", ReplacementValue.of(true)))
             .in(
-                NODE + "store.LeaseCache",
+                NODE + "ids.lease.LeaseCache",
                 "place",
                 callGives("LeaseCache.rank", ReplacementValue.of(0))),
         PlantedBug.of(
@@ -117,7 +117,7 @@ final class ClientBugs {
                 "An eighth is leased while its whole number stays free for others.",
                 "I8")
             .in(
-                NODE + "store.DividedNumbers",
+                NODE + "ids.lease.DividedNumbers",
                 "cover",
                 callGives("DividedNumbers.covers", ReplacementValue.of(true)),
                 2),

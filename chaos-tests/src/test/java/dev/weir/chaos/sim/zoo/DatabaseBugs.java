@@ -70,22 +70,34 @@ final class DatabaseBugs {
   private static List<PlantedBug> rows() {
     return List.of(
         PlantedBug.of("author-lost", "Each message is shown with author 0.", "I7")
-            .in(STORE + "RowCells", "message", fieldGives("Author.value", ReplacementValue.none())),
+            .in(
+                STORE + "memory.RowCells",
+                "message",
+                fieldGives("Author.value", ReplacementValue.none())),
         PlantedBug.of("edit-time-lost", "No message says that it was edited.", "I7")
-            .in(STORE + "RowCells", "message", callGives("Optional.map", ReplacementValue.empty())),
+            .in(
+                STORE + "memory.RowCells",
+                "message",
+                callGives("Optional.map", ReplacementValue.empty())),
         PlantedBug.of(
                 "early-deletion-forgotten",
                 "A deletion that arrives before its message has no effect.",
                 "I2",
                 "I5")
-            .in(STORE + "RowCells", "merge", callGoesTo("Math.max", BuggyMethods.class, "second")),
+            .in(
+                STORE + "memory.RowCells",
+                "merge",
+                callGoesTo("Math.max", BuggyMethods.class, "second")),
         PlantedBug.of(
                 "edit-writes-author",
                 "An edit also writes the author, which resurrects a deleted message.",
                 "I2",
                 "I5",
                 "I7")
-            .in(STORE + "RowCells", "edited", bodyIs(BuggyMethods.class, "editedWithAuthor")),
+            .in(
+                STORE + "memory.RowCells",
+                "edited",
+                bodyIs(BuggyMethods.class, "editedWithAuthor")),
         PlantedBug.of(
                 "timeout-told-as-failed", "A write that timed out is reported as failed.", "I14")
             .in(

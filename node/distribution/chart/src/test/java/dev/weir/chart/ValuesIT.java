@@ -10,7 +10,7 @@ import dev.weir.node.cql.CqlConfig;
 import dev.weir.node.failover.RemoteRegionConfig;
 import dev.weir.node.foundation.auth.AccessConfig;
 import dev.weir.node.foundation.config.ConfigKey;
-import dev.weir.node.store.StoreConnection;
+import dev.weir.node.store.driver.StoreConnection;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.Region;
 import io.fabric8.certmanager.api.model.v1.Certificate;

@@ -6,8 +6,8 @@ import static java.util.Comparator.comparingLong;
 
 import dev.weir.node.operations.advice.Advice;
 import dev.weir.node.operations.advice.Rule;
-import dev.weir.node.store.CoordinatorLatency;
 import dev.weir.node.store.TombstoneScan;
+import dev.weir.node.store.driver.CoordinatorLatency;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,0 +1,10 @@
+package dev.weir.node.ids.lease;
+
+import java.util.Optional;
+
+/**
+ * The result of a lightweight transaction on a lease.
+ *
+ * @param current the conflicting row; empty if the change was applied or no row exists
+ */
+public record LeaseOutcome(boolean applied, Optional<LeaseRow> current) {}

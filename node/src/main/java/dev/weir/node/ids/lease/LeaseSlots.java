@@ -1,0 +1,37 @@
+package dev.weir.node.ids.lease;
+
+import dev.weir.messages.EighthGrant;
+import dev.weir.messages.MessageId;
+
+/**
+ * Numbers the rows of a {@link LeaseTable}. A worker number is its own slot. The eighths follow,
+ * from slot 512.
+ */
+public final class LeaseSlots {
+
+  private static final int FIRST_EIGHTH = MessageId.MAX_WORKER + 1;
+
+  /** The exclusive upper bound of all slots. */
+  static final int COUNT = FIRST_EIGHTH * (1 + EighthGrant.PER_WORKER);
+
+  private LeaseSlots() {}
+
+  /** The slot of an eighth of a worker number. */
+  public static int of(int worker, int eighth) {
+    return FIRST_EIGHTH + worker * EighthGrant.PER_WORKER + eighth;
+  }
+
+  public static boolean isEighth(int slot) {
+    return slot >= FIRST_EIGHTH;
+  }
+
+  /** The worker number of any slot. */
+  public static int worker(int slot) {
+    return isEighth(slot) ? (slot - FIRST_EIGHTH) / EighthGrant.PER_WORKER : slot;
+  }
+
+  /** Which eighth of its worker number a slot is, 0 to 7. */
+  public static int eighth(int slot) {
+    return (slot - FIRST_EIGHTH) % EighthGrant.PER_WORKER;
+  }
+}

@@ -1,0 +1,126 @@
+package dev.weir.node.store.driver;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
+import com.datastax.oss.driver.api.core.cql.PreparedStatement;
+import com.datastax.oss.driver.api.core.cql.Statement;
+import com.datastax.oss.driver.api.core.metadata.Node;
+import com.datastax.oss.driver.api.core.metadata.NodeShardingInfo;
+import dev.weir.node.foundation.eventloops.EventLoops;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * One driver session per event loop, so that a request and its statements stay on one thread.
+ *
+ * <p>Each session connects to every database node, and on ScyllaDB to every shard. There are at
+ * most {@value #MAX_SESSIONS} sessions; further loops share them. If they would exceed {@value
+ * #MAX_CONNECTIONS} connections per database node, a single session spreads its connections over
+ * all loops.
+ */
+public final class CqlSessions implements AutoCloseable {
+
+  static final int MAX_SESSIONS = 8;
+
+  /** Per database node, which also serves all other Weir nodes. */
+  static final int MAX_CONNECTIONS = 64;
+
+  private final EventLoops loops;
+  private final ContactPointResolver contacts;
+  private final DriverEventLoops sockets;
+  private final CoordinatorLatencies latencies = new CoordinatorLatencies();
+  private final List<CqlSession> each = new ArrayList<>();
+
+  private CqlSessions(
+      StoreConnection connection, DriverResources resources, ContactPointResolver.Hosts hosts) {
+    this.loops = resources.loops();
+    this.contacts = new ContactPointResolver(connection.contactPoints(), hosts);
+    this.sockets = new DriverEventLoops(loops, contacts, resources.random().nextLong());
+  }
+
+  /**
+   * Opens the sessions, and creates the keyspace if it is missing and the settings allow it.
+   * Blocks.
+   */
+  public static CqlSessions open(StoreConnection connection, DriverResources resources) {
+    return open(connection, resources, InetAddress::getAllByName);
+  }
+
+  /** Opens the sessions with a custom host resolver. */
+  public static CqlSessions open(
+      StoreConnection connection, DriverResources resources, ContactPointResolver.Hosts hosts) {
+    CqlSessions sessions = new CqlSessions(connection, resources, hosts);
+    try {
+      sessions.openAll(new SessionOpener(connection, sessions.contacts, resources.registry()));
+      return sessions;
+    } catch (RuntimeException e) {
+      sessions.close();
+      throw e;
+    }
+  }
+
+  private void openAll(SessionOpener opener) {
+    int wanted = Math.min(loops.count(), MAX_SESSIONS);
+    each.add(opener.open(() -> sockets.builder(0).addRequestTracker(latencies)));
+    if (wanted > 1 && wanted * shards() > MAX_CONNECTIONS) {
+      each.removeFirst().close();
+      each.add(opener.open(() -> sockets.builder().addRequestTracker(latencies)));
+      return;
+    }
+    for (int loop = 1; loop < wanted; loop++) {
+      int own = loop;
+      each.add(opener.open(() -> sockets.builder(own).addRequestTracker(latencies)));
+    }
+  }
+
+  /** The highest shard count of any database node; 1 for Cassandra. */
+  private int shards() {
+    return first().getMetadata().getNodes().values().stream()
+        .map(Node::getShardingInfo)
+        .filter(Objects::nonNull)
+        .mapToInt(NodeShardingInfo::getShardsCount)
+        .max()
+        .orElse(1);
+  }
+
+  /** The session for schema and metadata work. */
+  public CqlSession first() {
+    return each.getFirst();
+  }
+
+  /** Runs a statement in the session of the calling thread. */
+  public CompletionStage<AsyncResultSet> execute(Statement<?> statement) {
+    return each.get(Math.floorMod(loops.currentIndex(), each.size())).executeAsync(statement);
+  }
+
+  /** Prepares a statement in all sessions. Blocks. */
+  public PreparedStatement prepare(String cql) {
+    each.stream().skip(1).forEach(session -> session.prepare(cql));
+    return first().prepare(cql);
+  }
+
+  CoordinatorLatencies latencies() {
+    return latencies;
+  }
+
+  /** The lowest count of connected nodes among the sessions. */
+  public long connectedNodes() {
+    return each.stream().mapToLong(CqlSessions::connectedNodes).min().orElse(0);
+  }
+
+  private static long connectedNodes(CqlSession session) {
+    return session.getMetadata().getNodes().values().stream()
+        .filter(node -> node.getOpenConnections() > 0)
+        .count();
+  }
+
+  @Override
+  public void close() {
+    each.forEach(CqlSession::close);
+    sockets.close();
+    loops.close();
+  }
+}

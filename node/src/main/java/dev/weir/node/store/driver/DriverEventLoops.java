@@ -1,0 +1,86 @@
+package dev.weir.node.store.driver;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.CqlSessionBuilder;
+import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
+import com.datastax.oss.driver.api.core.context.DriverContext;
+import com.datastax.oss.driver.api.core.session.ProgrammaticArguments;
+import com.datastax.oss.driver.internal.core.context.NettyOptions;
+import dev.weir.node.foundation.eventloops.EventLoops;
+import io.netty.channel.DefaultEventLoopGroup;
+import io.netty.channel.EventLoopGroup;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
+import io.netty.util.Timer;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
+import java.time.Duration;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs a store's driver sessions on the node's event loops. The sessions share one admin thread.
+ */
+public final class DriverEventLoops implements AutoCloseable {
+
+  private static final String THREADS = "weir-database";
+
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(2);
+
+  private final EventLoops loops;
+  private final ContactPointResolver contacts;
+
+  /** Used only on the admin thread. */
+  private final Random random;
+
+  /** Keeps slow metadata refreshes off the event loops. */
+  private final EventLoopGroup adminLoop =
+      new DefaultEventLoopGroup(1, new DefaultThreadFactory(THREADS, true));
+
+  /** The caller keeps ownership of {@code loops}. */
+  public DriverEventLoops(EventLoops loops, ContactPointResolver contacts, long seed) {
+    this.loops = loops;
+    this.contacts = contacts;
+    this.random = new Random(seed);
+  }
+
+  /** Whether the TLS handshake timed out, as it does while the database starts. */
+  public static boolean isHandshakeTimeout(Throwable failure) {
+    return failure instanceof SslHandshakeTimeoutException;
+  }
+
+  /** Like {@link CqlSession#builder()}, for a session on one event loop. */
+  public CqlSessionBuilder builder(int loop) {
+    return builder(loops.loop(loop));
+  }
+
+  /** A builder for a session that spreads its connections over all loops. */
+  public CqlSessionBuilder builder() {
+    return builder(loops.group());
+  }
+
+  private CqlSessionBuilder builder(EventLoopGroup own) {
+    Timer timer = new EventLoopTimer(() -> nearest(own));
+    NettyOptions options = new SessionNettyOptions(own, loops.transport(), adminLoop, timer);
+    return new CqlSessionBuilder() {
+      @Override
+      protected DriverContext buildContext(
+          DriverConfigLoader configuration, ProgrammaticArguments arguments) {
+        return new ReconnectingDriverContext(configuration, arguments, options, contacts, random);
+      }
+    };
+  }
+
+  /** The calling thread's loop, or else one that serves the session. */
+  private EventExecutor nearest(EventLoopGroup own) {
+    int current = loops.currentIndex();
+    return current == EventLoops.NOT_A_LOOP ? own.next() : loops.loop(current);
+  }
+
+  /** Stops the admin thread. Close all sessions first. */
+  @Override
+  public void close() {
+    adminLoop
+        .shutdownGracefully(0, STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+        .awaitUninterruptibly(STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+  }
+}

@@ -1,0 +1,175 @@
+package dev.weir.node.store.driver;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.CqlSessionBuilder;
+import com.datastax.oss.driver.api.core.DriverException;
+import com.datastax.oss.driver.api.core.InvalidKeyspaceException;
+import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
+import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import com.datastax.oss.driver.api.core.servererrors.QueryValidationException;
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.WeirException;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Opens driver sessions that detect a dead database within two seconds and never fail over to a
+ * remote region.
+ */
+final class SessionOpener {
+
+  private static final Duration HEARTBEAT = Duration.ofSeconds(1);
+
+  /**
+   * With the interval, closes a connection after two seconds of silence. A shorter GC pause ends
+   * sooner than reconnecting would. Circuit breakers protect requests in the meantime.
+   */
+  private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(1);
+
+  private static final int REQUESTS_PER_CONNECTION = 2_048;
+
+  /**
+   * A timed-out request holds its stream id until the database answers. With the driver's default
+   * of 256, a 500 ms pause under load closes the connection and fails all its requests.
+   */
+  private static final int ABANDONED_PER_CONNECTION = REQUESTS_PER_CONNECTION - 1;
+
+  /** ScyllaDB refuses lightweight transactions on tablets before 2025.4. */
+  private static final String WITHOUT_TABLETS = " AND tablets = {'enabled': false}";
+
+  private static final String METRICS_FACTORY =
+      "com.datastax.oss.driver.internal.metrics.micrometer.MicrometerMetricsFactory";
+  private static final String METRIC_NAMES =
+      "com.datastax.oss.driver.internal.core.metrics.TaggingMetricIdGenerator";
+
+  private static final String METRIC_PREFIX = "weir.database";
+
+  private final StoreConnection connection;
+  private final ContactPointResolver contacts;
+  private final MeterRegistry registry;
+
+  SessionOpener(StoreConnection connection, ContactPointResolver contacts, MeterRegistry registry) {
+    this.connection = connection;
+    this.contacts = contacts;
+    this.registry = registry;
+  }
+
+  /**
+   * Opens a session, and creates the keyspace if it is missing and the settings allow it. Blocks.
+   *
+   * @param sockets supplies a new builder on each call
+   */
+  CqlSession open(Supplier<CqlSessionBuilder> sockets) {
+    try {
+      return openOrCreate(sockets);
+    } catch (DriverException e) {
+      throw new ConnectErrors(connection).of(e);
+    }
+  }
+
+  private CqlSession openOrCreate(Supplier<CqlSessionBuilder> sockets) {
+    try {
+      return builder(sockets.get(), registry).withKeyspace(connection.keyspace()).build();
+    } catch (InvalidKeyspaceException e) {
+      forgetMetrics();
+      createKeyspace(sockets, e);
+      return builder(sockets.get(), registry).withKeyspace(connection.keyspace()).build();
+    }
+  }
+
+  /** A session that failed to open leaves stale gauges. */
+  private void forgetMetrics() {
+    registry.getMeters().stream()
+        .filter(meter -> meter.getId().getName().startsWith(METRIC_PREFIX))
+        .forEach(registry::remove);
+  }
+
+  private void createKeyspace(
+      Supplier<CqlSessionBuilder> sockets, InvalidKeyspaceException missing) {
+    if (connection.createReplication().isEmpty()) {
+      throw new WeirException(
+          ErrorCode.CONFIG_INVALID,
+          "keyspace '%s' does not exist: create it, or set database.create-replication"
+              .formatted(connection.keyspace()),
+          missing);
+    }
+    String replication =
+        new TreeMap<>(connection.createReplication())
+            .entrySet().stream()
+                .map(entry -> ", '%s': %d".formatted(entry.getKey(), entry.getValue()))
+                .collect(Collectors.joining());
+    String create =
+        "CREATE KEYSPACE IF NOT EXISTS %s WITH replication = {'class': 'NetworkTopologyStrategy'%s}"
+            .formatted(connection.keyspace(), replication);
+    try (CqlSession session = builder(sockets.get(), new SimpleMeterRegistry()).build()) {
+      try {
+        change(session, create + WITHOUT_TABLETS);
+      } catch (QueryValidationException _) {
+        // The database either lacks tablets or requires them.
+        change(session, create);
+      }
+    }
+  }
+
+  private static void change(CqlSession session, String cql) {
+    session.execute(SimpleStatement.newInstance(cql).setTimeout(DriverOptions.START_TIMEOUT));
+  }
+
+  private CqlSessionBuilder builder(CqlSessionBuilder sockets, MeterRegistry metrics) {
+    CqlSessionBuilder builder =
+        sockets
+            .addContactPoints(addresses())
+            .withLocalDatacenter(connection.localDatacenter())
+            .withConfigLoader(configuration())
+            .withMetricRegistry(metrics);
+    connection
+        .login()
+        .ifPresent(login -> builder.withAuthCredentials(login.username(), login.password()));
+    connection.tls().ifPresent(tls -> builder.withSslEngineFactory(tls.engines()));
+    return builder;
+  }
+
+  private Set<InetSocketAddress> addresses() {
+    Set<InetSocketAddress> found = contacts.find();
+    if (found.isEmpty()) {
+      throw new WeirException(
+          ErrorCode.DATABASE_UNREACHABLE,
+          "cannot resolve any host in database.contact-points: %s"
+              .formatted(connection.contactPoints()));
+    }
+    return found;
+  }
+
+  private DriverConfigLoader configuration() {
+    return DriverOptions.forKeyspaces(List.of(connection.keyspace()))
+        .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, connection.requestTimeout())
+        .withDuration(DefaultDriverOption.HEARTBEAT_INTERVAL, HEARTBEAT)
+        .withDuration(DefaultDriverOption.HEARTBEAT_TIMEOUT, HEARTBEAT_TIMEOUT)
+        .withInt(DefaultDriverOption.CONNECTION_MAX_REQUESTS, REQUESTS_PER_CONNECTION)
+        .withInt(DefaultDriverOption.CONNECTION_MAX_ORPHAN_REQUESTS, ABANDONED_PER_CONNECTION)
+        .withString(DefaultDriverOption.METRICS_FACTORY_CLASS, METRICS_FACTORY)
+        .withString(DefaultDriverOption.METRICS_ID_GENERATOR_CLASS, METRIC_NAMES)
+        .withString(DefaultDriverOption.METRICS_ID_GENERATOR_PREFIX, METRIC_PREFIX)
+        .withStringList(
+            DefaultDriverOption.METRICS_SESSION_ENABLED,
+            List.of(
+                "cql-requests",
+                "cql-client-timeouts",
+                "connected-nodes",
+                "throttling.errors",
+                "bytes-sent",
+                "bytes-received"))
+        .withStringList(
+            DefaultDriverOption.METRICS_NODE_ENABLED,
+            List.of("pool.open-connections", "pool.in-flight"))
+        .build();
+  }
+}

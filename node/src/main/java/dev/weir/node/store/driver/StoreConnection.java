@@ -1,0 +1,203 @@
+package dev.weir.node.store.driver;
+
+import dev.weir.node.foundation.config.ConfigKey;
+import dev.weir.node.foundation.config.ConfigSection;
+import dev.weir.node.foundation.config.Settings;
+import dev.weir.topology.NodeAddress;
+import dev.weir.topology.Region;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/** How to connect to a region's database. */
+public record StoreConnection(
+    List<NodeAddress> contactPoints,
+    String localDatacenter,
+    String keyspace,
+    Map<String, Integer> createReplication,
+    int createFormat,
+    Duration requestTimeout,
+    Optional<Login> login,
+    Optional<DatabaseTls> tls) {
+
+  private static final int MAX_REPLICAS = 9;
+  private static final Pattern KEYSPACE_NAME = Pattern.compile("[a-z][a-z0-9_]{0,47}");
+  private static final Pattern DATACENTER_NAME = Pattern.compile("[A-Za-z0-9_.-]{1,64}");
+
+  public static final ConfigSection KEYS = new ConfigSection("Database connection");
+
+  private static final ConfigKey<List<NodeAddress>> CONTACT_POINTS =
+      KEYS.addresses("database.contact-points", "127.0.0.1:9042", 1, 64)
+          .help("Some nodes of the region's ScyllaDB or Cassandra.");
+  private static final ConfigKey<String> LOCAL_DATACENTER =
+      KEYS.parsed(
+              "database.local-datacenter",
+              "",
+              "letters, digits, dots, hyphens and underscores, at most 64",
+              text -> text.isEmpty() ? text : matching(DATACENTER_NAME, text))
+          .help("The database's data centre for this region. If empty, the region's name.");
+  private static final ConfigKey<String> KEYSPACE =
+      KEYS.parsed(
+              "database.keyspace",
+              "weir",
+              "lower-case letters, digits and underscores, a letter first, at most 48",
+              text -> matching(KEYSPACE_NAME, text))
+          .help("The keyspace that holds the messages.");
+  public static final ConfigKey<Map<String, Integer>> CREATE_REPLICATION =
+      KEYS.parsed(
+              "database.create-replication",
+              "",
+              "DATACENTER=REPLICAS, … with 1 to " + MAX_REPLICAS + " replicas, or nothing",
+              StoreConnection::parseReplication)
+          .help("Creates a missing keyspace with this replication. If empty, it must exist.");
+  private static final ConfigKey<Integer> FORMAT =
+      KEYS.number("database.format", 1, 1, 2, "")
+          .help(
+              "The storage format of a keyspace that has no tables yet. Older nodes cannot use"
+                  + " format 2. To change an existing keyspace, run weir storage upgrade.");
+  private static final ConfigKey<String> USERNAME =
+      KEYS.text("database.username", "")
+          .help("The database user. If empty, the node does not log in.");
+  public static final ConfigKey<Optional<Path>> PASSWORD_FILE =
+      KEYS.path("database.password-file")
+          .help("A file with that user's password on its first line.");
+  private static final ConfigKey<Duration> REQUEST_TIMEOUT =
+      KEYS.duration("database.request-timeout", "1s", "50ms", "30s")
+          .help("The timeout of one statement. A nearer request deadline shortens it.");
+  public static final ConfigKey<Duration> WAIT =
+      KEYS.duration("database.wait", "60s", "0s", "1h")
+          .help("How long a starting node waits for the database.");
+
+  /** Database credentials. {@code toString} omits the password. */
+  public record Login(String username, String password) {
+    @Override
+    public String toString() {
+      return "Login[" + username + "]";
+    }
+  }
+
+  /** Checks the names for every caller, because they become part of CQL statements. */
+  public StoreConnection {
+    contactPoints = List.copyOf(contactPoints);
+    createReplication = Map.copyOf(createReplication);
+    matching(KEYSPACE_NAME, keyspace);
+    matching(DATACENTER_NAME, localDatacenter);
+    createReplication.keySet().forEach(datacenter -> matching(DATACENTER_NAME, datacenter));
+  }
+
+  /** Reads the {@link #KEYS} and those of {@link DatabaseTls}. Blocks while it reads files. */
+  public static StoreConnection read(Settings settings, Region region) {
+    String datacenter = settings.get(LOCAL_DATACENTER);
+    String username = settings.get(USERNAME);
+    return new StoreConnection(
+        settings.get(CONTACT_POINTS),
+        datacenter.isEmpty() ? region.name() : datacenter,
+        settings.get(KEYSPACE),
+        settings.get(CREATE_REPLICATION),
+        settings.get(FORMAT),
+        settings.get(REQUEST_TIMEOUT),
+        username.isEmpty()
+            ? Optional.empty()
+            : settings.password(PASSWORD_FILE).map(password -> new Login(username, password)),
+        DatabaseTls.read(settings));
+  }
+
+  private static String matching(Pattern pattern, String name) {
+    if (!pattern.matcher(name).matches()) {
+      throw new IllegalArgumentException("'%s' does not match %s".formatted(name, pattern));
+    }
+    return name;
+  }
+
+  private static Map<String, Integer> parseReplication(String text) {
+    Map<String, Integer> replication = new TreeMap<>();
+    for (String entry : ConfigSection.split(text, ",")) {
+      String[] pair = entry.split("=", 2);
+      int replicas = pair.length == 2 ? Integer.parseInt(pair[1].strip()) : 0;
+      replication.put(
+          matching(DATACENTER_NAME, pair[0].strip()),
+          ConfigSection.within(replicas, 1, MAX_REPLICAS));
+    }
+    return replication;
+  }
+
+  /** Default settings for an existing keyspace. */
+  public static StoreConnection of(
+      List<NodeAddress> contactPoints, String localDatacenter, String keyspace) {
+    return new StoreConnection(
+        contactPoints,
+        localDatacenter,
+        keyspace,
+        Map.of(),
+        FORMAT.defaultValue(),
+        REQUEST_TIMEOUT.defaultValue(),
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  /** Returns a copy that creates a missing keyspace with this replication. */
+  public StoreConnection creating(Map<String, Integer> replication) {
+    return new StoreConnection(
+        contactPoints,
+        localDatacenter,
+        keyspace,
+        replication,
+        createFormat,
+        requestTimeout,
+        login,
+        tls);
+  }
+
+  /** Returns a copy that starts a keyspace without tables in this storage format. */
+  public StoreConnection creatingFormat(int format) {
+    return new StoreConnection(
+        contactPoints,
+        localDatacenter,
+        keyspace,
+        createReplication,
+        format,
+        requestTimeout,
+        login,
+        tls);
+  }
+
+  public StoreConnection timingOutAfter(Duration timeout) {
+    return new StoreConnection(
+        contactPoints,
+        localDatacenter,
+        keyspace,
+        createReplication,
+        createFormat,
+        timeout,
+        login,
+        tls);
+  }
+
+  public StoreConnection as(Login user) {
+    return new StoreConnection(
+        contactPoints,
+        localDatacenter,
+        keyspace,
+        createReplication,
+        createFormat,
+        requestTimeout,
+        Optional.of(user),
+        tls);
+  }
+
+  public StoreConnection encryptedBy(DatabaseTls encryption) {
+    return new StoreConnection(
+        contactPoints,
+        localDatacenter,
+        keyspace,
+        createReplication,
+        createFormat,
+        requestTimeout,
+        login,
+        Optional.of(encryption));
+  }
+}
