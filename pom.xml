@@ -31,6 +31,7 @@
     <module>client/bom</module>
     <module>client/spring-boot-starter</module>
     <module>node</module>
+    <module>node/cli</module>
     <module>node/distribution/chart</module>
     <module>node/cassandra-test</module>
     <module>node/test-kit</module>
@@ -229,6 +230,11 @@
       <dependency>
         <groupId>dev.weir</groupId>
         <artifactId>weir-cassandra-test</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.weir</groupId>
+        <artifactId>weir-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -23,6 +23,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.weir</groupId>
+      <artifactId>weir-cli</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.weir</groupId>
       <artifactId>weir-node</artifactId>
     </dependency>
     <!-- Alternatives that the benchmarks compare Weir with. -->

@@ -8,7 +8,7 @@
   </parent>
   <artifactId>weir-node</artifactId>
   <name>Weir node</name>
-  <description>The Weir server and its commands</description>
+  <description>The Weir server</description>
   <properties>
     <!-- The driver's class files refer to annotations that are not on the class path. -->
     <compiler.werror>-Xlint:-options</compiler.werror>
@@ -37,10 +37,6 @@
     <dependency>
       <groupId>dev.weir</groupId>
       <artifactId>weir-client</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
       <groupId>io.github.resilience4j</groupId>
@@ -117,10 +113,6 @@
       <artifactId>smallrye-config-source-yaml</artifactId>
     </dependency>
     <dependency>
-      <groupId>me.tongfei</groupId>
-      <artifactId>progressbar</artifactId>
-    </dependency>
-    <dependency>
       <groupId>net.logstash.logback</groupId>
       <artifactId>logstash-logback-encoder</artifactId>
     </dependency>
@@ -156,10 +148,6 @@
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>tools.jackson.dataformat</groupId>
-      <artifactId>jackson-dataformat-csv</artifactId>
     </dependency>
 
     <dependency>

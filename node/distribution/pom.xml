@@ -36,6 +36,11 @@
     <!-- The runtime scope becomes lib. -->
     <dependency>
       <groupId>dev.weir</groupId>
+      <artifactId>weir-cli</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.weir</groupId>
       <artifactId>weir-node</artifactId>
     </dependency>
     <!-- The provided scope becomes tools. -->
@@ -120,7 +125,7 @@
                   </fileset>
                   <flattenmapper/>
                 </pathconvert>
-                <fail if="banned" message="A production node must not load ${banned}. Take them out of weir-node's runtime scope."/>
+                <fail if="banned" message="A production node must not load ${banned}. Take them out of the runtime scopes of weir-node and weir-cli."/>
               </target>
             </configuration>
           </execution>

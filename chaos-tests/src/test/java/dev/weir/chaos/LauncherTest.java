@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -18,12 +19,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** Tests {@code ./weir} in a built checkout, with a JDK that prints its arguments. */
 class LauncherTest {
 
   private static final List<String> NAMED_BY_USERS =
       List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS", "WEIR_JAVA_OPTS");
+
+  private static final List<String> MODULES =
+      List.of("topology", "client", "node", "node/cli", "chaos-tests");
 
   private static final String OPTIONS = "node/distribution/src/main/conf/jvm.options";
 
@@ -41,9 +47,11 @@ class LauncherTest {
     program(jdk.resolve("bin/java"), "echo \"LC_ALL=$LC_ALL\"; printf '%s\\n' \"$@\"");
     checkout = directory.resolve("open-sources").resolve("long".repeat(50)).resolve("weir here");
     Path target = Files.createDirectories(checkout.resolve("chaos-tests/target"));
-    Files.createDirectories(checkout.resolve("chaos-tests/src/main"));
     Files.writeString(checkout.resolve("pom.xml"), "");
-    Files.writeString(checkout.resolve("chaos-tests/pom.xml"), "");
+    for (String module : MODULES) {
+      Files.createDirectories(checkout.resolve(module, "src/main"));
+      Files.writeString(checkout.resolve(module, "pom.xml"), "");
+    }
     for (String kind : List.of("-sources", "-tests", "")) {
       Files.writeString(target.resolve("weir-chaos-tests-1%s.jar".formatted(kind)), "");
     }
@@ -167,6 +175,18 @@ class LauncherTest {
     first.getOutputStream().close();
     assertThat(output(first, 0)).endsWith("status");
     assertThat(output(second, 0)).endsWith("status");
+    assertThat(checkout.resolve("builds")).hasContent("build");
+  }
+
+  @ParameterizedTest
+  @FieldSource("MODULES")
+  void changedSource_isBuiltAgain(String module) throws Exception {
+    program(jdk.resolve("bin/mvn"), "echo build >>builds");
+    run(Map.of(), "status");
+    assertThat(checkout.resolve("builds")).doesNotExist();
+    Path source = Files.createFile(checkout.resolve(module, "src/main/Changed.java"));
+    Files.setLastModifiedTime(source, FileTime.from(Instant.now().plusSeconds(2)));
+    assertThat(run(Map.of(), "status")).endsWith("status");
     assertThat(checkout.resolve("builds")).hasContent("build");
   }
 

@@ -47,7 +47,6 @@ class ArchitectureTest {
     "org.jgroups.., cluster ownership failover.bridge",
     "org.infinispan.., ownership",
     "io.opentelemetry.., operations.tracing",
-    "me.tongfei.., cli",
   })
   void oneLibrary_onePackage(String library, String homes) {
     String[] inside =

@@ -8,7 +8,7 @@ import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.client.ClientConfig;
 import dev.weir.messages.Ticker;
-import dev.weir.node.cli.CommandContext;
+import dev.weir.node.cli.command.CommandContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

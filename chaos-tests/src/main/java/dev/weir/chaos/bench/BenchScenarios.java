@@ -2,8 +2,8 @@ package dev.weir.chaos.bench;
 
 import dev.weir.chaos.bench.load.InvalidMeasurementException;
 import dev.weir.messages.WeirException;
-import dev.weir.node.cli.CommandContext;
-import dev.weir.node.cli.ExitStatus;
+import dev.weir.node.cli.command.CommandContext;
+import dev.weir.node.cli.command.ExitStatus;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;

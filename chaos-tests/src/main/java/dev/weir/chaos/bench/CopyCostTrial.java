@@ -8,7 +8,7 @@ import dev.weir.chaos.bench.report.MeasuredRatio;
 import dev.weir.chaos.bench.report.ResultTable;
 import dev.weir.chaos.bench.report.Threshold;
 import dev.weir.chaos.bench.rival.DsBulk;
-import dev.weir.node.cli.CommandContext;
+import dev.weir.node.cli.command.CommandContext;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -16,7 +16,7 @@ import dev.weir.chaos.bench.rival.ChatApplication;
 import dev.weir.chaos.bench.rival.DsBulk;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.CopyView;
-import dev.weir.node.cli.CommandContext;
+import dev.weir.node.cli.command.CommandContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

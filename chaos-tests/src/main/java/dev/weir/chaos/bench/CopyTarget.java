@@ -11,7 +11,7 @@ import dev.weir.messages.Ticker;
 import dev.weir.node.admin.AdminJson;
 import dev.weir.node.admin.CopyPlanView;
 import dev.weir.node.admin.CopyView;
-import dev.weir.node.cli.AdminClient;
+import dev.weir.node.cli.admin.AdminClient;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.DatabaseTuning;

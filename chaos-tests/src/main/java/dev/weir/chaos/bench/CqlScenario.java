@@ -16,7 +16,7 @@ import dev.weir.chaos.bench.report.BenchReport;
 import dev.weir.chaos.bench.report.ResultTable;
 import dev.weir.chaos.bench.rival.ChatApplication;
 import dev.weir.messages.WeirException;
-import dev.weir.node.cli.CommandContext;
+import dev.weir.node.cli.command.CommandContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

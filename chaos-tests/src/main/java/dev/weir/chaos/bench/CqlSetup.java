@@ -8,7 +8,7 @@ import dev.weir.chaos.bench.rival.ChatApplication;
 import dev.weir.chaos.cluster.Freeze;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
-import dev.weir.node.cli.CommandContext;
+import dev.weir.node.cli.command.CommandContext;
 import dev.weir.node.embedded.CassandraMember;
 import java.io.IOException;
 import java.net.InetSocketAddress;

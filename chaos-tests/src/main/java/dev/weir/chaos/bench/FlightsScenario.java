@@ -8,7 +8,7 @@ import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.WeirException;
-import dev.weir.node.cli.CommandContext;
+import dev.weir.node.cli.command.CommandContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.messages.Ticker;
-import dev.weir.node.cli.CommandContext;
+import dev.weir.node.cli.command.CommandContext;
 import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.topology.Region;
 import java.io.IOException;

@@ -12,7 +12,7 @@ import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.Ticker;
-import dev.weir.node.cli.CommandContext;
+import dev.weir.node.cli.command.CommandContext;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.importer.CheckpointFile;
 import dev.weir.node.importer.ImportListener;

@@ -4,7 +4,7 @@ import dev.weir.chaos.bench.load.InvalidMeasurementException;
 import dev.weir.chaos.bench.micro.CodecBenchmark;
 import dev.weir.chaos.bench.report.BenchReport;
 import dev.weir.chaos.bench.report.ResultTable;
-import dev.weir.node.cli.CommandContext;
+import dev.weir.node.cli.command.CommandContext;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

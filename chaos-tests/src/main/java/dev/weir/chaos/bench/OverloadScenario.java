@@ -7,7 +7,7 @@ import dev.weir.chaos.bench.report.BenchReport;
 import dev.weir.chaos.bench.report.MeasuredRatio;
 import dev.weir.chaos.bench.report.ResultTable;
 import dev.weir.chaos.bench.report.Threshold;
-import dev.weir.node.cli.CommandContext;
+import dev.weir.node.cli.command.CommandContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

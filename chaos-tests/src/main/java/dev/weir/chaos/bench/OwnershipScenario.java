@@ -10,7 +10,7 @@ import dev.weir.chaos.cluster.ClusterFaults;
 import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
-import dev.weir.node.cli.CommandContext;
+import dev.weir.node.cli.command.CommandContext;
 import dev.weir.topology.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;

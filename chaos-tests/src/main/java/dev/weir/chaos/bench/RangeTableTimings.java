@@ -6,7 +6,7 @@ import dev.weir.chaos.bench.report.MeasuredRatio;
 import dev.weir.chaos.bench.report.ResultTable;
 import dev.weir.chaos.bench.report.Threshold;
 import dev.weir.messages.Ticker;
-import dev.weir.node.cli.CommandContext;
+import dev.weir.node.cli.command.CommandContext;
 import dev.weir.topology.Candidate;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.Placement;

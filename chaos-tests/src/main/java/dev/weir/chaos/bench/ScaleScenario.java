@@ -9,7 +9,7 @@ import dev.weir.chaos.bench.report.Threshold;
 import dev.weir.chaos.cluster.Eventually;
 import dev.weir.messages.History;
 import dev.weir.messages.Slice;
-import dev.weir.node.cli.CommandContext;
+import dev.weir.node.cli.command.CommandContext;
 import dev.weir.topology.ChannelId;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.weir.chaos.bench;
 
 import dev.weir.chaos.bench.report.BenchReport;
-import dev.weir.node.cli.CommandContext;
+import dev.weir.node.cli.command.CommandContext;
 import java.io.IOException;
 
 /** A scenario that compares Weir with the bare driver, and can share its processes with others. */

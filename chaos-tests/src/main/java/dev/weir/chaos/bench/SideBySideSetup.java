@@ -13,7 +13,7 @@ import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
-import dev.weir.node.cli.CommandContext;
+import dev.weir.node.cli.command.CommandContext;
 import dev.weir.node.embedded.CassandraMember;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -21,7 +21,7 @@ import dev.weir.messages.Page;
 import dev.weir.messages.Slice;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
-import dev.weir.node.cli.CommandContext;
+import dev.weir.node.cli.command.CommandContext;
 import dev.weir.topology.ChannelId;
 import java.io.IOException;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package dev.weir.chaos.cluster;
 import dev.weir.client.ClientConfig;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.cli.AdminClient;
+import dev.weir.node.cli.admin.AdminClient;
 import dev.weir.topology.NodeAddress;
 import java.net.http.HttpResponse;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package dev.weir.chaos.cluster;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.cli.WeirHome;
+import dev.weir.node.cli.command.WeirHome;
 import dev.weir.node.embedded.StartupCacheFile;
 import java.io.File;
 import java.io.IOException;
@@ -44,8 +44,10 @@ final class NodeCommandLine {
         Arrays.stream(own.split(File.pathSeparator)).filter(each -> each.endsWith(JARS)).toList();
     // The cache works only with jars, and nodes need no test classes.
     boolean isBuilt =
-        jars.stream()
-            .anyMatch(jar -> Path.of(jar).getFileName().toString().startsWith("weir-node-"));
+        Stream.of("weir-node-", "weir-cli-")
+            .allMatch(name ->
+                jars.stream()
+                    .anyMatch(jar -> Path.of(jar).getFileName().toString().startsWith(name)));
     onlyJars = isBuilt && patchedClasses.isEmpty();
     classPath =
         Stream.concat(

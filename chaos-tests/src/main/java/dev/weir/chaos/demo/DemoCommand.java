@@ -2,12 +2,12 @@ package dev.weir.chaos.demo;
 
 import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.messages.Ticker;
-import dev.weir.node.cli.CliCommand;
-import dev.weir.node.cli.CommandContext;
-import dev.weir.node.cli.ExitStatus;
-import dev.weir.node.cli.Output;
-import dev.weir.node.cli.ProgressLine;
-import dev.weir.node.cli.WeirHome;
+import dev.weir.node.cli.command.CliCommand;
+import dev.weir.node.cli.command.CommandContext;
+import dev.weir.node.cli.command.ExitStatus;
+import dev.weir.node.cli.command.Output;
+import dev.weir.node.cli.command.ProgressLine;
+import dev.weir.node.cli.command.WeirHome;
 import dev.weir.node.operations.logging.LogFormat;
 import dev.weir.node.operations.logging.LogLevel;
 import dev.weir.node.operations.logging.LogSetup;

@@ -2,7 +2,7 @@ package dev.weir.chaos.demo;
 
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
-import dev.weir.node.cli.WeirHome;
+import dev.weir.node.cli.command.WeirHome;
 import dev.weir.topology.NodeAddress;
 import java.io.IOException;
 import java.net.InetAddress;

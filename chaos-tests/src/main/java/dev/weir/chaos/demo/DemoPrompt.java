@@ -3,7 +3,7 @@ package dev.weir.chaos.demo;
 import dev.weir.chaos.demo.EventLog.Event;
 import dev.weir.chaos.demo.PromptCommand.Target;
 import dev.weir.messages.WeirException;
-import dev.weir.node.cli.Output;
+import dev.weir.node.cli.command.Output;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

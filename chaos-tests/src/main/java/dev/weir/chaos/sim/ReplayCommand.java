@@ -1,7 +1,7 @@
 package dev.weir.chaos.sim;
 
 import dev.weir.chaos.fault.Fault;
-import dev.weir.node.cli.WeirHome;
+import dev.weir.node.cli.command.WeirHome;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.time.Duration;

@@ -9,7 +9,7 @@ import dev.weir.chaos.copy.Operator.Result;
 import dev.weir.node.admin.CopyPlanView;
 import dev.weir.node.admin.CopyView;
 import dev.weir.node.admin.CopyView.Pass;
-import dev.weir.node.cli.ExitStatus;
+import dev.weir.node.cli.command.ExitStatus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -7,7 +7,7 @@ import dev.weir.chaos.bench.load.RequestSender;
 import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.copy.Operator.Result;
 import dev.weir.node.admin.CopyPlanView;
-import dev.weir.node.cli.ExitStatus;
+import dev.weir.node.cli.command.ExitStatus;
 import dev.weir.node.embedded.DatabaseTuning;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -10,6 +10,7 @@ import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Payload;
 import dev.weir.node.Node;
+import dev.weir.node.cli.Weir;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.ids.lease.LeaseRow;
 import dev.weir.node.ids.lease.LeaseTable;
@@ -113,6 +114,7 @@ final class OlderReleaseMaker {
     copyJar(WeirClient.class, client);
     copyJar(ChannelId.class, client);
     copyJar(Node.class, node);
+    copyJar(Weir.class, node);
     List<String> libraries =
         Arrays.stream(System.getProperty("java.class.path").split(":"))
             .map(jar -> Path.of(jar).getFileName().toString())

@@ -3,6 +3,10 @@ package dev.weir.node.cli;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.node.cli.admin.AdminOptions;
+import dev.weir.node.cli.command.NodeOptions;
+import dev.weir.node.cli.command.SecurityOptions;
+import dev.weir.node.cli.command.TimeoutOption;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Files;

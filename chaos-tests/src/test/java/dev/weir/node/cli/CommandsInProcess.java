@@ -1,5 +1,11 @@
 package dev.weir.node.cli;
 
+import dev.weir.node.cli.command.AnsiStyle;
+import dev.weir.node.cli.command.ProcessEnvironment;
+import dev.weir.node.cli.command.SessionCliClient;
+import dev.weir.node.cli.command.ShutdownSignals;
+import dev.weir.node.cli.command.StandardOutput;
+import dev.weir.node.cli.command.StandardStreams;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;

@@ -30,6 +30,8 @@ class ExampleProjectIT {
           "client",
           "weir-node",
           "node",
+          "weir-cli",
+          "node/cli",
           "weir-cassandra-test",
           "node/cassandra-test",
           "weir-test",
@@ -110,6 +112,9 @@ class ExampleProjectIT {
     }
     install(repository, "weir", "pom", CHECKOUT.resolve("pom.xml"));
     for (String artifact : MODULES.keySet()) {
+      if (artifact.equals("weir-cli")) {
+        continue; // The example does not need it, and Maven may build it later.
+      }
       Path module = CHECKOUT.resolve(MODULES.get(artifact));
       install(repository, artifact, "pom", module.resolve("pom.xml"));
       install(

@@ -1,8 +1,8 @@
 package dev.weir.chaos.bench.report;
 
-import dev.weir.node.cli.ExitStatus;
-import dev.weir.node.cli.Output;
-import dev.weir.node.cli.TextTable;
+import dev.weir.node.cli.command.ExitStatus;
+import dev.weir.node.cli.command.Output;
+import dev.weir.node.cli.command.TextTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.weir.chaos.bench.report;
 
-import dev.weir.node.cli.Output;
-import dev.weir.node.cli.TextTable;
+import dev.weir.node.cli.command.Output;
+import dev.weir.node.cli.command.TextTable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,9 +2,9 @@ package dev.weir.chaos.bench.report;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.cli.ExitStatus;
-import dev.weir.node.cli.Output;
-import dev.weir.node.cli.TextTable;
+import dev.weir.node.cli.command.ExitStatus;
+import dev.weir.node.cli.command.Output;
+import dev.weir.node.cli.command.TextTable;
 import dev.weir.node.foundation.text.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package dev.weir.chaos.drill.report;
 
-import dev.weir.node.cli.Output;
-import dev.weir.node.cli.TextTable;
+import dev.weir.node.cli.command.Output;
+import dev.weir.node.cli.command.TextTable;
 import java.util.List;
 import java.util.Map;
 

@@ -1,0 +1,55 @@
+package dev.weir.node.cli;
+
+import dev.weir.node.cli.command.Output;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
+
+/** The top-level command, with the options that all commands inherit. */
+@Command(
+    name = "weir",
+    header = "Weir: a multi-region data service for chat messages on ScyllaDB and Cassandra.",
+    description = "Run weir help COMMAND for a command's options and examples.",
+    footer = {
+      "  weir demo                               run two regions on this machine",
+      "  weir import chat.ndjson.gz              import a chat history",
+      "  weir history '#ubuntu' --limit 20       read the latest messages of a channel",
+      "  weir history 42 --before 2h -o json     read older messages as JSON",
+    })
+final class RootCommand {
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "FORMAT",
+      scope = ScopeType.INHERIT,
+      description =
+          "table or json (default: table). With json, the last line of standard output is the"
+              + " result or the error.")
+  private Output.Format format = Output.Format.TABLE;
+
+  @Option(
+      names = "--debug",
+      scope = ScopeType.INHERIT,
+      description = "Show the stack traces of errors.")
+  private boolean debug;
+
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      scope = ScopeType.INHERIT,
+      description = "Show this help.")
+  private boolean help;
+
+  Output.Format format() {
+    return format;
+  }
+
+  boolean isDebugging() {
+    return debug;
+  }
+
+  /** Only the parser needs this flag. */
+  boolean isHelpWanted() {
+    return help;
+  }
+}

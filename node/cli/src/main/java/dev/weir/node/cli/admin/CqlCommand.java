@@ -1,0 +1,76 @@
+package dev.weir.node.cli.admin;
+
+import dev.weir.messages.WeirException;
+import dev.weir.node.admin.MemberView;
+import dev.weir.node.cli.command.CliCommand;
+import dev.weir.node.cli.command.CommandContext;
+import dev.weir.node.cli.command.CommandGroup;
+import dev.weir.node.cli.command.WatchOption;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code weir cql}: inspects the region's CQL endpoints. */
+@Command(
+    name = "cql",
+    header = "Shows what the CQL endpoint saves.",
+    description =
+        "A node with cql.listen accepts Cassandra and ScyllaDB drivers. Identical reads that"
+            + " overlap can share one query.",
+    subcommands = CqlCommand.ReportCommand.class,
+    footer = "  weir cql report")
+public final class CqlCommand extends CommandGroup {
+
+  /** Sums the reads of all endpoints and gives a verdict. */
+  @Command(
+      name = "report",
+      header = "Shows the queries spared and the hottest partitions.",
+      description =
+          "Sums the CQL reads of all members since each one started, and says whether sharing pays"
+              + " on this load. A joined read needed no query of its own. With cql.share set to"
+              + " measure, nothing is shared and the joined reads are an estimate.",
+      exitCodeList = {
+        " 0:done, whatever Weir saves",
+        " 1:failed, no member has an endpoint, or the reads of a member are missing",
+        " 2:invalid command line",
+        "69:no node answered",
+      },
+      footer = {
+        "  weir cql report",
+        "  weir cql report --watch --limit 5",
+        "  weir cql report -o json"
+      })
+  static final class ReportCommand implements CliCommand {
+
+    /** A node reports this many partitions. */
+    private static final int MAX_LIMIT = 100;
+
+    @Mixin private AdminOptions adminOptions = new AdminOptions();
+
+    @Mixin private WatchOption watchOption = new WatchOption();
+
+    @Option(
+        names = {"-n", "--limit"},
+        paramLabel = "N",
+        description = "Number of partitions (default: 20).")
+    private int limit = 20;
+
+    @Override
+    public int run(CommandContext context) throws InterruptedException {
+      if (limit < 1 || limit > MAX_LIMIT) {
+        throw WeirException.invalid(
+            "--limit %d is out of range: use 1 to %d".formatted(limit, MAX_LIMIT));
+      }
+      try (RegionAdminClient region = adminOptions.open(context)) {
+        return watchOption.run(
+            context,
+            () -> {
+              List<MemberView> present =
+                  region.status().members().stream().filter(MemberView::present).toList();
+              return new CqlReportPrinter(CqlSummary.of(region.cqlReads(present)), limit);
+            });
+      }
+    }
+  }
+}

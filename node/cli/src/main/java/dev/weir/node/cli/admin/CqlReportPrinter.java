@@ -1,0 +1,167 @@
+package dev.weir.node.cli.admin;
+
+import dev.weir.node.admin.CqlView;
+import dev.weir.node.admin.CqlView.Caller;
+import dev.weir.node.admin.CqlView.Partition;
+import dev.weir.node.cli.command.ExitStatus;
+import dev.weir.node.cli.command.Output;
+import dev.weir.node.cli.command.TextTable;
+import dev.weir.node.cli.command.WatchOption;
+import dev.weir.node.foundation.text.Durations;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Prints the result of {@code weir cql report}.
+ *
+ * @param limit the number of partitions
+ */
+record CqlReportPrinter(CqlSummary summary, int limit) implements WatchOption.Snapshot {
+
+  private static final int MAX_CALLERS = 3;
+
+  /** Longer keys and names are cut, because one of them would widen every row. */
+  private static final int MAX_CODE_POINTS = 60;
+
+  @Override
+  public int show(Output output) {
+    if (output.isJson()) {
+      output.json(json());
+    } else {
+      if (!summary.modes().isEmpty()) {
+        printNodes(output);
+        printPartitions(output);
+        printTotals(output);
+      }
+      summary.explanation().forEach(line -> output.line(output.style().bold(line)));
+    }
+    output.flush();
+    summary
+        .missing()
+        .forEach((node, problem) ->
+            output.note("the reads of %s are missing: %s".formatted(node, problem)));
+    return summary.missing().isEmpty() && !summary.modes().isEmpty()
+        ? ExitStatus.OK
+        : ExitStatus.FAILED;
+  }
+
+  private void printNodes(Output output) {
+    TextTable table = TextTable.of("NODE", "ENDPOINT", "SHARE", "UPTIME", "READS", "JOINED");
+    for (CqlView node : summary.nodes()) {
+      if (node.address().isEmpty()) {
+        table.row(node.node(), "none");
+      } else {
+        table.row(
+            node.node(),
+            node.address().get(),
+            node.share(),
+            Durations.format(Duration.ofSeconds(node.seconds())),
+            count(node.reads()),
+            node.share().equals(CqlView.OFF) ? "-" : part(node.joined(), node.reads()));
+      }
+    }
+    summary.missing().keySet().forEach(node -> table.row(node, "unknown"));
+    table.print(output);
+    output.line("");
+  }
+
+  private void printPartitions(Output output) {
+    List<Partition> hottest = summary.hottest(limit);
+    if (hottest.isEmpty()) {
+      return;
+    }
+    TextTable table = TextTable.of("TABLE", "PARTITION", "READS", "JOINED", "CALLERS");
+    for (Partition each : hottest) {
+      table.row(
+          each.table(),
+          cut(each.key()),
+          count(each.reads()),
+          part(each.joined(), each.reads()),
+          callers(each.callers()));
+    }
+    table.print(output);
+    output.line("");
+  }
+
+  private void printTotals(Output output) {
+    long measured = summary.measuredReads();
+    output.line("reads           " + count(summary.reads()));
+    if (measured > 0) {
+      if (measured < summary.reads()) {
+        output.line(
+            "measured        " + count(measured) + "; the others reached nodes with cql.share off");
+      }
+      output.line("shareable       " + part(summary.shareable(), measured));
+      if (summary.modes().contains(CqlView.ON)) {
+        output.line("queries spared  " + part(summary.spared(), measured));
+      }
+      if (summary.modes().contains(CqlView.MEASURE)) {
+        output.line(
+            "would spare     "
+                + part(summary.wouldSpare(), measured)
+                + ", estimated by the nodes that measure");
+      }
+    }
+    output.line("");
+  }
+
+  private static String callers(List<Caller> callers) {
+    int more = callers.size() - MAX_CALLERS;
+    return callers.stream()
+        .limit(MAX_CALLERS)
+        .map(caller -> "%s (%s)".formatted(cut(caller.name()), count(caller.reads())))
+        .collect(Collectors.joining(", ", "", more > 0 ? " and %d more".formatted(more) : ""));
+  }
+
+  /** Keeps both ends, because a key can be a statement that ends with its values. */
+  private static String cut(String text) {
+    int head = MAX_CODE_POINTS / 3;
+    int tail = MAX_CODE_POINTS - head - 1;
+    return text.codePointCount(0, text.length()) <= MAX_CODE_POINTS
+        ? text
+        : text.substring(0, text.offsetByCodePoints(0, head))
+            + "…"
+            + text.substring(text.offsetByCodePoints(text.length(), -tail));
+  }
+
+  private static String count(long count) {
+    return "%,d".formatted(count);
+  }
+
+  private static String part(long part, long whole) {
+    return "%,d (%.1f %%)".formatted(part, CqlSummary.percent(part, whole));
+  }
+
+  private Map<String, Object> json() {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("verdict", summary.verdict().name().toLowerCase(Locale.ROOT));
+    json.put("explanation", String.join(" ", summary.explanation()));
+    json.put("reads", summary.reads());
+    json.put("measured_reads", summary.measuredReads());
+    json.put("shareable", summary.shareable());
+    json.put("joined", summary.joined());
+    json.put("joined_percent", summary.joinedPercent());
+    json.put("queries_spared", summary.spared());
+    json.put("would_spare", summary.wouldSpare());
+    json.put("partitions", summary.hottest(limit));
+    json.put("nodes", summary.nodes().stream().map(CqlReportPrinter::json).toList());
+    json.put("missing", summary.missing().keySet());
+    return json;
+  }
+
+  private static Map<String, Object> json(CqlView node) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("node", node.node());
+    json.put("address", node.address());
+    json.put("share", node.share());
+    json.put("seconds", node.seconds());
+    json.put("reads", node.reads());
+    json.put("shareable", node.shareable());
+    json.put("joined", node.joined());
+    return json;
+  }
+}

@@ -1,0 +1,199 @@
+package dev.weir.node.cli.admin;
+
+import dev.weir.node.admin.CqlView;
+import dev.weir.node.admin.CqlView.Caller;
+import dev.weir.node.admin.CqlView.Partition;
+import dev.weir.node.cli.admin.RegionAdminClient.Reply;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+
+/**
+ * The sum of a region's CQL reads, and what it says about the use of sharing.
+ *
+ * @param nodes the members that answered
+ * @param missing why each other member has not, by name
+ */
+record CqlSummary(List<CqlView> nodes, Map<String, String> missing) {
+
+  /** Fewer reads give no verdict. */
+  private static final int MIN_READS = 1_000;
+
+  private static final int LITTLE_PERCENT = 1;
+  private static final int MUCH_PERCENT = 10;
+
+  /** The conclusion. Scripts rely on the names. */
+  enum Verdict {
+    UNKNOWN,
+    NO_ENDPOINT,
+    NOT_MEASURED,
+    TOO_FEW_READS,
+    NOTHING_SHAREABLE,
+    SAVES_NOTHING,
+    SAVES_LITTLE,
+    SAVES
+  }
+
+  static CqlSummary of(Map<String, Reply<CqlView>> replies) {
+    List<CqlView> nodes = new ArrayList<>();
+    Map<String, String> missing = new TreeMap<>();
+    replies.forEach((node, reply) ->
+        reply.answer().ifPresentOrElse(nodes::add, () -> missing.put(node, reply.problem())));
+    return new CqlSummary(nodes, missing);
+  }
+
+  /** Returns the endpoints' distinct values of {@code cql.share}. */
+  List<String> modes() {
+    return nodes.stream()
+        .filter(node -> node.address().isPresent())
+        .map(CqlView::share)
+        .distinct()
+        .toList();
+  }
+
+  long reads() {
+    return sum(CqlView::reads);
+  }
+
+  /** Leaves out nodes with sharing off, because they cannot tell which reads would join. */
+  long measuredReads() {
+    return sum(node -> node.share().equals(CqlView.OFF) ? 0 : node.reads());
+  }
+
+  long shareable() {
+    return sum(CqlView::shareable);
+  }
+
+  /** Returns the reads that joined or would have joined. */
+  long joined() {
+    return sum(CqlView::joined);
+  }
+
+  double joinedPercent() {
+    return percent(joined(), measuredReads());
+  }
+
+  /** Returns the queries that never reached the database. */
+  long spared() {
+    return joined() - wouldSpare();
+  }
+
+  /** Returns the estimate of the nodes that only measure. */
+  long wouldSpare() {
+    return sum(node -> node.share().equals(CqlView.MEASURE) ? node.joined() : 0);
+  }
+
+  private long sum(ToLongFunction<CqlView> count) {
+    return nodes.stream().mapToLong(count).sum();
+  }
+
+  /** Rounds down to one decimal, so that a printed figure agrees with the verdict. */
+  static double percent(long part, long whole) {
+    long perMille = whole == 0 ? 0 : 1_000 * part / whole;
+    return perMille / 10.0;
+  }
+
+  /** Returns the partitions that are read most over all nodes, hottest first. */
+  List<Partition> hottest(int limit) {
+    return nodes.stream()
+        .flatMap(node -> node.partitions().stream())
+        .collect(Collectors.groupingBy(partition -> List.of(partition.table(), partition.key())))
+        .values()
+        .stream()
+        .map(CqlSummary::merge)
+        .sorted(
+            Comparator.comparingLong(Partition::reads)
+                .reversed()
+                .thenComparing(Partition::table)
+                .thenComparing(Partition::key))
+        .limit(limit)
+        .toList();
+  }
+
+  private static Partition merge(List<Partition> parts) {
+    List<Caller> callers =
+        parts.stream()
+            .flatMap(part -> part.callers().stream())
+            .collect(Collectors.toMap(Caller::name, Caller::reads, Long::sum))
+            .entrySet()
+            .stream()
+            .map(caller -> new Caller(caller.getKey(), caller.getValue()))
+            .sorted(Comparator.comparingLong(Caller::reads).reversed().thenComparing(Caller::name))
+            .toList();
+    return new Partition(
+        parts.getFirst().table(),
+        parts.getFirst().key(),
+        parts.stream().mapToLong(Partition::reads).sum(),
+        parts.stream().mapToLong(Partition::joined).sum(),
+        callers);
+  }
+
+  Verdict verdict() {
+    if (modes().isEmpty()) {
+      return nodes.isEmpty() || !missing.isEmpty() ? Verdict.UNKNOWN : Verdict.NO_ENDPOINT;
+    }
+    if (modes().equals(List.of(CqlView.OFF))) {
+      return Verdict.NOT_MEASURED;
+    }
+    if (measuredReads() < MIN_READS) {
+      return Verdict.TOO_FEW_READS;
+    }
+    if (shareable() == 0) {
+      return Verdict.NOTHING_SHAREABLE;
+    }
+    if (joinedPercent() < LITTLE_PERCENT) {
+      return Verdict.SAVES_NOTHING;
+    }
+    return joinedPercent() < MUCH_PERCENT ? Verdict.SAVES_LITTLE : Verdict.SAVES;
+  }
+
+  /** Returns the verdict in words, followed by any advice. */
+  List<String> explanation() {
+    boolean estimated = modes().contains(CqlView.MEASURE);
+    String saves = estimated ? "would save" : "saves";
+    String saving =
+        "%s%.1f %% of the read queries".formatted(estimated ? "about " : "", joinedPercent());
+    return switch (verdict()) {
+      case UNKNOWN -> List.of("No verdict: no node with a CQL endpoint answered.");
+      case NO_ENDPOINT ->
+          List.of(
+              "No node of this region has a CQL endpoint.",
+              "Set cql.listen, restart the nodes, and point your driver at them.");
+      case NOT_MEASURED ->
+          List.of(
+              "No verdict: cql.share is off.",
+              "Set it to measure to see what Weir would save; every read still gets its own"
+                  + " query.");
+      case TOO_FEW_READS ->
+          List.of(
+              "No verdict yet: it needs %,d measured reads, and has %,d."
+                  .formatted(MIN_READS, measuredReads()),
+              "Point your driver at the endpoints and run your usual load.");
+      case NOTHING_SHAREABLE ->
+          List.of(
+              "Weir %s nothing on this load: none of its reads may share a query.".formatted(saves),
+              "Check cql.tables. SERIAL reads, traced reads and reads that call now() never"
+                  + " share.");
+      case SAVES_NOTHING ->
+          List.of(
+              "Weir %s %s on this load: too few identical reads overlap."
+                  .formatted(saves, joined() == 0 ? "nothing" : "almost nothing"),
+              "If this included your peak and no partition stands out, you do not need the"
+                  + " endpoint.");
+      case SAVES_LITTLE ->
+          List.of(
+              "Weir %s little on this load: %s.".formatted(saves, saving),
+              "The extra hop pays only if the hottest partitions slow your database down.");
+      case SAVES -> {
+        String verdict = "Weir %s %s on this load.".formatted(saves, saving);
+        yield estimated
+            ? List.of(verdict, "Set cql.share to on at every node to save them.")
+            : List.of(verdict);
+      }
+    };
+  }
+}

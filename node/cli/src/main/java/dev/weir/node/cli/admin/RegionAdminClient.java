@@ -1,0 +1,299 @@
+package dev.weir.node.cli.admin;
+
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.WeirException;
+import dev.weir.node.admin.CopyPlanView;
+import dev.weir.node.admin.CopyView;
+import dev.weir.node.admin.CqlView;
+import dev.weir.node.admin.HotChannel;
+import dev.weir.node.admin.MemberView;
+import dev.weir.node.admin.NodeView;
+import dev.weir.node.admin.OrderResultView;
+import dev.weir.node.admin.RangesView;
+import dev.weir.node.admin.RegionsView;
+import dev.weir.node.admin.StorageView;
+import dev.weir.node.operations.advice.AdviceReport;
+import dev.weir.topology.NodeAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * A client for the admin ports of a whole region. The first contact that answers lists the members,
+ * which are then queried directly. Methods block.
+ */
+final class RegionAdminClient implements AutoCloseable {
+
+  /** Short, so that one hanging member delays the report little. */
+  private static final Duration MEMBER_TIMEOUT = Duration.ofSeconds(2);
+
+  /** A plan connects to both databases and reads a sample, and the first one creates tables. */
+  private static final Duration COPY_TIMEOUT = Duration.ofMinutes(1);
+
+  private static final Set<ErrorCode> FINAL_REFUSALS =
+      Set.of(
+          ErrorCode.COPY_REFUSED,
+          ErrorCode.EVACUATION_REFUSED,
+          ErrorCode.FORMAT_CHANGE_STOPPED,
+          ErrorCode.INVALID_ARGUMENT);
+
+  private final AdminClient client;
+  private final List<NodeAddress> contacts;
+
+  /**
+   * A member's answer, or the reason why there is none.
+   *
+   * @param answer empty if the request failed
+   * @param problem empty if there is an answer
+   */
+  record Reply<T>(Optional<T> answer, String problem) {}
+
+  RegionAdminClient(AdminClient client, List<NodeAddress> contacts) {
+    this.client = client;
+    this.contacts = contacts;
+  }
+
+  NodeView status() {
+    return getFromAny("/status", NodeView.class);
+  }
+
+  /**
+   * Returns one node's view of all regions.
+   *
+   * @throws WeirException {@code UNKNOWN_OPERATION} if that node is of an older version
+   */
+  RegionsView regions() {
+    return getFromAny("/regions", RegionsView.class);
+  }
+
+  /**
+   * Returns one node's advice for the whole deployment.
+   *
+   * @throws WeirException {@code UNKNOWN_OPERATION} if that node is of an older version
+   */
+  AdviceReport advice() {
+    return getFromAny("/advice", AdviceReport.class);
+  }
+
+  /** Posts a region override to the first contact that answers. */
+  OrderResultView override(String path) {
+    return firstThatAnswers(contact -> client.post(contact, path, OrderResultView.class));
+  }
+
+  /** Returns the keyspace's storage format, from the first contact that answers. */
+  StorageView storage() {
+    return withStorage(contact -> client.get(contact, "/storage", StorageView.class));
+  }
+
+  /**
+   * A change of the storage format on one node.
+   *
+   * @param progress asks that node again
+   */
+  record StorageChange(StorageView started, Supplier<StorageView> progress) {}
+
+  /** Starts a change of the storage format at the first contact that answers. */
+  StorageChange changeStorage(String path) {
+    return withStorage(contact ->
+        new StorageChange(
+            client.post(contact, path, StorageView.class),
+            () -> client.get(contact, "/storage", StorageView.class)));
+  }
+
+  private <T> T withStorage(Function<NodeAddress, T> request) {
+    return needingVersion("has only storage format 1", request);
+  }
+
+  /** Returns the region's latest copy, from the first contact that answers. */
+  CopyView copy() {
+    return withCopy(contact -> client.get(contact, "/copy", CopyView.class));
+  }
+
+  /** Sends a copy's description, in JSON, to the first contact that answers. */
+  CopyPlanView planCopy(byte[] spec) {
+    return withCopy(
+        contact -> client.post(contact, "/copy/plan", spec, CopyPlanView.class, COPY_TIMEOUT));
+  }
+
+  /** Posts a change of the copy to the first contact that answers. */
+  CopyView changeCopy(String path) {
+    return withCopy(
+        contact -> client.post(contact, path, new byte[0], CopyView.class, COPY_TIMEOUT));
+  }
+
+  private <T> T withCopy(Function<NodeAddress, T> request) {
+    return needingVersion("cannot copy tables", request);
+  }
+
+  private <T> T needingVersion(String lack, Function<NodeAddress, T> request) {
+    return firstThatAnswers(contact -> {
+      try {
+        return request.apply(contact);
+      } catch (WeirException e) {
+        throw e.code() == ErrorCode.UNKNOWN_OPERATION
+            ? new WeirException(
+                ErrorCode.UNKNOWN_OPERATION,
+                "the node at %s runs an older version, which %s".formatted(contact, lack),
+                e)
+            : e;
+      }
+    });
+  }
+
+  /**
+   * Returns one node's range table.
+   *
+   * @throws WeirException {@code UNAVAILABLE} if it has no table yet
+   */
+  RangesView ranges() {
+    RangesView ranges = getFromAny("/ranges", RangesView.class);
+    if (ranges.epoch().isEmpty() || ranges.owners().isEmpty()) {
+      throw new WeirException(
+          ErrorCode.UNAVAILABLE, "the region has no range table yet; see weir status");
+    }
+    return ranges;
+  }
+
+  private <T> T getFromAny(String path, Class<T> type) {
+    return firstThatAnswers(contact -> client.get(contact, path, type));
+  }
+
+  /** Tries the contacts in order. A refusal that every node would repeat is thrown at once. */
+  private <T> T firstThatAnswers(Function<NodeAddress, T> request) {
+    List<WeirException> failures = new ArrayList<>();
+    for (NodeAddress contact : contacts) {
+      try {
+        return request.apply(contact);
+      } catch (WeirException e) {
+        if (FINAL_REFUSALS.contains(e.code())) {
+          throw e;
+        }
+        failures.add(e);
+      }
+    }
+    WeirException first = failures.getFirst();
+    if (failures.size() == 1) {
+      throw first;
+    }
+    throw new WeirException(
+        first.code(),
+        String.join(
+            "; ", failures.stream().map(each -> String.valueOf(each.getMessage())).toList()),
+        first);
+  }
+
+  /** Returns each member's own status by name, reusing {@code seen} for its sender. */
+  Map<String, Reply<NodeView>> statuses(NodeView seen) {
+    return each(
+        seen.members(), member -> member.node().equals(seen.node()) ? seen : statusOf(member));
+  }
+
+  /** Returns each member's most read channels, by member name. */
+  Map<String, Reply<List<HotChannel>>> tops(List<MemberView> members, int limit) {
+    String path = "/top?limit=" + limit;
+    return each(
+        members,
+        member -> List.of(client.get(address(member), path, HotChannel[].class, MEMBER_TIMEOUT)));
+  }
+
+  /** Returns the reads of each member's CQL endpoint, by member name. */
+  Map<String, Reply<CqlView>> cqlReads(List<MemberView> members) {
+    return each(members, this::cqlReadsOf);
+  }
+
+  private CqlView cqlReadsOf(MemberView member) {
+    try {
+      CqlView view = client.get(address(member), "/cql", CqlView.class, MEMBER_TIMEOUT);
+      requireAnswerFrom(member, view.node());
+      return view;
+    } catch (WeirException e) {
+      throw e.code() == ErrorCode.UNKNOWN_OPERATION
+          ? new WeirException(e.code(), "it runs an older version without /cql; upgrade it", e)
+          : e;
+    }
+  }
+
+  /**
+   * Fetches a member's own status.
+   *
+   * @throws WeirException {@code NOT_CONNECTED}, also if another node answers. That happens when a
+   *     member on another machine advertises a loopback address.
+   */
+  NodeView statusOf(MemberView member) {
+    NodeView view = client.get(address(member), "/status", NodeView.class, MEMBER_TIMEOUT);
+    requireAnswerFrom(member, view.node());
+    return view;
+  }
+
+  private static void requireAnswerFrom(MemberView member, String answering) {
+    if (!answering.equals(member.node())) {
+      throw new WeirException(
+          ErrorCode.NOT_CONNECTED,
+          "%s advertises the admin address %s, but %s answers there; set admin.listen on %1$s"
+              .formatted(member.node(), member.admin(), answering));
+    }
+  }
+
+  /** Drains a member or undoes that, after checking that its address leads to it. */
+  NodeView drain(MemberView member, boolean away) {
+    statusOf(member);
+    return client.post(address(member), away ? "/drain" : "/drain?undo", NodeView.class);
+  }
+
+  /** Checks a node name that the user gave. */
+  static void requireMember(String node, List<String> members) {
+    if (!members.contains(node)) {
+      throw WeirException.invalid(
+          "no node '%s' in this region; it has: %s".formatted(node, String.join(", ", members)));
+    }
+  }
+
+  private static NodeAddress address(MemberView member) {
+    try {
+      return NodeAddress.parse(member.admin());
+    } catch (IllegalArgumentException e) {
+      throw new WeirException(
+          ErrorCode.NOT_CONNECTED,
+          "%s advertises the invalid admin address %s: %s"
+              .formatted(member.node(), member.admin(), e.getMessage()),
+          e);
+    }
+  }
+
+  /** Queries all members in parallel. */
+  private static <T> Map<String, Reply<T>> each(
+      List<MemberView> members, Function<MemberView, T> request) {
+    Map<String, Reply<T>> replies = new LinkedHashMap<>();
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      Map<String, CompletableFuture<Reply<T>>> asked = new LinkedHashMap<>();
+      for (MemberView member : members) {
+        asked.put(
+            member.node(), CompletableFuture.supplyAsync(() -> reply(member, request), threads));
+      }
+      asked.forEach((node, reply) -> replies.put(node, reply.join()));
+    }
+    return replies;
+  }
+
+  private static <T> Reply<T> reply(MemberView member, Function<MemberView, T> request) {
+    try {
+      return new Reply<>(Optional.of(request.apply(member)), "");
+    } catch (WeirException e) {
+      return new Reply<>(Optional.empty(), String.valueOf(e.getMessage()));
+    }
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}

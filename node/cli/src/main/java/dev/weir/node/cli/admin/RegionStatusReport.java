@@ -1,0 +1,265 @@
+package dev.weir.node.cli.admin;
+
+import dev.weir.node.admin.EpochView;
+import dev.weir.node.admin.MemberView;
+import dev.weir.node.admin.NodeView;
+import dev.weir.node.admin.ReadinessCheck;
+import dev.weir.node.admin.RegionView;
+import dev.weir.node.cli.admin.RegionAdminClient.Reply;
+import dev.weir.node.cli.command.ExitStatus;
+import dev.weir.node.cli.command.Output;
+import dev.weir.node.cli.command.TextTable;
+import dev.weir.node.cli.command.WatchOption;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * The output of {@code weir status}: one node's view of its region, and each member's own status.
+ */
+final class RegionStatusReport implements WatchOption.Snapshot {
+
+  private static final String READY = "ready";
+  private static final String GONE = "gone";
+
+  private final NodeView seen;
+  private final Map<String, Reply<NodeView>> replies;
+  private final List<RegionView> remoteRegions;
+
+  /**
+   * Creates the report.
+   *
+   * @param seen the view of the contacted node
+   * @param replies each member's own status, by name
+   * @param remoteRegions the contacted node's view of the remote regions
+   */
+  RegionStatusReport(
+      NodeView seen, Map<String, Reply<NodeView>> replies, List<RegionView> remoteRegions) {
+    this.seen = seen;
+    this.replies = replies;
+    this.remoteRegions = List.copyOf(remoteRegions);
+  }
+
+  /** Returns the word for the STATE column. */
+  static String state(MemberView member) {
+    if (!member.present()) {
+      return GONE;
+    }
+    return switch (member.phase()) {
+      case MemberView.SERVING -> "up";
+      case MemberView.DRAINING -> "DRAINING";
+      case "restarting" -> "RESTARTING";
+      default -> "?";
+    };
+  }
+
+  /** Whether every present member is ready, has a healthy database and is not degraded. */
+  boolean isHealthy() {
+    return seen.ready()
+        && !seen.degraded()
+        && replies.values().stream().noneMatch(reply -> answer(reply, NodeView::degraded))
+        && seen.members().stream()
+            .filter(MemberView::present)
+            .allMatch(member -> health(member).equals(READY));
+  }
+
+  private static boolean answer(Reply<NodeView> reply, Predicate<NodeView> property) {
+    return reply.answer().filter(property).isPresent();
+  }
+
+  private Optional<NodeView> view(MemberView member) {
+    Reply<NodeView> reply = replies.get(member.node());
+    return reply == null ? Optional.empty() : reply.answer();
+  }
+
+  private String health(MemberView member) {
+    return view(member)
+        .map(RegionStatusReport::health)
+        .orElse(member.present() ? "unreachable" : "-");
+  }
+
+  private static String health(NodeView view) {
+    if (view.degraded()) {
+      return "DEGRADED";
+    }
+    if (view.ready() && StatusSummary.hasDatabaseProblem(view)) {
+      return "DATABASE NOT WELL";
+    }
+    return view.ready()
+        ? READY
+        : "not ready: "
+            + view.checks().stream()
+                .filter(check -> !check.ok())
+                .map(ReadinessCheck::name)
+                .collect(Collectors.joining(", "));
+  }
+
+  /** Prefers the member's own view. */
+  private boolean isCoordinator(MemberView member) {
+    return view(member)
+        .flatMap(view ->
+            view.members().stream().filter(each -> each.node().equals(view.node())).findFirst())
+        .orElse(member)
+        .coordinator();
+  }
+
+  private List<String> warnings() {
+    List<String> warnings = new ArrayList<>();
+    Map<String, NodeView> views = new LinkedHashMap<>(Map.of(seen.node(), seen));
+    replies.forEach((node, reply) -> reply.answer().ifPresent(view -> views.put(node, view)));
+    views.forEach((node, view) -> {
+      if (view.degraded()) {
+        warnings.add(
+            "DEGRADED: %s is cut off from most of its region and uses its last range table"
+                .formatted(node));
+      }
+    });
+    for (MemberView member : seen.members()) {
+      Reply<NodeView> reply = replies.get(member.node());
+      if (member.present() && reply != null && reply.answer().isEmpty()) {
+        warnings.add("%s is unreachable: %s".formatted(member.node(), reply.problem()));
+      }
+    }
+    disagreement(views, RegionStatusReport::epoch)
+        .ifPresent(parts ->
+            warnings.add(
+                "members disagree on the epoch (%s); if this persists, the region is split"
+                    .formatted(parts)));
+    disagreement(views, RegionStatusReport::presentMembers)
+        .ifPresent(
+            parts -> warnings.add("members disagree on the membership (%s)".formatted(parts)));
+    return warnings;
+  }
+
+  /** Lists the nodes by their value of a property; empty if all agree. */
+  private static Optional<String> disagreement(
+      Map<String, NodeView> views, Function<NodeView, String> property) {
+    Map<String, List<String>> nodesByValue = new TreeMap<>();
+    views.forEach((node, view) ->
+        nodesByValue.computeIfAbsent(property.apply(view), _ -> new ArrayList<>()).add(node));
+    return nodesByValue.size() < 2
+        ? Optional.empty()
+        : Optional.of(
+            nodesByValue.entrySet().stream()
+                .map(each ->
+                    "%s: %s".formatted(String.join(" and ", each.getValue()), each.getKey()))
+                .collect(Collectors.joining("; ")));
+  }
+
+  private static String presentMembers(NodeView view) {
+    return view.members().stream()
+        .filter(MemberView::present)
+        .map(MemberView::node)
+        .collect(Collectors.joining(" "));
+  }
+
+  private static String epoch(NodeView view) {
+    return view.epoch().map(EpochView::toString).orElse("none");
+  }
+
+  @Override
+  public int show(Output output) {
+    if (output.isJson()) {
+      output.json(json());
+    } else {
+      print(output);
+    }
+    return isHealthy() ? ExitStatus.OK : ExitStatus.FAILED;
+  }
+
+  private StatusSummary summary() {
+    return new StatusSummary(
+        seen.members().stream()
+            .filter(MemberView::present)
+            .flatMap(member -> view(member).stream())
+            .toList());
+  }
+
+  private void print(Output output) {
+    long present = seen.members().stream().filter(MemberView::present).count();
+    long healthy =
+        seen.members().stream()
+            .filter(member -> member.present() && health(member).equals(READY))
+            .count();
+    String head =
+        "region %s: %s, %d of %d members healthy"
+            .formatted(
+                seen.region(),
+                seen.epoch()
+                    .map(epoch -> "epoch %s, %d ranges".formatted(epoch, seen.ranges()))
+                    .orElse("no range table yet"),
+                healthy,
+                present);
+    output.line(isHealthy() ? output.style().green(head) : output.style().red(head));
+    summary().print(output);
+    TextTable table =
+        TextTable.of("NODE", "ADDRESS", "STATE", "HEALTH", "OWNED", "STANDBY", "WEIGHT", "ROLE");
+    for (MemberView member : seen.members()) {
+      table.row(
+          member.node(),
+          member.address(),
+          state(member),
+          health(member),
+          member.owned(),
+          member.standby(),
+          member.weight(),
+          isCoordinator(member) ? "coordinator" : "");
+    }
+    table.print(output);
+    if (!remoteRegions.isEmpty()) {
+      output.line("");
+      RegionFormatter.printRemoteRegions(output, remoteRegions);
+    }
+    for (String warning : warnings()) {
+      output.line(output.style().bold(output.style().red(warning)));
+    }
+  }
+
+  private Map<String, Object> json() {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("region", seen.region());
+    json.put("seen_by", seen.node());
+    json.put("healthy", isHealthy());
+    summary().addTo(json);
+    seen.epoch().ifPresent(epoch -> json.put("epoch", epoch));
+    json.put("ranges", seen.ranges());
+    json.put("members", seen.members().stream().map(this::json).toList());
+    json.put("regions", remoteRegions.stream().map(RegionFormatter::json).toList());
+    json.put("warnings", warnings());
+    return json;
+  }
+
+  private Map<String, Object> json(MemberView member) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("node", member.node());
+    json.put("address", member.address());
+    json.put("admin", member.admin());
+    json.put("state", state(member));
+    json.put("health", health(member));
+    json.put("present", member.present());
+    view(member)
+        .ifPresent(view -> {
+          json.put("ready", view.ready());
+          json.put("degraded", view.degraded());
+          json.put("checks", view.checks());
+          view.database().ifPresent(database -> json.put("database", database));
+          view.traffic()
+              .ifPresent(traffic -> {
+                json.put("p99_us", traffic.p99Micros());
+                json.put("errors", traffic.errorCount());
+              });
+          view.epoch().ifPresent(epoch -> json.put("epoch", epoch));
+        });
+    json.put("owned", member.owned());
+    json.put("standby", member.standby());
+    json.put("weight", member.weight());
+    json.put("coordinator", isCoordinator(member));
+    return json;
+  }
+}

@@ -1,0 +1,68 @@
+package dev.weir.node.cli.admin;
+
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.WeirException;
+import dev.weir.node.admin.NodeView;
+import dev.weir.node.admin.RegionView;
+import dev.weir.node.cli.command.CliCommand;
+import dev.weir.node.cli.command.CommandContext;
+import dev.weir.node.cli.command.WatchOption;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Shows a region's health. */
+@Command(
+    name = "status",
+    header = "Shows a region's members, their ranges and their health.",
+    description = {
+      "The first lines show the local database's health. They also show the request rate, the"
+          + " worst member's p99 and the errors of the last 10 s.",
+      "",
+      "One node lists the members, and each member reports its own HEALTH at its admin port."
+          + " STATE is up, DRAINING, RESTARTING or gone.",
+      "",
+      "With a bridge, a table of the remote regions follows. CLOCK OFFSET is how far a region's"
+          + " clock is ahead.",
+    },
+    exitCodeList = {
+      " 0:every member is ready",
+      " 1:a member is not ready, unreachable, cut off from its region, or without its database",
+      " 2:invalid command line",
+      "69:no node answered",
+    },
+    footer = {
+      "  weir status",
+      "  weir status --watch --admin eu-1:7480,eu-2:7480",
+      "  weir status -o json | jq '.members[] | select(.degraded)'",
+    })
+public final class StatusCommand implements CliCommand {
+
+  @Mixin private AdminOptions adminOptions = new AdminOptions();
+
+  @Mixin private WatchOption watchOption = new WatchOption();
+
+  /** Returns an empty list if the node is too old to know the route. */
+  private static List<RegionView> remoteRegions(RegionAdminClient region) {
+    try {
+      return region.regions().others();
+    } catch (WeirException e) {
+      if (e.code() == ErrorCode.UNKNOWN_OPERATION) {
+        return List.of();
+      }
+      throw e;
+    }
+  }
+
+  @Override
+  public int run(CommandContext context) throws InterruptedException {
+    try (RegionAdminClient region = adminOptions.open(context)) {
+      return watchOption.run(
+          context,
+          () -> {
+            NodeView seen = region.status();
+            return new RegionStatusReport(seen, region.statuses(seen), remoteRegions(region));
+          });
+    }
+  }
+}

@@ -1,0 +1,117 @@
+package dev.weir.node.cli.admin;
+
+import dev.weir.node.admin.NodeView;
+import dev.weir.node.admin.TrafficView;
+import dev.weir.node.cli.command.AnsiStyle;
+import dev.weir.node.cli.command.Output;
+import dev.weir.node.foundation.metrics.LatencyBuckets;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * The first lines of {@code weir status}: the local database, latency and errors. A line is omitted
+ * if no member has figures for it.
+ *
+ * @param members the members that answered
+ */
+record StatusSummary(List<NodeView> members) {
+
+  static boolean hasDatabaseProblem(NodeView member) {
+    return member.database().filter(database -> !database.well()).isPresent();
+  }
+
+  void print(Output output) {
+    AnsiStyle style = output.style();
+    if (knowsDatabase()) {
+      output.line(
+          problems().isEmpty() ? "database  well" : style.red("database  NOT WELL: " + problems()));
+    }
+    if (traffic().isEmpty()) {
+      return;
+    }
+    long requests = traffic().stream().mapToLong(TrafficView::requests).sum();
+    long errors = traffic().stream().mapToLong(TrafficView::errorCount).sum();
+    output.line(
+        requests == 0
+            ? "requests  none in the last 10 s"
+            : String.format(
+                Locale.ROOT,
+                "requests  %,.1f/s in the last 10 s, p99 %s at %s",
+                perSecond(),
+                latency(p99Micros(slowest())),
+                slowest().node()));
+    output.line(
+        errors == 0
+            ? "errors    none"
+            : style.red(
+                String.format(
+                    Locale.ROOT,
+                    "errors    %.2f %%: %s",
+                    100.0 * errors / requests,
+                    errorsByCode())));
+  }
+
+  void addTo(Map<String, Object> json) {
+    if (knowsDatabase()) {
+      json.put("database_well", problems().isEmpty());
+    }
+    if (!traffic().isEmpty()) {
+      json.put("requests_per_second", Math.round(perSecond()));
+      json.put("p99_us", p99Micros(slowest()));
+      json.put("errors", traffic().stream().mapToLong(TrafficView::errorCount).sum());
+    }
+  }
+
+  private boolean knowsDatabase() {
+    return members.stream().anyMatch(member -> member.database().isPresent());
+  }
+
+  private String problems() {
+    return members.stream()
+        .filter(StatusSummary::hasDatabaseProblem)
+        .map(member -> member.database().orElseThrow().detail())
+        .distinct()
+        .collect(Collectors.joining("; "));
+  }
+
+  private List<TrafficView> traffic() {
+    return members.stream().flatMap(member -> member.traffic().stream()).toList();
+  }
+
+  private double perSecond() {
+    return traffic().stream().mapToDouble(TrafficView::perSecond).sum();
+  }
+
+  /** Percentiles of several nodes cannot be merged, so the worst stands for the region. */
+  private NodeView slowest() {
+    return Collections.max(members, Comparator.comparingLong(StatusSummary::p99Micros));
+  }
+
+  /** Within the first bucket, the figure is only an interpolation. */
+  private static String latency(long micros) {
+    long firstMillis = LatencyBuckets.LIMITS.getFirst().toMillis();
+    return micros < firstMillis * 1_000
+        ? "below " + firstMillis + " ms"
+        : String.format(Locale.ROOT, "%,.1f ms", micros / 1_000.0);
+  }
+
+  private static long p99Micros(NodeView member) {
+    return member.traffic().map(TrafficView::p99Micros).orElse(0L);
+  }
+
+  private String errorsByCode() {
+    Map<String, Long> counts = new TreeMap<>();
+    traffic()
+        .forEach(each ->
+            each.errors().forEach(some -> counts.merge(some.code(), some.count(), Long::sum)));
+    return counts.entrySet().stream()
+        .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+        .map(each -> each.getValue() + " " + each.getKey())
+        .collect(Collectors.joining(", "));
+  }
+}

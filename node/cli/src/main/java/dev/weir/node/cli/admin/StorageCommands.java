@@ -1,0 +1,215 @@
+package dev.weir.node.cli.admin;
+
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.WeirException;
+import dev.weir.node.admin.StorageView;
+import dev.weir.node.admin.StorageView.Change;
+import dev.weir.node.cli.command.CliCommand;
+import dev.weir.node.cli.command.CommandContext;
+import dev.weir.node.cli.command.CommandGroup;
+import dev.weir.node.cli.command.ExitStatus;
+import dev.weir.node.cli.command.Output;
+import dev.weir.node.cli.command.ProgressLine;
+import dev.weir.node.store.format.FormatStage;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code weir storage}: shows and changes the keyspace's storage format. */
+@Command(
+    name = "storage",
+    header = "Shows and changes the storage format of the keyspace.",
+    description =
+        "Format 1 stores ten days of a channel in each partition. Format 2 fits the partitions to"
+            + " the channel's rate, and older nodes cannot use it. One command changes all regions"
+            + " while they serve.",
+    subcommands = {
+      StorageCommands.StorageStatusCommand.class,
+      StorageCommands.UpgradeCommand.class,
+      StorageCommands.DowngradeCommand.class
+    },
+    footer = {"  weir storage status", "  weir storage upgrade", "  weir storage downgrade"})
+public final class StorageCommands extends CommandGroup {
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+  /** A copy can take hours, so a few failed polls do not end the command. */
+  private static final int MAX_FAILED_POLLS = 10;
+
+  private static final String RUNS_ON_NODE =
+      "The change runs on the node and continues after Ctrl-C. If it stops, the nodes keep"
+          + " serving; repeat the command.";
+
+  /** Shows the format, and what stands in the way of a change. */
+  @Command(
+      name = "status",
+      header = "Shows the storage format, and whether it can be changed.",
+      footer = {"  weir storage status", "  weir storage status -o json | jq .format"})
+  static final class StorageStatusCommand implements CliCommand {
+
+    @Mixin private AdminOptions adminOptions = new AdminOptions();
+
+    @Override
+    public int run(CommandContext context) {
+      try (RegionAdminClient admin = adminOptions.open(context)) {
+        StorageView view = admin.storage();
+        print(context.output(), view);
+        printNextStep(context.output(), view, adminOptions);
+      }
+      return ExitStatus.OK;
+    }
+  }
+
+  /** Switches to format 2. */
+  @Command(
+      name = "upgrade",
+      header = "Switches the keyspace to storage format 2.",
+      description = {
+        "Takes about 15 s and copies nothing: stored messages stay where they are. Refused while"
+            + " an older node runs, a region is unreachable or an import runs. Afterwards, older"
+            + " nodes cannot start.",
+        "",
+        RUNS_ON_NODE
+      },
+      footer = {"  weir storage upgrade", "  weir storage upgrade --admin eu-1:7480"})
+  static final class UpgradeCommand implements CliCommand {
+
+    @Mixin private AdminOptions adminOptions = new AdminOptions();
+
+    @Option(
+        names = "--force",
+        description =
+            "Skip the search for older nodes. Messages that an older node writes after the"
+                + " upgrade are invisible to the others.")
+    private boolean force;
+
+    @Override
+    public int run(CommandContext context) {
+      return change(context, adminOptions, force ? "/storage/upgrade?force" : "/storage/upgrade");
+    }
+  }
+
+  /** Returns to format 1. */
+  @Command(
+      name = "downgrade",
+      header = "Returns the keyspace to storage format 1, so that older nodes can start.",
+      description = {
+        "Copies every message written since the upgrade, and then empties the tables of format 2."
+            + " The nodes store each write twice until the copy ends. Refused while a region is"
+            + " unreachable or an import runs.",
+        "",
+        RUNS_ON_NODE
+      },
+      footer = "  weir storage downgrade")
+  static final class DowngradeCommand implements CliCommand {
+
+    @Mixin private AdminOptions adminOptions = new AdminOptions();
+
+    @Override
+    public int run(CommandContext context) {
+      return change(context, adminOptions, "/storage/downgrade");
+    }
+  }
+
+  private static int change(CommandContext context, AdminOptions adminOptions, String path) {
+    try (RegionAdminClient admin = adminOptions.open(context)) {
+      StorageView view = follow(context.output(), admin.changeStorage(path));
+      Change change =
+          view.change().orElseThrow(() -> stopped("%s has restarted".formatted(view.node())));
+      if (!change.state().equals(Change.DONE)) {
+        throw stopped(change.detail());
+      }
+      print(context.output(), view);
+    }
+    return ExitStatus.OK;
+  }
+
+  /** Polls the node until its change has ended. */
+  private static StorageView follow(Output output, RegionAdminClient.StorageChange change) {
+    StorageView view = change.started();
+    ProgressLine line = new ProgressLine(output);
+    int failures = 0;
+    while (view.change().filter(Change::runs).isPresent()) {
+      line.show("%s: %s".formatted(view.node(), view.change().orElseThrow().detail()));
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      try {
+        view = change.progress().get();
+        failures = 0;
+      } catch (WeirException e) {
+        if (++failures == MAX_FAILED_POLLS) {
+          line.end();
+          throw stopped("%s stopped answering: %s".formatted(view.node(), e.getMessage()));
+        }
+      }
+    }
+    if (change.started().change().filter(Change::runs).isPresent()) {
+      line.end();
+    }
+    return view;
+  }
+
+  private static WeirException stopped(String reason) {
+    return new WeirException(ErrorCode.FORMAT_CHANGE_STOPPED, reason);
+  }
+
+  private static void print(Output output, StorageView view) {
+    if (output.isJson()) {
+      Map<String, Object> json = new LinkedHashMap<>();
+      json.put("node", view.node());
+      json.put("keyspace", view.keyspace());
+      json.put("format", view.format());
+      json.put("stage", view.stage());
+      view.from().ifPresent(from -> json.put("from", from));
+      json.put("older_nodes_can_start", view.olderNodesCanStart());
+      json.put("obstacles", view.obstacles());
+      view.change().ifPresent(change -> json.put("change", change));
+      output.json(json);
+    }
+    if (isAt(view, FormatStage.TWO)) {
+      output.line(
+          "keyspace %s uses format 2 for messages from %s on"
+              .formatted(view.keyspace(), view.from().orElse("the start")));
+    } else if (isAt(view, FormatStage.ONE)) {
+      output.line("keyspace %s uses format 1".formatted(view.keyspace()));
+    } else {
+      output.line(
+          "keyspace %s is between the formats, at stage %s; the nodes serve all requests"
+              .formatted(view.keyspace(), view.stage()));
+    }
+    output.line(view.olderNodesCanStart() ? "older nodes can start" : "older nodes cannot start");
+  }
+
+  private static void printNextStep(Output output, StorageView view, AdminOptions options) {
+    view.change()
+        .filter(change -> !change.state().equals(Change.DONE))
+        .ifPresent(change ->
+            output.line(
+                "the change to format %d on %s is %s: %s"
+                    .formatted(change.to(), view.node(), change.state(), change.detail())));
+    if (view.change().filter(Change::runs).isPresent()) {
+      return;
+    }
+    String upgrade = options.addedTo("weir storage upgrade");
+    String downgrade = options.addedTo("weir storage downgrade");
+    boolean two = isAt(view, FormatStage.TWO);
+    if (!two && !(isAt(view, FormatStage.ONE) && view.olderNodesCanStart())) {
+      output.line("unless another node is running a change, finish with one of:");
+      output.line("  " + upgrade);
+      output.line("  " + downgrade);
+    } else if (view.obstacles().isEmpty()) {
+      output.line(two ? "to return to format 1: " + downgrade : "ready for format 2: " + upgrade);
+    }
+    if (!view.obstacles().isEmpty()) {
+      output.line((two ? "a downgrade" : "an upgrade") + " has to wait, because");
+      view.obstacles().forEach(obstacle -> output.line("  " + obstacle));
+    }
+  }
+
+  private static boolean isAt(StorageView view, FormatStage stage) {
+    return view.stage().equals(stage.label());
+  }
+}

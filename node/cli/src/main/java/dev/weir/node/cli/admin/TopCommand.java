@@ -1,0 +1,155 @@
+package dev.weir.node.cli.admin;
+
+import dev.weir.messages.WeirException;
+import dev.weir.node.admin.AdminServer;
+import dev.weir.node.admin.HotChannel;
+import dev.weir.node.admin.MemberView;
+import dev.weir.node.cli.admin.RegionAdminClient.Reply;
+import dev.weir.node.cli.command.CliCommand;
+import dev.weir.node.cli.command.CommandContext;
+import dev.weir.node.cli.command.ExitStatus;
+import dev.weir.node.cli.command.Output;
+import dev.weir.node.cli.command.TextTable;
+import dev.weir.node.cli.command.WatchOption;
+import dev.weir.node.cli.messages.ChannelNameCache;
+import dev.weir.topology.ChannelId;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Shows which channels are read most. */
+@Command(
+    name = "top",
+    header = "Shows the channels that are read most.",
+    description = {
+      "Sums the client reads and database reads of the last second over all members. NODES is"
+          + " above 1 while a hot channel is spread. Showing names needs the read role and access"
+          + " to the client ports.",
+    },
+    exitCodeList = {
+      " 0:done",
+      " 1:failed, or the reads of a member are missing",
+      " 2:invalid command line",
+      "69:no node answered",
+    },
+    footer = {"  weir top", "  weir top --watch --limit 10", "  weir top -o json"})
+public final class TopCommand implements CliCommand {
+
+  private static final Comparator<HotChannel> HOTTEST_FIRST =
+      Comparator.comparingLong(HotChannel::readsPerSecond)
+          .thenComparingLong(HotChannel::databaseReadsPerSecond)
+          .reversed()
+          .thenComparing(HotChannel::channel);
+
+  private static final Duration NAMES_TIMEOUT = Duration.ofSeconds(1);
+
+  @Mixin private AdminOptions adminOptions = new AdminOptions();
+
+  @Mixin private WatchOption watchOption = new WatchOption();
+
+  @Option(
+      names = {"-n", "--limit"},
+      paramLabel = "N",
+      description = "Number of channels (default: 20).")
+  private int limit = 20;
+
+  @Override
+  public int run(CommandContext context) throws InterruptedException {
+    if (limit < 1 || limit > AdminServer.MAX_TOP) {
+      throw WeirException.invalid(
+          "--limit %d is out of range: use 1 to %d".formatted(limit, AdminServer.MAX_TOP));
+    }
+    ChannelNameCache cache = new ChannelNameCache();
+    try (RegionAdminClient region = adminOptions.open(context)) {
+      return watchOption.run(
+          context,
+          () -> {
+            List<MemberView> present =
+                region.status().members().stream().filter(MemberView::present).toList();
+            // Fetch full lists: a channel that ranks low on each node may rank high in the sum.
+            Map<String, Reply<List<HotChannel>>> tops = region.tops(present, AdminServer.MAX_TOP);
+            List<HotChannel> hottest =
+                merged(tops).values().stream().sorted(HOTTEST_FIRST).limit(limit).toList();
+            Map<ChannelId, String> names =
+                cache.of(
+                    hottest.stream().map(TopCommand::id).toList(),
+                    () -> adminOptions.connect(context, present, NAMES_TIMEOUT));
+            return output -> show(output, tops, hottest, names);
+          });
+    }
+  }
+
+  private static ChannelId id(HotChannel channel) {
+    return new ChannelId(Long.parseLong(channel.channel()));
+  }
+
+  private static int show(
+      Output output,
+      Map<String, Reply<List<HotChannel>>> tops,
+      List<HotChannel> hottest,
+      Map<ChannelId, String> names) {
+    Map<String, String> missing = new TreeMap<>();
+    tops.forEach((node, reply) -> {
+      if (reply.answer().isEmpty()) {
+        missing.put(node, reply.problem());
+      }
+    });
+    if (output.isJson()) {
+      Map<String, Object> json = new LinkedHashMap<>();
+      json.put("channels", hottest.stream().map(each -> json(each, names)).toList());
+      json.put("missing", missing.keySet());
+      output.json(json);
+    } else {
+      TextTable table =
+          TextTable.of(
+              "CHANNEL", "READS/S", "DATABASE READS/S", "NODES", names.isEmpty() ? "" : "NAME");
+      hottest.forEach(each ->
+          table.row(
+              each.channel(),
+              each.readsPerSecond(),
+              each.databaseReadsPerSecond(),
+              each.nodes(),
+              names.getOrDefault(id(each), "")));
+      table.print(output);
+    }
+    missing.forEach(
+        (node, problem) -> output.note("the reads of %s are missing: %s".formatted(node, problem)));
+    return missing.isEmpty() ? ExitStatus.OK : ExitStatus.FAILED;
+  }
+
+  private static Map<String, HotChannel> merged(Map<String, Reply<List<HotChannel>>> tops) {
+    Map<String, HotChannel> merged = new TreeMap<>();
+    for (Reply<List<HotChannel>> reply : tops.values()) {
+      reply
+          .answer()
+          .ifPresent(
+              top -> top.forEach(each -> merged.merge(each.channel(), each, TopCommand::sum)));
+    }
+    return merged;
+  }
+
+  private static HotChannel sum(HotChannel one, HotChannel other) {
+    return new HotChannel(
+        one.channel(),
+        one.readsPerSecond() + other.readsPerSecond(),
+        one.databaseReadsPerSecond() + other.databaseReadsPerSecond(),
+        Math.max(one.nodes(), other.nodes()));
+  }
+
+  private static Map<String, Object> json(HotChannel channel, Map<ChannelId, String> names) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("channel", channel.channel());
+    Optional.ofNullable(names.get(id(channel))).ifPresent(name -> json.put("name", name));
+    json.put("reads_per_second", channel.readsPerSecond());
+    json.put("database_reads_per_second", channel.databaseReadsPerSecond());
+    json.put("nodes", channel.nodes());
+    return json;
+  }
+}

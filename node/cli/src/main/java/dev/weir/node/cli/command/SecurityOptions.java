@@ -1,0 +1,93 @@
+package dev.weir.node.cli.command;
+
+import dev.weir.client.ClientConfig;
+import dev.weir.client.TokenFile;
+import dev.weir.client.tls.Tls;
+import dev.weir.messages.Payload;
+import dev.weir.messages.WeirException;
+import dev.weir.node.foundation.text.ShellQuoting;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Mixin with the TLS and access token options. Each defaults to an environment variable. */
+public final class SecurityOptions {
+
+  private static final String AUTHORITIES = "WEIR_TLS_CA";
+  private static final String CERTIFICATE = "WEIR_TLS_CERTIFICATE";
+  private static final String KEY = "WEIR_TLS_KEY";
+  private static final String TOKEN = "WEIR_TOKEN_FILE";
+
+  @Option(
+      names = "--tls-ca",
+      paramLabel = "FILE",
+      description =
+          "Use TLS and trust the CA certificates in this PEM file (default: $WEIR_TLS_CA).")
+  private @Nullable Path authorities;
+
+  @Option(
+      names = "--tls-certificate",
+      paramLabel = "FILE",
+      hidden = true,
+      description = "Client certificate in PEM (default: $WEIR_TLS_CERTIFICATE).")
+  private @Nullable Path certificate;
+
+  @Option(
+      names = "--tls-key",
+      paramLabel = "FILE",
+      hidden = true,
+      description = "Private key of the client certificate (default: $WEIR_TLS_KEY).")
+  private @Nullable Path key;
+
+  @Option(
+      names = "--token-file",
+      paramLabel = "FILE",
+      description = "File with an access token (default: $WEIR_TOKEN_FILE).")
+  private @Nullable Path token;
+
+  /** Checks the combination of options and returns the client's settings. Reads no file. */
+  public ClientConfig.Security resolve(CommandContext context) {
+    Optional<Path> trusted = path(context, authorities, AUTHORITIES);
+    Optional<Path> certificateFile = path(context, certificate, CERTIFICATE);
+    Optional<Path> keyFile = path(context, key, KEY);
+    Optional<Path> tokenFile = path(context, token, TOKEN);
+    if (certificateFile.isPresent() != keyFile.isPresent()) {
+      throw WeirException.invalid("--tls-certificate and --tls-key must be given together");
+    }
+    if (trusted.isEmpty() && (certificateFile.isPresent() || tokenFile.isPresent())) {
+      throw WeirException.invalid("credentials are sent only over TLS; add --tls-ca");
+    }
+    Optional<Tls> tls =
+        trusted
+            .map(Tls::trusting)
+            .map(some ->
+                certificateFile.isPresent() && keyFile.isPresent()
+                    ? some.withCertificate(certificateFile.get(), keyFile.get())
+                    : some);
+    Supplier<Payload> credentials =
+        tokenFile
+            .<Supplier<Payload>>map(TokenFile::new)
+            .orElseGet(ClientConfig.Security.NONE::credentials);
+    return new ClientConfig.Security(tls, credentials);
+  }
+
+  private static Optional<Path> path(
+      CommandContext context, @Nullable Path given, String variable) {
+    return Optional.ofNullable(given)
+        .or(() -> Optional.ofNullable(context.environment().get(variable)).map(Path::of));
+  }
+
+  /** Returns the given options for use in a suggested command, each with a leading space. */
+  public String asGiven() {
+    return formatOption("--tls-ca", authorities)
+        + formatOption("--tls-certificate", certificate)
+        + formatOption("--tls-key", key)
+        + formatOption("--token-file", token);
+  }
+
+  private static String formatOption(String option, @Nullable Path value) {
+    return value == null ? "" : " %s %s".formatted(option, ShellQuoting.quoted(value.toString()));
+  }
+}

@@ -1,0 +1,246 @@
+package dev.weir.node.cli.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.weir.node.admin.CqlView;
+import dev.weir.node.admin.CqlView.Caller;
+import dev.weir.node.admin.CqlView.Partition;
+import dev.weir.node.admin.http.HttpAnswer;
+import dev.weir.node.admin.http.HttpListener;
+import dev.weir.node.cli.CommandFixture;
+import dev.weir.node.cli.FakeRegion;
+import dev.weir.node.cli.command.ExitStatus;
+import dev.weir.topology.NodeAddress;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+
+/** Runs {@code weir cql report} against real admin ports. */
+class CqlCommandTest {
+
+  private final CommandFixture fixture = new CommandFixture();
+  private final FakeRegion region = new FakeRegion("eu-1", "eu-2", "eu-3");
+
+  @BeforeEach
+  void start() {
+    fixture.environment.put("WEIR_ADMIN", region.admin("eu-1"));
+  }
+
+  @AfterEach
+  void stop() {
+    region.close();
+  }
+
+  @Test
+  void reads_areSummedByTableKeyAndCaller() {
+    counted(
+        "eu-1",
+        "on",
+        3_000,
+        2_900,
+        1_500,
+        partition("chat.users", "42", 700, new Caller("api", 1_500)),
+        partition("chat.messages", "42", 800, new Caller("api", 700), new Caller("bot", 600)));
+    counted(
+        "eu-2",
+        "on",
+        1_000,
+        1_000,
+        500,
+        partition("chat.messages", "42", 500, new Caller("bot", 700)));
+
+    assertThat(fixture.run("cql", "report")).isZero();
+    assertThat(fixture.out())
+        .isEqualTo(
+            """
+            NODE  ENDPOINT   SHARE  UPTIME  READS  JOINED
+            eu-1  eu-1:9142  on     1m30s   3,000  1,500 (50.0 %)
+            eu-2  eu-2:9142  on     1m30s   1,000  500 (50.0 %)
+            eu-3  none
+
+            TABLE          PARTITION  READS  JOINED          CALLERS
+            chat.messages  42         2,000  1,300 (65.0 %)  bot (1,300), api (700)
+            chat.users     42         1,500  700 (46.6 %)    api (1,500)
+
+            reads           4,000
+            shareable       3,900 (97.5 %)
+            queries spared  2,000 (50.0 %)
+
+            Weir saves 50.0 % of the read queries on this load.
+            """);
+    assertThat(fixture.err()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "off,     10000,     0,    0, not_measured,      cql.share is off",
+    "on,          0,     0,    0, too_few_reads,     Point your driver",
+    "on,        999,   999,  900, too_few_reads,     has 999",
+    "on,       1000,     0,    0, nothing_shareable, Check cql.tables",
+    "on,      10000, 10000,    0, saves_nothing,     Weir saves nothing",
+    "measure, 10000, 10000,   99, saves_nothing,     Weir would save almost nothing",
+    "on,      10000, 10000,  100, saves_little,      little on this load: 1.0 %",
+    "on,      10000, 10000,  999, saves_little,      little on this load: 9.9 %",
+    "on,      10000, 10000, 1000, saves,             Weir saves 10.0 %",
+    "measure, 10000, 10000, 9000, saves,             Weir would save about 90.0 %",
+  })
+  void verdict_followsTheCounts(
+      String share, long reads, long shareable, long joined, String verdict, String words) {
+    counted("eu-1", share, reads, shareable, joined);
+
+    assertThat(fixture.run("cql", "report")).isZero();
+    assertThat(fixture.out()).contains(words);
+    assertThat(json().get("verdict").asString()).isEqualTo(verdict);
+  }
+
+  @Test
+  void mixedModes_keepSparedEstimatedAndUnmeasuredApart() {
+    counted("eu-1", "on", 1_000, 1_000, 600);
+    counted("eu-2", "measure", 1_000, 1_000, 400);
+    counted("eu-3", "off", 98_000, 0, 0);
+
+    assertThat(fixture.run("cql", "report")).isZero();
+    assertThat(fixture.out())
+        .endsWith(
+            """
+            reads           100,000
+            measured        2,000; the others reached nodes with cql.share off
+            shareable       2,000 (100.0 %)
+            queries spared  600 (30.0 %)
+            would spare     400 (20.0 %), estimated by the nodes that measure
+
+            Weir would save about 50.0 % of the read queries on this load.
+            Set cql.share to on at every node to save them.
+            """);
+    assertThat(json().toString())
+        .contains(
+            """
+            "reads":100000,"measured_reads":2000,"shareable":2000,"joined":1000,\
+            "joined_percent":50.0,"queries_spared":600,"would_spare":400\
+            """);
+  }
+
+  @Test
+  void noEndpoint_isClaimedOnlyIfAllMembersAnswer() {
+    assertThat(fixture.run("cql", "report")).isEqualTo(ExitStatus.FAILED);
+    assertThat(fixture.out()).startsWith("No node of this region has").contains("Set cql.listen");
+    assertThat(json().get("verdict").asString()).isEqualTo("no_endpoint");
+
+    region.stop("eu-2");
+    assertThat(json().get("verdict").asString()).isEqualTo("unknown");
+  }
+
+  @Test
+  void unreachableMember_isMissing_unlessItHasLeft() {
+    counted("eu-1", "on", 1_000, 1_000, 600);
+    region.stop("eu-2");
+    region.stop("eu-3");
+    region.change("eu-3", FakeRegion::gone);
+
+    assertThat(fixture.run("cql", "report")).isEqualTo(ExitStatus.FAILED);
+    assertThat(fixture.out()).contains("eu-2  unknown", "Weir saves 60.0 %");
+    assertThat(fixture.err()).startsWith("the reads of eu-2 are missing: cannot connect");
+    assertThat(json().get("missing").toString()).isEqualTo("[\"eu-2\"]");
+  }
+
+  @Test
+  void olderMember_isNamed() throws IOException {
+    try (HttpListener older =
+        HttpListener.open(
+            new NodeAddress("127.0.0.1", 0),
+            Optional.empty(),
+            HttpListener.Limits.DEFAULT,
+            InstantSource.system(),
+            _ -> HttpAnswer.text(404, "try /livez\n"))) {
+      region.change("eu-2", member -> FakeRegion.at(member, "127.0.0.1:" + older.port()));
+
+      assertThat(fixture.run("cql", "report")).isEqualTo(ExitStatus.FAILED);
+      assertThat(fixture.err()).contains("eu-2 are missing: it runs an older version");
+    }
+  }
+
+  /** Members on different machines all advertise the default admin address. */
+  @Test
+  void sharedAdminAddress_isCountedOnce() {
+    counted("eu-1", "on", 1_000, 1_000, 600);
+    region.change("eu-2", member -> FakeRegion.at(member, region.admin("eu-1")));
+
+    assertThat(json().get("reads").asLong()).isEqualTo(1_000);
+    assertThat(fixture.err()).contains("set admin.listen on eu-2");
+  }
+
+  @Test
+  void partitions_areLimited() {
+    Partition[] partitions =
+        IntStream.rangeClosed(1, 30)
+            .mapToObj(i -> partition("a.b", "key " + i, 0, new Caller("api", i)))
+            .toArray(Partition[]::new);
+    counted("eu-1", "on", 1_000, 1_000, 0, partitions);
+
+    assertThat(json().get("partitions")).hasSize(20);
+    assertThat(fixture.run("cql", "report", "-n", "1")).isZero();
+    assertThat(fixture.out()).contains("key 30").doesNotContain("key 29");
+    assertThat(fixture.run("cql", "report", "-n", "0")).isEqualTo(ExitStatus.USAGE);
+    assertThat(fixture.run("cql", "report", "-n", "101")).isEqualTo(ExitStatus.USAGE);
+  }
+
+  @Test
+  void controlCharacters_neverReachTheTerminal() {
+    String text = "%s\u001b[2J\u009b\u202e\r\nforged";
+    counted("eu-1", "on", 1, 1, 0, partition(text, text, 0, new Caller(text, 1)));
+
+    assertThat(fixture.run("cql", "report")).isZero();
+    assertThat(fixture.out()).contains("forged").doesNotContain("\nforged").matches("[ -~\n]*");
+    assertThat(json().at("/partitions/0/callers/0/name").asString()).isEqualTo(text);
+    assertThat(fixture.out()).matches("[ -~]*\n");
+  }
+
+  @Test
+  void longKeysAndCallerLists_areCut_exceptInJson() {
+    String key = "🌊".repeat(59) + "42";
+    Caller[] callers =
+        IntStream.rangeClosed(1, 5).mapToObj(i -> new Caller("c" + i, i)).toArray(Caller[]::new);
+    counted("eu-1", "on", 15, 15, 0, partition("a.b", key, 0, callers));
+
+    assertThat(fixture.run("cql", "report")).isZero();
+    assertThat(fixture.out())
+        .contains(
+            " " + "🌊".repeat(20) + "…" + "🌊".repeat(37) + "42 ",
+            "c5 (5), c4 (4), c3 (3) and 2 more");
+    JsonNode partition = json().at("/partitions/0");
+    assertThat(partition.get("key").asString()).isEqualTo(key);
+    assertThat(partition.get("callers")).hasSize(5);
+  }
+
+  private JsonNode json() {
+    fixture.run("cql", "report", "-o", "json");
+    return fixture.json();
+  }
+
+  private void counted(
+      String node, String share, long reads, long shareable, long joined, Partition... partitions) {
+    region.node(node).cql =
+        new CqlView(
+            node,
+            Optional.of(node + ":9142"),
+            share,
+            90,
+            reads,
+            shareable,
+            joined,
+            List.of(partitions));
+  }
+
+  private static Partition partition(String table, String key, long joined, Caller... callers) {
+    List<Caller> all = List.of(callers);
+    return new Partition(table, key, all.stream().mapToLong(Caller::reads).sum(), joined, all);
+  }
+}
