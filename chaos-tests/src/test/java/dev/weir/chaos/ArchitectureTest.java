@@ -1,12 +1,23 @@
 package dev.weir.chaos;
 
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
+import dev.weir.chaos.demo.DemoCommand;
+import dev.weir.node.ArchitectureRules;
+import dev.weir.node.FolderMap;
+import dev.weir.node.cli.command.CliCommand;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.openjdk.jmh.annotations.Benchmark;
 
 /** Checks the dependency rules between chaos-tests and the production modules. */
 class ArchitectureTest {
@@ -16,6 +27,8 @@ class ArchitectureTest {
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .withImportOption(location -> !location.contains("-tests.jar"))
           .importPackages("dev.weir");
+
+  private static final JavaClasses TOOLS = ArchitectureRules.moduleOf(DemoCommand.class);
 
   @Test
   void moduleDependencies_pointOneWay() {
@@ -30,7 +43,38 @@ class ArchitectureTest {
 
   @Test
   void packages_haveNoCycles() {
-    slices().matching("dev.weir.(**)").should().beFreeOfCycles().check(CLASSES);
+    ArchitectureRules.NO_CYCLES.check(CLASSES);
+  }
+
+  @Test
+  void folders_followTheMap() throws IOException {
+    new FolderMap("### chaos-tests", "dev.weir.chaos").check(TOOLS);
+  }
+
+  /** Main classes ship to operators. A class that only tests use belongs to the tests. */
+  @Test
+  void everyClass_isReachedByACommand() {
+    Set<JavaClass> unreached = new HashSet<>(TOOLS);
+    unreached.removeIf(type -> type.getName().matches(".*(jmh_generated.*|package-info)"));
+    Deque<JavaClass> next = new ArrayDeque<>();
+    unreached.stream().filter(ArchitectureTest::isEntry).forEach(next::add);
+    while (!next.isEmpty()) {
+      JavaClass type = next.pop();
+      if (unreached.remove(type)) {
+        type.getDirectDependenciesFromSelf()
+            .forEach(use -> next.add(use.getTargetClass().getBaseComponentType()));
+        type.getEnclosingClass().ifPresent(next::add);
+      }
+    }
+    assertThat(unreached).filteredOn(JavaClass::isTopLevelClass).isEmpty();
+  }
+
+  /** A command, a program that a command starts, or a micro-benchmark. */
+  private static boolean isEntry(JavaClass type) {
+    return type.isAssignableTo(CliCommand.class)
+        || type.getMethods().stream()
+            .anyMatch(method ->
+                method.getName().equals("main") || method.isAnnotatedWith(Benchmark.class));
   }
 
   @Test

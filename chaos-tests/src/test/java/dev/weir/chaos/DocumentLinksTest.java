@@ -24,6 +24,7 @@ final class DocumentLinksTest {
   @Test
   void relativeLinks_leadToFilesAndHeadings() throws IOException {
     List<Path> pages = new ArrayList<>(files(HOME, 1, ".md"));
+    pages.add(HOME.resolve("chaos-tests/README.md"));
     pages.addAll(files(HOME.resolve("docs"), Integer.MAX_VALUE, ".md"));
     List<String> broken = new ArrayList<>();
     for (Path page : pages) {

@@ -2,9 +2,9 @@ package dev.weir.chaos.bench;
 
 import dev.weir.chaos.cluster.Eventually;
 import dev.weir.chaos.cluster.NodePlan;
+import dev.weir.chaos.cluster.TwoRegionCluster;
 import dev.weir.chaos.drill.report.ObjectiveResult;
 import dev.weir.chaos.drill.spec.DrillSpec;
-import dev.weir.chaos.nemesis.TwoRegionCluster;
 import dev.weir.chaos.workload.ChatLoad;
 import dev.weir.chaos.workload.ChatLoadConfig;
 import dev.weir.chaos.workload.LoadStats;

@@ -1,16 +1,16 @@
 package dev.weir.chaos.bench;
 
+import dev.weir.chaos.checker.evidence.FaultEvidence;
 import dev.weir.chaos.cluster.BlockingTasks;
 import dev.weir.chaos.cluster.ClusterFaults;
 import dev.weir.chaos.cluster.CqlPing;
 import dev.weir.chaos.cluster.Eventually;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
+import dev.weir.chaos.cluster.TwoRegionCluster;
 import dev.weir.chaos.drill.injectors.FaultInjector;
 import dev.weir.chaos.drill.spec.DrillSpec;
 import dev.weir.chaos.drill.spec.FaultScope;
-import dev.weir.chaos.evidence.FaultEvidence;
-import dev.weir.chaos.nemesis.TwoRegionCluster;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 

@@ -1,12 +1,12 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.evidence.HotChannelStorm;
-import dev.weir.chaos.evidence.Observations;
-import dev.weir.chaos.evidence.Period;
-import dev.weir.chaos.evidence.RecoveryObservation;
-import dev.weir.chaos.evidence.SingleFaultPeriod;
-import dev.weir.chaos.history.Operation;
-import dev.weir.chaos.history.OperationStats;
+import dev.weir.chaos.checker.evidence.HotChannelStorm;
+import dev.weir.chaos.checker.evidence.Observations;
+import dev.weir.chaos.checker.evidence.Period;
+import dev.weir.chaos.checker.evidence.RecoveryObservation;
+import dev.weir.chaos.checker.evidence.SingleFaultPeriod;
+import dev.weir.chaos.checker.history.Operation;
+import dev.weir.chaos.checker.history.OperationStats;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

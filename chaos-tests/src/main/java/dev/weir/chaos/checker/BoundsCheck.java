@@ -1,17 +1,17 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.evidence.CoalescedReads;
-import dev.weir.chaos.evidence.CrossRegionCounts;
-import dev.weir.chaos.evidence.IdTimestampDrift;
-import dev.weir.chaos.evidence.LimitUsage;
-import dev.weir.chaos.evidence.Observations;
-import dev.weir.chaos.evidence.PageExpectation;
-import dev.weir.chaos.evidence.QueryUsage;
-import dev.weir.chaos.evidence.ReadCounts;
-import dev.weir.chaos.evidence.RemoteAnswerCounts;
-import dev.weir.chaos.evidence.RequestOutcomes;
-import dev.weir.chaos.evidence.RetryCounts;
-import dev.weir.chaos.evidence.TableAgreement;
+import dev.weir.chaos.checker.evidence.CoalescedReads;
+import dev.weir.chaos.checker.evidence.CrossRegionCounts;
+import dev.weir.chaos.checker.evidence.IdTimestampDrift;
+import dev.weir.chaos.checker.evidence.LimitUsage;
+import dev.weir.chaos.checker.evidence.Observations;
+import dev.weir.chaos.checker.evidence.PageExpectation;
+import dev.weir.chaos.checker.evidence.QueryUsage;
+import dev.weir.chaos.checker.evidence.ReadCounts;
+import dev.weir.chaos.checker.evidence.RemoteAnswerCounts;
+import dev.weir.chaos.checker.evidence.RequestOutcomes;
+import dev.weir.chaos.checker.evidence.RetryCounts;
+import dev.weir.chaos.checker.evidence.TableAgreement;
 import java.time.Duration;
 
 /** Checks the observations that need no history, each against its fixed bound. */

@@ -1,7 +1,7 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.history.Operation;
-import dev.weir.chaos.history.RecordedHistory;
+import dev.weir.chaos.checker.history.Operation;
+import dev.weir.chaos.checker.history.RecordedHistory;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.evidence.Period;
+import dev.weir.chaos.checker.evidence.Period;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.evidence.FinalContents;
-import dev.weir.chaos.evidence.Observations;
-import dev.weir.chaos.evidence.ReplyCounts;
-import dev.weir.chaos.history.Operation;
-import dev.weir.chaos.history.RecordedHistory;
+import dev.weir.chaos.checker.evidence.FinalContents;
+import dev.weir.chaos.checker.evidence.Observations;
+import dev.weir.chaos.checker.evidence.ReplyCounts;
+import dev.weir.chaos.checker.history.Operation;
+import dev.weir.chaos.checker.history.RecordedHistory;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;

@@ -1,11 +1,11 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.evidence.Period;
-import dev.weir.chaos.history.Action;
-import dev.weir.chaos.history.Operation;
-import dev.weir.chaos.history.ResponseMetadata;
-import dev.weir.chaos.history.TimeSpan;
-import dev.weir.chaos.history.VersionedContent;
+import dev.weir.chaos.checker.evidence.Period;
+import dev.weir.chaos.checker.history.Action;
+import dev.weir.chaos.checker.history.Operation;
+import dev.weir.chaos.checker.history.ResponseMetadata;
+import dev.weir.chaos.checker.history.TimeSpan;
+import dev.weir.chaos.checker.history.VersionedContent;
 import dev.weir.messages.Degraded;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.evidence.FlightStart;
-import dev.weir.chaos.evidence.Observations;
-import dev.weir.chaos.evidence.TableAdoption;
+import dev.weir.chaos.checker.evidence.FlightStart;
+import dev.weir.chaos.checker.evidence.Observations;
+import dev.weir.chaos.checker.evidence.TableAdoption;
 import dev.weir.topology.Epoch;
 import java.util.ArrayList;
 import java.util.HashMap;

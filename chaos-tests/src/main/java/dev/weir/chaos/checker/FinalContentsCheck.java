@@ -1,9 +1,9 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.evidence.FinalContents;
-import dev.weir.chaos.history.Operation;
-import dev.weir.chaos.history.Outcome;
-import dev.weir.chaos.history.VersionedContent;
+import dev.weir.chaos.checker.evidence.FinalContents;
+import dev.weir.chaos.checker.history.Operation;
+import dev.weir.chaos.checker.history.Outcome;
+import dev.weir.chaos.checker.history.VersionedContent;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.history.Action;
-import dev.weir.chaos.history.Operation;
-import dev.weir.chaos.history.SeenMessage;
+import dev.weir.chaos.checker.history.Action;
+import dev.weir.chaos.checker.history.Operation;
+import dev.weir.chaos.checker.history.SeenMessage;
 import dev.weir.messages.ReadLevel;
 import java.util.Optional;
 import java.util.Set;

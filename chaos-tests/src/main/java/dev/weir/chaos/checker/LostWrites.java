@@ -1,10 +1,10 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.history.Action;
-import dev.weir.chaos.history.Operation;
-import dev.weir.chaos.history.Outcome;
-import dev.weir.chaos.history.RecordedHistory;
-import dev.weir.chaos.history.VersionedContent;
+import dev.weir.chaos.checker.history.Action;
+import dev.weir.chaos.checker.history.Operation;
+import dev.weir.chaos.checker.history.Outcome;
+import dev.weir.chaos.checker.history.RecordedHistory;
+import dev.weir.chaos.checker.history.VersionedContent;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

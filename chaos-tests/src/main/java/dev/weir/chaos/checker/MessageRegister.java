@@ -2,8 +2,8 @@ package dev.weir.chaos.checker;
 
 import dev.weir.chaos.checker.MonotonicRegister.Conflict;
 import dev.weir.chaos.checker.MonotonicRegister.Zone;
-import dev.weir.chaos.history.Operation;
-import dev.weir.chaos.history.VersionedContent;
+import dev.weir.chaos.checker.history.Operation;
+import dev.weir.chaos.checker.history.VersionedContent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

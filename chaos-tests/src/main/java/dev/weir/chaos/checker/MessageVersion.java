@@ -1,7 +1,7 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.history.Operation;
-import dev.weir.chaos.history.Outcome;
+import dev.weir.chaos.checker.history.Operation;
+import dev.weir.chaos.checker.history.Outcome;
 import dev.weir.messages.Durability;
 import java.util.List;
 import java.util.Optional;

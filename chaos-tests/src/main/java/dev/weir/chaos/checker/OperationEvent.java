@@ -1,7 +1,7 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.history.Action;
-import dev.weir.chaos.history.Operation;
+import dev.weir.chaos.checker.history.Action;
+import dev.weir.chaos.checker.history.Operation;
 import java.util.ArrayList;
 import java.util.List;
 

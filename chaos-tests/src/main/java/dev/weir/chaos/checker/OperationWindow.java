@@ -1,7 +1,7 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.evidence.Period;
-import dev.weir.chaos.history.Operation;
+import dev.weir.chaos.checker.evidence.Period;
+import dev.weir.chaos.checker.history.Operation;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;

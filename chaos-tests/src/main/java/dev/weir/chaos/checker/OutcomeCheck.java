@@ -1,10 +1,10 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.evidence.ReplyCounts;
-import dev.weir.chaos.history.Action;
-import dev.weir.chaos.history.Operation;
-import dev.weir.chaos.history.Outcome;
-import dev.weir.chaos.history.RequestOptions;
+import dev.weir.chaos.checker.evidence.ReplyCounts;
+import dev.weir.chaos.checker.history.Action;
+import dev.weir.chaos.checker.history.Operation;
+import dev.weir.chaos.checker.history.Outcome;
+import dev.weir.chaos.checker.history.RequestOptions;
 import java.util.List;
 
 /**

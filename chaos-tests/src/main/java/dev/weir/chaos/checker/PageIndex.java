@@ -1,7 +1,7 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.history.Action;
-import dev.weir.chaos.history.SeenMessage;
+import dev.weir.chaos.checker.history.Action;
+import dev.weir.chaos.checker.history.SeenMessage;
 import java.util.Arrays;
 import java.util.List;
 

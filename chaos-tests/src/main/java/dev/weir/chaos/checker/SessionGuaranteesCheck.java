@@ -1,11 +1,11 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.history.Action;
-import dev.weir.chaos.history.CoveredIdRange;
-import dev.weir.chaos.history.Operation;
-import dev.weir.chaos.history.Outcome;
-import dev.weir.chaos.history.SeenMessage;
-import dev.weir.chaos.history.VersionedContent;
+import dev.weir.chaos.checker.history.Action;
+import dev.weir.chaos.checker.history.CoveredIdRange;
+import dev.weir.chaos.checker.history.Operation;
+import dev.weir.chaos.checker.history.Outcome;
+import dev.weir.chaos.checker.history.SeenMessage;
+import dev.weir.chaos.checker.history.VersionedContent;
 import dev.weir.messages.ReadLevel;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.history.ResponseMetadata;
+import dev.weir.chaos.checker.history.ResponseMetadata;
 import java.util.Arrays;
 
 /**

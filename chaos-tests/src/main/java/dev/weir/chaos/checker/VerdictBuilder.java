@@ -1,7 +1,7 @@
 package dev.weir.chaos.checker;
 
 import dev.weir.chaos.checker.Verdict.ReadCoverage;
-import dev.weir.chaos.history.Operation;
+import dev.weir.chaos.checker.history.Operation;
 import dev.weir.messages.Degraded;
 import java.util.ArrayList;
 import java.util.EnumMap;

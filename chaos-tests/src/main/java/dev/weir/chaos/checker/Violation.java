@@ -1,6 +1,6 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.history.Operation;
+import dev.weir.chaos.checker.history.Operation;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;

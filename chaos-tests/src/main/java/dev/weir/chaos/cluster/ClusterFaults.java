@@ -1,6 +1,6 @@
 package dev.weir.chaos.cluster;
 
-import dev.weir.chaos.hostfaults.ExternalCommand;
+import dev.weir.chaos.cluster.network.ExternalCommand;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.EmbeddedCassandra;
 import dev.weir.topology.NodeId;

@@ -1,6 +1,6 @@
 package dev.weir.chaos.cluster;
 
-import dev.weir.chaos.hostfaults.ExternalCommand;
+import dev.weir.chaos.cluster.network.ExternalCommand;
 import dev.weir.messages.WeirException;
 import java.io.IOException;
 import java.nio.file.Files;

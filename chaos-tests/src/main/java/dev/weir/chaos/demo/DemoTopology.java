@@ -1,8 +1,8 @@
 package dev.weir.chaos.demo;
 
+import dev.weir.chaos.cluster.RegionHosts;
 import dev.weir.chaos.cluster.RegionPlan;
-import dev.weir.chaos.nemesis.DatabaseFaultProxy;
-import dev.weir.chaos.nemesis.RegionHosts;
+import dev.weir.chaos.cluster.cqlproxy.DatabaseFaultProxy;
 import dev.weir.messages.Ticker;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,12 +1,12 @@
 package dev.weir.chaos.drill;
 
+import dev.weir.chaos.checker.history.OperationStats;
+import dev.weir.chaos.checker.history.RecordedHistory;
 import dev.weir.chaos.cluster.Eventually;
 import dev.weir.chaos.drill.report.DrillRecording;
 import dev.weir.chaos.drill.spec.DrillSpec;
 import dev.weir.chaos.drill.spec.LoadSpec;
 import dev.weir.chaos.drill.spec.RegionEndpoints;
-import dev.weir.chaos.history.OperationStats;
-import dev.weir.chaos.history.RecordedHistory;
 import dev.weir.chaos.workload.ChatLoad;
 import dev.weir.chaos.workload.ChatLoadConfig;
 import dev.weir.chaos.workload.LoadStats;

@@ -1,5 +1,7 @@
 package dev.weir.chaos.drill;
 
+import dev.weir.chaos.checker.evidence.FaultEvidence;
+import dev.weir.chaos.checker.history.OperationStats;
 import dev.weir.chaos.cluster.AdminHttpClient;
 import dev.weir.chaos.cluster.BreakerMonitor;
 import dev.weir.chaos.cluster.LocalCluster;
@@ -9,8 +11,6 @@ import dev.weir.chaos.drill.report.PhaseTimes;
 import dev.weir.chaos.drill.spec.DrillSpec;
 import dev.weir.chaos.drill.spec.FaultMode;
 import dev.weir.chaos.drill.spec.FaultScope.Part;
-import dev.weir.chaos.evidence.FaultEvidence;
-import dev.weir.chaos.history.OperationStats;
 import dev.weir.chaos.workload.LoadStats;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;

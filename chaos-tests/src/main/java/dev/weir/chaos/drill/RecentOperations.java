@@ -1,7 +1,7 @@
 package dev.weir.chaos.drill;
 
-import dev.weir.chaos.history.Operation;
-import dev.weir.chaos.history.OperationStats;
+import dev.weir.chaos.checker.history.Operation;
+import dev.weir.chaos.checker.history.OperationStats;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.weir.chaos.drill;
 
+import dev.weir.chaos.checker.history.OperationStats;
 import dev.weir.chaos.drill.spec.StopConditions;
-import dev.weir.chaos.history.OperationStats;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.weir.chaos.sim;
 
-import dev.weir.chaos.evidence.InvariantBreach;
+import dev.weir.chaos.checker.evidence.InvariantBreach;
 import dev.weir.chaos.sim.cluster.SimCluster;
 import dev.weir.chaos.sim.cluster.SimNode;
 import dev.weir.node.NodeCore;

@@ -1,7 +1,7 @@
 package dev.weir.chaos.sim;
 
-import dev.weir.chaos.evidence.Period;
-import dev.weir.chaos.evidence.ReadCounts;
+import dev.weir.chaos.checker.evidence.Period;
+import dev.weir.chaos.checker.evidence.ReadCounts;
 import dev.weir.messages.Explanation;
 import dev.weir.messages.Explanation.Role;
 import java.util.EnumSet;

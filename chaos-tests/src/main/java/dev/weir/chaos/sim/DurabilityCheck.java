@@ -1,10 +1,10 @@
 package dev.weir.chaos.sim;
 
-import dev.weir.chaos.evidence.InvariantBreach;
-import dev.weir.chaos.history.Action;
-import dev.weir.chaos.history.Operation;
-import dev.weir.chaos.history.ResponseMetadata;
-import dev.weir.chaos.history.VersionedContent;
+import dev.weir.chaos.checker.evidence.InvariantBreach;
+import dev.weir.chaos.checker.history.Action;
+import dev.weir.chaos.checker.history.Operation;
+import dev.weir.chaos.checker.history.ResponseMetadata;
+import dev.weir.chaos.checker.history.VersionedContent;
 import dev.weir.chaos.sim.database.SimDatabase;
 import dev.weir.messages.Durability;
 import dev.weir.messages.MessageId;

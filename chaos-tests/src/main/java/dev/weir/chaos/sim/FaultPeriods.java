@@ -1,9 +1,9 @@
 package dev.weir.chaos.sim;
 
-import dev.weir.chaos.evidence.HotChannelStorm;
-import dev.weir.chaos.evidence.Observations;
-import dev.weir.chaos.evidence.Period;
-import dev.weir.chaos.evidence.SingleFaultPeriod;
+import dev.weir.chaos.checker.evidence.HotChannelStorm;
+import dev.weir.chaos.checker.evidence.Observations;
+import dev.weir.chaos.checker.evidence.Period;
+import dev.weir.chaos.checker.evidence.SingleFaultPeriod;
 import dev.weir.chaos.fault.Fault;
 import dev.weir.chaos.fault.PlannedFault;
 import dev.weir.chaos.sim.faults.SimFault;

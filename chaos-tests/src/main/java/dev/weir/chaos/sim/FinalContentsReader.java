@@ -1,9 +1,9 @@
 package dev.weir.chaos.sim;
 
-import dev.weir.chaos.evidence.FinalContents;
-import dev.weir.chaos.evidence.InvariantBreach;
-import dev.weir.chaos.evidence.Observations;
-import dev.weir.chaos.history.VersionedContent;
+import dev.weir.chaos.checker.evidence.FinalContents;
+import dev.weir.chaos.checker.evidence.InvariantBreach;
+import dev.weir.chaos.checker.evidence.Observations;
+import dev.weir.chaos.checker.history.VersionedContent;
 import dev.weir.chaos.sim.cluster.SimCluster;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.History;

@@ -1,12 +1,12 @@
 package dev.weir.chaos.sim;
 
-import dev.weir.chaos.evidence.LimitUsage;
-import dev.weir.chaos.evidence.Observations;
-import dev.weir.chaos.evidence.Period;
-import dev.weir.chaos.evidence.QueryUsage;
-import dev.weir.chaos.evidence.ReadCountSeries;
-import dev.weir.chaos.evidence.ReadCounts;
-import dev.weir.chaos.evidence.TableAdoption;
+import dev.weir.chaos.checker.evidence.LimitUsage;
+import dev.weir.chaos.checker.evidence.Observations;
+import dev.weir.chaos.checker.evidence.Period;
+import dev.weir.chaos.checker.evidence.QueryUsage;
+import dev.weir.chaos.checker.evidence.ReadCountSeries;
+import dev.weir.chaos.checker.evidence.ReadCounts;
+import dev.weir.chaos.checker.evidence.TableAdoption;
 import dev.weir.chaos.sim.cluster.SimCluster;
 import dev.weir.chaos.sim.cluster.SimNode;
 import dev.weir.node.InFlightSnapshot;

@@ -1,6 +1,6 @@
 package dev.weir.chaos.sim;
 
-import dev.weir.chaos.evidence.RetryCounts;
+import dev.weir.chaos.checker.evidence.RetryCounts;
 
 /**
  * Finds the period in which a node overspent its retry budget most (I17). Totals would let a long

@@ -1,13 +1,13 @@
 package dev.weir.chaos.sim;
 
-import dev.weir.chaos.evidence.Observations;
-import dev.weir.chaos.evidence.Period;
-import dev.weir.chaos.evidence.RemoteAnswerCounts;
-import dev.weir.chaos.evidence.RequestOutcomes;
+import dev.weir.chaos.checker.evidence.Observations;
+import dev.weir.chaos.checker.evidence.Period;
+import dev.weir.chaos.checker.evidence.RemoteAnswerCounts;
+import dev.weir.chaos.checker.evidence.RequestOutcomes;
+import dev.weir.chaos.checker.history.OperationStats;
+import dev.weir.chaos.checker.history.RecordedHistory;
 import dev.weir.chaos.fault.Fault;
 import dev.weir.chaos.fault.PlannedFault;
-import dev.weir.chaos.history.OperationStats;
-import dev.weir.chaos.history.RecordedHistory;
 import java.time.Duration;
 import java.util.List;
 

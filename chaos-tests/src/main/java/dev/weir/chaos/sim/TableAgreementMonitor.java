@@ -1,7 +1,7 @@
 package dev.weir.chaos.sim;
 
-import dev.weir.chaos.evidence.Observations;
-import dev.weir.chaos.evidence.TableAgreement;
+import dev.weir.chaos.checker.evidence.Observations;
+import dev.weir.chaos.checker.evidence.TableAgreement;
 import dev.weir.chaos.sim.cluster.SimCluster;
 import dev.weir.chaos.sim.cluster.SimNode;
 import dev.weir.chaos.sim.membership.SimMembership;

@@ -1,6 +1,6 @@
 package dev.weir.chaos.workload;
 
-import dev.weir.chaos.history.VersionedContent;
+import dev.weir.chaos.checker.history.VersionedContent;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;

@@ -1,6 +1,6 @@
 package dev.weir.chaos.workload;
 
-import dev.weir.chaos.history.Action;
+import dev.weir.chaos.checker.history.Action;
 import dev.weir.messages.Acknowledged;
 import dev.weir.messages.Durability;
 import dev.weir.messages.Request;

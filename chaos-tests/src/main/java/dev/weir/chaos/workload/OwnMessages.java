@@ -1,6 +1,6 @@
 package dev.weir.chaos.workload;
 
-import dev.weir.chaos.history.VersionedContent;
+import dev.weir.chaos.checker.history.VersionedContent;
 import dev.weir.messages.MessageId;
 import java.util.ArrayList;
 import java.util.List;

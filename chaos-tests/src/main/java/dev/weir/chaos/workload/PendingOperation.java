@@ -1,11 +1,11 @@
 package dev.weir.chaos.workload;
 
-import dev.weir.chaos.history.Action;
-import dev.weir.chaos.history.Operation;
-import dev.weir.chaos.history.Outcome;
-import dev.weir.chaos.history.RequestOptions;
-import dev.weir.chaos.history.ResponseMetadata;
-import dev.weir.chaos.history.TimeSpan;
+import dev.weir.chaos.checker.history.Action;
+import dev.weir.chaos.checker.history.Operation;
+import dev.weir.chaos.checker.history.Outcome;
+import dev.weir.chaos.checker.history.RequestOptions;
+import dev.weir.chaos.checker.history.ResponseMetadata;
+import dev.weir.chaos.checker.history.TimeSpan;
 
 /**
  * A started operation that has not been recorded yet.

@@ -3,12 +3,12 @@ package dev.weir.chaos.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.weir.chaos.checker.history.OperationStats;
+import dev.weir.chaos.checker.history.OperationTimeline;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.drill.report.DrillRecording;
 import dev.weir.chaos.drill.report.ObjectiveResult;
 import dev.weir.chaos.drill.report.SampleRecordings;
-import dev.weir.chaos.history.OperationStats;
-import dev.weir.chaos.history.OperationTimeline;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

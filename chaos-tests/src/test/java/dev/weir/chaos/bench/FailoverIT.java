@@ -3,8 +3,8 @@ package dev.weir.chaos.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.chaos.bench.FailoverChecks.Result;
+import dev.weir.chaos.cluster.TwoRegionCluster;
 import dev.weir.chaos.drill.report.ObjectiveResult;
-import dev.weir.chaos.nemesis.TwoRegionCluster;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -8,7 +8,7 @@ import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.chaos.cluster.NodeMetrics;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
-import dev.weir.chaos.network.VirtualNetwork;
+import dev.weir.chaos.cluster.network.VirtualNetwork;
 import dev.weir.topology.Region;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,15 +2,15 @@ package dev.weir.chaos.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.evidence.HotChannelStorm;
-import dev.weir.chaos.evidence.Period;
-import dev.weir.chaos.evidence.RecoveryObservation;
-import dev.weir.chaos.evidence.SingleFaultPeriod;
-import dev.weir.chaos.history.Action;
-import dev.weir.chaos.history.Operation;
-import dev.weir.chaos.history.Outcome;
-import dev.weir.chaos.history.RequestOptions;
-import dev.weir.chaos.history.ResponseMetadata;
+import dev.weir.chaos.checker.evidence.HotChannelStorm;
+import dev.weir.chaos.checker.evidence.Period;
+import dev.weir.chaos.checker.evidence.RecoveryObservation;
+import dev.weir.chaos.checker.evidence.SingleFaultPeriod;
+import dev.weir.chaos.checker.history.Action;
+import dev.weir.chaos.checker.history.Operation;
+import dev.weir.chaos.checker.history.Outcome;
+import dev.weir.chaos.checker.history.RequestOptions;
+import dev.weir.chaos.checker.history.ResponseMetadata;
 import dev.weir.messages.Durability;
 import dev.weir.messages.ReadLevel;
 import java.time.Duration;

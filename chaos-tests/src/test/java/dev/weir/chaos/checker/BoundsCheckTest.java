@@ -1,12 +1,12 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.evidence.CrossRegionCounts;
-import dev.weir.chaos.evidence.LimitUsage;
-import dev.weir.chaos.evidence.QueryUsage;
-import dev.weir.chaos.evidence.ReadCounts;
-import dev.weir.chaos.evidence.RemoteAnswerCounts;
-import dev.weir.chaos.evidence.RetryCounts;
-import dev.weir.chaos.evidence.TableAgreement;
+import dev.weir.chaos.checker.evidence.CrossRegionCounts;
+import dev.weir.chaos.checker.evidence.LimitUsage;
+import dev.weir.chaos.checker.evidence.QueryUsage;
+import dev.weir.chaos.checker.evidence.ReadCounts;
+import dev.weir.chaos.checker.evidence.RemoteAnswerCounts;
+import dev.weir.chaos.checker.evidence.RetryCounts;
+import dev.weir.chaos.checker.evidence.TableAgreement;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;

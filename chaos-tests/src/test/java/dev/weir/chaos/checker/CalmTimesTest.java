@@ -3,9 +3,9 @@ package dev.weir.chaos.checker;
 import static dev.weir.chaos.checker.HistoryBuilder.at;
 import static dev.weir.chaos.checker.HistoryBuilder.span;
 
-import dev.weir.chaos.evidence.Period;
-import dev.weir.chaos.history.Action;
-import dev.weir.chaos.history.VersionedContent;
+import dev.weir.chaos.checker.evidence.Period;
+import dev.weir.chaos.checker.history.Action;
+import dev.weir.chaos.checker.history.VersionedContent;
 import dev.weir.messages.Durability;
 import dev.weir.messages.ReadLevel;
 import java.time.Duration;

@@ -4,8 +4,8 @@ import static dev.weir.chaos.checker.HistoryBuilder.at;
 import static dev.weir.chaos.checker.HistoryBuilder.span;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.evidence.Period;
-import dev.weir.chaos.history.Action;
+import dev.weir.chaos.checker.evidence.Period;
+import dev.weir.chaos.checker.history.Action;
 import dev.weir.messages.Degraded;
 import dev.weir.messages.Durability;
 import dev.weir.messages.ReadLevel;

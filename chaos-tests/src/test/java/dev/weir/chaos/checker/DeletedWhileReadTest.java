@@ -3,9 +3,9 @@ package dev.weir.chaos.checker;
 import static dev.weir.chaos.checker.HistoryBuilder.at;
 import static dev.weir.chaos.checker.HistoryBuilder.span;
 
-import dev.weir.chaos.history.Outcome;
-import dev.weir.chaos.history.ResponseMetadata;
-import dev.weir.chaos.history.VersionedContent;
+import dev.weir.chaos.checker.history.Outcome;
+import dev.weir.chaos.checker.history.ResponseMetadata;
+import dev.weir.chaos.checker.history.VersionedContent;
 import dev.weir.messages.ReadLevel;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;

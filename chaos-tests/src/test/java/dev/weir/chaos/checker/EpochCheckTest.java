@@ -1,7 +1,7 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.evidence.FlightStart;
-import dev.weir.chaos.evidence.TableAdoption;
+import dev.weir.chaos.checker.evidence.FlightStart;
+import dev.weir.chaos.checker.evidence.TableAdoption;
 import dev.weir.topology.Epoch;
 import dev.weir.topology.NodeId;
 import org.junit.jupiter.api.Test;

@@ -2,11 +2,11 @@ package dev.weir.chaos.checker;
 
 import static dev.weir.chaos.checker.HistoryBuilder.span;
 
-import dev.weir.chaos.evidence.FinalContents;
-import dev.weir.chaos.history.Action;
-import dev.weir.chaos.history.Outcome;
-import dev.weir.chaos.history.ResponseMetadata;
-import dev.weir.chaos.history.VersionedContent;
+import dev.weir.chaos.checker.evidence.FinalContents;
+import dev.weir.chaos.checker.history.Action;
+import dev.weir.chaos.checker.history.Outcome;
+import dev.weir.chaos.checker.history.ResponseMetadata;
+import dev.weir.chaos.checker.history.VersionedContent;
 import dev.weir.messages.Durability;
 import java.util.Map;
 import java.util.Set;

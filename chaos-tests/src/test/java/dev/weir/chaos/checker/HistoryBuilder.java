@@ -1,12 +1,12 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.history.Action;
-import dev.weir.chaos.history.CoveredIdRange;
-import dev.weir.chaos.history.Operation;
-import dev.weir.chaos.history.Outcome;
-import dev.weir.chaos.history.RecordedHistory;
-import dev.weir.chaos.history.SeenMessage;
-import dev.weir.chaos.history.TimeSpan;
+import dev.weir.chaos.checker.history.Action;
+import dev.weir.chaos.checker.history.CoveredIdRange;
+import dev.weir.chaos.checker.history.Operation;
+import dev.weir.chaos.checker.history.Outcome;
+import dev.weir.chaos.checker.history.RecordedHistory;
+import dev.weir.chaos.checker.history.SeenMessage;
+import dev.weir.chaos.checker.history.TimeSpan;
 import java.util.List;
 
 /** Builds small sequential histories. Times are in milliseconds. */

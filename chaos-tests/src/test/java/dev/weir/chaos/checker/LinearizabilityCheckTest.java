@@ -4,10 +4,10 @@ import static dev.weir.chaos.checker.HistoryBuilder.at;
 import static dev.weir.chaos.checker.HistoryBuilder.span;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.history.Action;
-import dev.weir.chaos.history.Outcome;
-import dev.weir.chaos.history.ResponseMetadata;
-import dev.weir.chaos.history.VersionedContent;
+import dev.weir.chaos.checker.history.Action;
+import dev.weir.chaos.checker.history.Outcome;
+import dev.weir.chaos.checker.history.ResponseMetadata;
+import dev.weir.chaos.checker.history.VersionedContent;
 import dev.weir.messages.Durability;
 import dev.weir.messages.ReadLevel;
 import java.util.Set;

@@ -1,13 +1,13 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.history.Action;
-import dev.weir.chaos.history.CoveredIdRange;
-import dev.weir.chaos.history.Operation;
-import dev.weir.chaos.history.Outcome;
-import dev.weir.chaos.history.RecordedHistory;
-import dev.weir.chaos.history.SeenMessage;
-import dev.weir.chaos.history.TimeSpan;
-import dev.weir.chaos.history.VersionedContent;
+import dev.weir.chaos.checker.history.Action;
+import dev.weir.chaos.checker.history.CoveredIdRange;
+import dev.weir.chaos.checker.history.Operation;
+import dev.weir.chaos.checker.history.Outcome;
+import dev.weir.chaos.checker.history.RecordedHistory;
+import dev.weir.chaos.checker.history.SeenMessage;
+import dev.weir.chaos.checker.history.TimeSpan;
+import dev.weir.chaos.checker.history.VersionedContent;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -2,12 +2,12 @@ package dev.weir.chaos.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.evidence.ReplyCounts;
-import dev.weir.chaos.history.Action;
-import dev.weir.chaos.history.Operation;
-import dev.weir.chaos.history.Outcome;
-import dev.weir.chaos.history.RequestOptions;
-import dev.weir.chaos.history.ResponseMetadata;
+import dev.weir.chaos.checker.evidence.ReplyCounts;
+import dev.weir.chaos.checker.history.Action;
+import dev.weir.chaos.checker.history.Operation;
+import dev.weir.chaos.checker.history.Outcome;
+import dev.weir.chaos.checker.history.RequestOptions;
+import dev.weir.chaos.checker.history.ResponseMetadata;
 import org.junit.jupiter.api.Test;
 
 /** I13: each request has one outcome, at most 50 ms after its deadline. */

@@ -1,9 +1,9 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.evidence.CoalescedReads;
-import dev.weir.chaos.evidence.IdTimestampDrift;
-import dev.weir.chaos.evidence.PageExpectation;
-import dev.weir.chaos.evidence.RequestOutcomes;
+import dev.weir.chaos.checker.evidence.CoalescedReads;
+import dev.weir.chaos.checker.evidence.IdTimestampDrift;
+import dev.weir.chaos.checker.evidence.PageExpectation;
+import dev.weir.chaos.checker.evidence.RequestOutcomes;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 

@@ -2,9 +2,9 @@ package dev.weir.chaos.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.history.Action;
-import dev.weir.chaos.history.Operation;
-import dev.weir.chaos.history.SeenMessage;
+import dev.weir.chaos.checker.history.Action;
+import dev.weir.chaos.checker.history.Operation;
+import dev.weir.chaos.checker.history.SeenMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,15 +1,15 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.evidence.FinalContents;
-import dev.weir.chaos.history.Action;
-import dev.weir.chaos.history.CoveredIdRange;
-import dev.weir.chaos.history.Operation;
-import dev.weir.chaos.history.Outcome;
-import dev.weir.chaos.history.RequestOptions;
-import dev.weir.chaos.history.ResponseMetadata;
-import dev.weir.chaos.history.SeenMessage;
-import dev.weir.chaos.history.TimeSpan;
-import dev.weir.chaos.history.VersionedContent;
+import dev.weir.chaos.checker.evidence.FinalContents;
+import dev.weir.chaos.checker.history.Action;
+import dev.weir.chaos.checker.history.CoveredIdRange;
+import dev.weir.chaos.checker.history.Operation;
+import dev.weir.chaos.checker.history.Outcome;
+import dev.weir.chaos.checker.history.RequestOptions;
+import dev.weir.chaos.checker.history.ResponseMetadata;
+import dev.weir.chaos.checker.history.SeenMessage;
+import dev.weir.chaos.checker.history.TimeSpan;
+import dev.weir.chaos.checker.history.VersionedContent;
 import dev.weir.messages.Degraded;
 import dev.weir.messages.Durability;
 import dev.weir.messages.ErrorCode;

@@ -2,9 +2,9 @@ package dev.weir.chaos.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.evidence.FinalContents;
-import dev.weir.chaos.evidence.Observations;
-import dev.weir.chaos.history.Operation;
+import dev.weir.chaos.checker.evidence.FinalContents;
+import dev.weir.chaos.checker.evidence.Observations;
+import dev.weir.chaos.checker.history.Operation;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;

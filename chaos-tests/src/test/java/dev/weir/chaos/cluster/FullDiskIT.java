@@ -3,7 +3,7 @@ package dev.weir.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.weir.chaos.hostfaults.FillableDisk;
+import dev.weir.chaos.suite.faults.FillableDisk;
 import dev.weir.client.Channel;
 import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;

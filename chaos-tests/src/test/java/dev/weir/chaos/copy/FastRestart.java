@@ -1,6 +1,6 @@
 package dev.weir.chaos.copy;
 
-import dev.weir.chaos.hostfaults.ExternalCommand;
+import dev.weir.chaos.cluster.network.ExternalCommand;
 import dev.weir.node.embedded.EmbeddedCassandra;
 import java.io.File;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package dev.weir.chaos.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.chaos.cluster.cqlproxy.LostAnswerProxy;
 import dev.weir.chaos.cql.DriverLoad.Driver;
-import dev.weir.chaos.nemesis.LostAnswerProxy;
 import dev.weir.node.embedded.CassandraInstallation;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;

@@ -2,13 +2,13 @@ package dev.weir.chaos.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.chaos.checker.evidence.FaultEvidence;
 import dev.weir.chaos.demo.ControlClient;
 import dev.weir.chaos.demo.DemoProcess;
 import dev.weir.chaos.drill.report.DrillOutcome;
 import dev.weir.chaos.drill.report.DrillReport;
 import dev.weir.chaos.drill.report.ObjectiveResult;
 import dev.weir.chaos.drill.report.ReportFiles;
-import dev.weir.chaos.evidence.FaultEvidence;
 import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
 import java.nio.file.Path;

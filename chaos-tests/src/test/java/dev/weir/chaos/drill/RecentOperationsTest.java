@@ -2,12 +2,12 @@ package dev.weir.chaos.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.history.Action;
-import dev.weir.chaos.history.Operation;
-import dev.weir.chaos.history.Outcome;
-import dev.weir.chaos.history.RequestOptions;
-import dev.weir.chaos.history.ResponseMetadata;
-import dev.weir.chaos.history.TimeSpan;
+import dev.weir.chaos.checker.history.Action;
+import dev.weir.chaos.checker.history.Operation;
+import dev.weir.chaos.checker.history.Outcome;
+import dev.weir.chaos.checker.history.RequestOptions;
+import dev.weir.chaos.checker.history.ResponseMetadata;
+import dev.weir.chaos.checker.history.TimeSpan;
 import dev.weir.messages.Durability;
 import dev.weir.messages.ReadLevel;
 import java.time.Duration;

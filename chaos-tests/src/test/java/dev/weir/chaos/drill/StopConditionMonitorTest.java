@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.weir.chaos.checker.history.OperationStats;
 import dev.weir.chaos.drill.spec.StopConditions;
-import dev.weir.chaos.history.OperationStats;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

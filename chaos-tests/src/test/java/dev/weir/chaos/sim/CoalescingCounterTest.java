@@ -2,8 +2,8 @@ package dev.weir.chaos.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.evidence.Period;
-import dev.weir.chaos.evidence.ReadCounts;
+import dev.weir.chaos.checker.evidence.Period;
+import dev.weir.chaos.checker.evidence.ReadCounts;
 import dev.weir.messages.Explanation;
 import dev.weir.messages.Explanation.Role;
 import dev.weir.topology.NodeId;

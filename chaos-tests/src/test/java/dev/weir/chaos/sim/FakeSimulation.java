@@ -2,7 +2,7 @@ package dev.weir.chaos.sim;
 
 import dev.weir.chaos.checker.FailureRate;
 import dev.weir.chaos.checker.Invariant;
-import dev.weir.chaos.evidence.InvariantBreach;
+import dev.weir.chaos.checker.evidence.InvariantBreach;
 import dev.weir.chaos.fault.Fault;
 import dev.weir.chaos.fault.PlannedFault;
 import dev.weir.chaos.sim.database.StorageCounts;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.chaos.checker.CheckerSettings;
 import dev.weir.chaos.checker.Checkers;
-import dev.weir.chaos.evidence.Observations;
-import dev.weir.chaos.history.RecordedHistory;
+import dev.weir.chaos.checker.evidence.Observations;
+import dev.weir.chaos.checker.history.RecordedHistory;
 import dev.weir.chaos.sim.cluster.ClusterPlan;
 import dev.weir.chaos.sim.cluster.SimCluster;
 import dev.weir.chaos.sim.cluster.SimNode;

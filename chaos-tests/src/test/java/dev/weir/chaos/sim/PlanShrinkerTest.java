@@ -2,7 +2,7 @@ package dev.weir.chaos.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.evidence.InvariantBreach;
+import dev.weir.chaos.checker.evidence.InvariantBreach;
 import dev.weir.chaos.fault.Fault;
 import dev.weir.chaos.fault.PlannedFault;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package dev.weir.chaos.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.evidence.RetryCounts;
+import dev.weir.chaos.checker.evidence.RetryCounts;
 import org.junit.jupiter.api.Test;
 
 class RetryAmplificationTest {

@@ -3,7 +3,7 @@ package dev.weir.chaos.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.chaos.checker.Invariant;
-import dev.weir.chaos.evidence.InvariantBreach;
+import dev.weir.chaos.checker.evidence.InvariantBreach;
 import dev.weir.chaos.fault.Fault;
 import java.time.Duration;
 import java.util.EnumSet;

@@ -2,7 +2,7 @@ package dev.weir.chaos.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.history.Action;
+import dev.weir.chaos.checker.history.Action;
 import dev.weir.messages.Delete;
 import dev.weir.messages.Durability;
 import dev.weir.messages.MessageId;

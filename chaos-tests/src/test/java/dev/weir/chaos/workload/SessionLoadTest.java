@@ -2,7 +2,7 @@ package dev.weir.chaos.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.history.Outcome;
+import dev.weir.chaos.checker.history.Outcome;
 import dev.weir.messages.ErrorCode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

@@ -1,10 +1,10 @@
 package dev.weir.chaos.drill.injectors;
 
+import dev.weir.chaos.checker.evidence.FaultEvidence;
 import dev.weir.chaos.cluster.BlockingTasks;
 import dev.weir.chaos.cluster.HealingWatchdog;
 import dev.weir.chaos.drill.spec.DrillSpec;
 import dev.weir.chaos.drill.spec.ShellHooks;
-import dev.weir.chaos.evidence.FaultEvidence;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import java.io.File;

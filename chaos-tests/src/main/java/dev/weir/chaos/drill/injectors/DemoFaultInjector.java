@@ -1,10 +1,10 @@
 package dev.weir.chaos.drill.injectors;
 
+import dev.weir.chaos.checker.evidence.FaultEvidence;
 import dev.weir.chaos.cluster.Eventually;
 import dev.weir.chaos.demo.ControlClient;
 import dev.weir.chaos.drill.spec.DrillSpec;
 import dev.weir.chaos.drill.spec.FaultMode;
-import dev.weir.chaos.evidence.FaultEvidence;
 import dev.weir.messages.Ticker;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;

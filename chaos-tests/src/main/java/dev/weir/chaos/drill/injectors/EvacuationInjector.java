@@ -1,8 +1,8 @@
 package dev.weir.chaos.drill.injectors;
 
+import dev.weir.chaos.checker.evidence.FaultEvidence;
 import dev.weir.chaos.cluster.AdminHttpClient;
 import dev.weir.chaos.drill.spec.DrillSpec;
-import dev.weir.chaos.evidence.FaultEvidence;
 import dev.weir.node.admin.OrderResultView;
 import dev.weir.node.admin.OrderView;
 import dev.weir.node.admin.RegionsView;

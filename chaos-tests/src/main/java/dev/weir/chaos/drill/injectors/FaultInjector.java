@@ -1,6 +1,6 @@
 package dev.weir.chaos.drill.injectors;
 
-import dev.weir.chaos.evidence.FaultEvidence;
+import dev.weir.chaos.checker.evidence.FaultEvidence;
 
 /** Injects, verifies and heals a drill's fault. */
 public interface FaultInjector extends AutoCloseable {

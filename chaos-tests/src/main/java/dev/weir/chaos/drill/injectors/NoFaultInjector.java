@@ -1,6 +1,6 @@
 package dev.weir.chaos.drill.injectors;
 
-import dev.weir.chaos.evidence.FaultEvidence;
+import dev.weir.chaos.checker.evidence.FaultEvidence;
 
 /** The injector for surges, where the load itself is the fault. */
 public final class NoFaultInjector implements FaultInjector {

@@ -1,6 +1,6 @@
 package dev.weir.chaos.drill.report;
 
-import dev.weir.chaos.history.OperationStats;
+import dev.weir.chaos.checker.history.OperationStats;
 
 /**
  * Statistics of one region's callers in one phase. Covers requests that need only one region.

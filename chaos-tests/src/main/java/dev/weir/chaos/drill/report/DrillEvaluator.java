@@ -1,13 +1,13 @@
 package dev.weir.chaos.drill.report;
 
 import dev.weir.chaos.checker.Invariant;
+import dev.weir.chaos.checker.history.OperationStats;
+import dev.weir.chaos.checker.history.OperationTimeline;
 import dev.weir.chaos.drill.report.ObjectiveResult.Kind;
 import dev.weir.chaos.drill.spec.DrillSpec;
 import dev.weir.chaos.drill.spec.FaultMode;
 import dev.weir.chaos.drill.spec.FaultScope;
 import dev.weir.chaos.drill.spec.Objectives;
-import dev.weir.chaos.history.OperationStats;
-import dev.weir.chaos.history.OperationTimeline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

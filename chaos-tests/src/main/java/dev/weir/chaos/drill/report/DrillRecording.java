@@ -2,11 +2,11 @@ package dev.weir.chaos.drill.report;
 
 import dev.weir.chaos.checker.Invariant;
 import dev.weir.chaos.checker.Verdict;
+import dev.weir.chaos.checker.evidence.FaultEvidence;
+import dev.weir.chaos.checker.history.Operation;
+import dev.weir.chaos.checker.history.OperationStats;
+import dev.weir.chaos.checker.history.RecordedHistory;
 import dev.weir.chaos.cluster.BreakerMonitor;
-import dev.weir.chaos.evidence.FaultEvidence;
-import dev.weir.chaos.history.Operation;
-import dev.weir.chaos.history.OperationStats;
-import dev.weir.chaos.history.RecordedHistory;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

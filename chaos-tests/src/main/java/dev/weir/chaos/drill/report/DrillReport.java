@@ -1,6 +1,6 @@
 package dev.weir.chaos.drill.report;
 
-import dev.weir.chaos.evidence.FaultEvidence;
+import dev.weir.chaos.checker.evidence.FaultEvidence;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package dev.weir.chaos.drill.report;
 
 import dev.weir.chaos.checker.LostWrites;
-import dev.weir.chaos.history.Action;
-import dev.weir.chaos.history.Operation;
-import dev.weir.chaos.history.Outcome;
-import dev.weir.chaos.history.RecordedHistory;
-import dev.weir.chaos.history.VersionedContent;
+import dev.weir.chaos.checker.history.Action;
+import dev.weir.chaos.checker.history.Operation;
+import dev.weir.chaos.checker.history.Outcome;
+import dev.weir.chaos.checker.history.RecordedHistory;
+import dev.weir.chaos.checker.history.VersionedContent;
 import java.util.Map;
 
 /**

@@ -1,8 +1,8 @@
 package dev.weir.chaos.drill.report;
 
-import dev.weir.chaos.history.Operation;
-import dev.weir.chaos.history.OperationStats;
-import dev.weir.chaos.history.RecordedHistory;
+import dev.weir.chaos.checker.history.Operation;
+import dev.weir.chaos.checker.history.OperationStats;
+import dev.weir.chaos.checker.history.RecordedHistory;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;

@@ -1,8 +1,8 @@
 package dev.weir.chaos.sim.cluster;
 
-import dev.weir.chaos.evidence.CrossRegionCounts;
-import dev.weir.chaos.evidence.ReadCounts;
-import dev.weir.chaos.evidence.ReplyCounts;
+import dev.weir.chaos.checker.evidence.CrossRegionCounts;
+import dev.weir.chaos.checker.evidence.ReadCounts;
+import dev.weir.chaos.checker.evidence.ReplyCounts;
 import dev.weir.chaos.sim.database.Replica;
 import dev.weir.chaos.sim.database.SimDatabase;
 import dev.weir.chaos.sim.database.SimLeases;

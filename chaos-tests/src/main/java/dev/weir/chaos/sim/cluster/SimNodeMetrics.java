@@ -1,6 +1,6 @@
 package dev.weir.chaos.sim.cluster;
 
-import dev.weir.chaos.evidence.ReadCounts;
+import dev.weir.chaos.checker.evidence.ReadCounts;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Meter;

@@ -1,6 +1,6 @@
 package dev.weir.chaos.sim.faults;
 
-import dev.weir.chaos.evidence.FlightStart;
+import dev.weir.chaos.checker.evidence.FlightStart;
 import dev.weir.chaos.sim.cluster.SimCluster;
 import dev.weir.chaos.sim.cluster.SimNode;
 import dev.weir.messages.Explanation;

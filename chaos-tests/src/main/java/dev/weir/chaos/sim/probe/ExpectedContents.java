@@ -1,7 +1,7 @@
 package dev.weir.chaos.sim.probe;
 
-import dev.weir.chaos.evidence.PageExpectation;
-import dev.weir.chaos.history.CoveredIdRange;
+import dev.weir.chaos.checker.evidence.PageExpectation;
+import dev.weir.chaos.checker.history.CoveredIdRange;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Slice;

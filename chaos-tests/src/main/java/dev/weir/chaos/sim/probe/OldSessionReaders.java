@@ -1,8 +1,8 @@
 package dev.weir.chaos.sim.probe;
 
-import dev.weir.chaos.evidence.CoalescedReads;
-import dev.weir.chaos.evidence.Observations;
-import dev.weir.chaos.evidence.Period;
+import dev.weir.chaos.checker.evidence.CoalescedReads;
+import dev.weir.chaos.checker.evidence.Observations;
+import dev.weir.chaos.checker.evidence.Period;
 import dev.weir.chaos.sim.cluster.SimClient;
 import dev.weir.chaos.sim.cluster.SimCluster;
 import dev.weir.client.Session;

@@ -1,6 +1,6 @@
 package dev.weir.chaos.sim.probe;
 
-import dev.weir.chaos.evidence.RequestOutcomes;
+import dev.weir.chaos.checker.evidence.RequestOutcomes;
 import dev.weir.messages.WeirException;
 
 /** Counts a probe's requests and failures. */

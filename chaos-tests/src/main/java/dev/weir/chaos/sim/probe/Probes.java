@@ -1,7 +1,7 @@
 package dev.weir.chaos.sim.probe;
 
-import dev.weir.chaos.evidence.Observations;
-import dev.weir.chaos.evidence.Period;
+import dev.weir.chaos.checker.evidence.Observations;
+import dev.weir.chaos.checker.evidence.Period;
 import dev.weir.chaos.fault.Fault;
 import dev.weir.chaos.sim.cluster.RunTrait;
 import dev.weir.chaos.sim.cluster.SimCluster;

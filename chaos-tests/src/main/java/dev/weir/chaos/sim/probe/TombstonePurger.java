@@ -1,6 +1,6 @@
 package dev.weir.chaos.sim.probe;
 
-import dev.weir.chaos.evidence.Period;
+import dev.weir.chaos.checker.evidence.Period;
 import dev.weir.chaos.sim.cluster.SimCluster;
 import dev.weir.chaos.sim.kernel.SimHost;
 import java.util.concurrent.TimeUnit;

@@ -2,8 +2,8 @@ package dev.weir.chaos.drill.injectors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.chaos.checker.evidence.FaultEvidence;
 import dev.weir.chaos.drill.spec.DrillSpec;
-import dev.weir.chaos.evidence.FaultEvidence;
 import dev.weir.node.foundation.config.ConfigFile;
 import java.nio.file.Files;
 import java.nio.file.Path;

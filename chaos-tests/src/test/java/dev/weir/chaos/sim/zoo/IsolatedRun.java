@@ -1,6 +1,6 @@
 package dev.weir.chaos.sim.zoo;
 
-import dev.weir.chaos.evidence.InvariantBreach;
+import dev.weir.chaos.checker.evidence.InvariantBreach;
 import dev.weir.chaos.fault.Fault;
 import dev.weir.chaos.sim.SimPlan;
 import dev.weir.chaos.sim.SimResult;

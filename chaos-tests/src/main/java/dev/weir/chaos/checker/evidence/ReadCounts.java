@@ -1,0 +1,24 @@
+package dev.weir.chaos.checker.evidence;
+
+/**
+ * Read counters of nodes (I17).
+ *
+ * @param asked reads received from clients
+ * @param flights reads that needed their own query: flight leaders, uncoalesced reads and retries
+ * @param database reads sent to the database
+ */
+public record ReadCounts(long asked, long flights, long database) {
+
+  public static final ReadCounts NONE = new ReadCounts(0, 0, 0);
+
+  /** Returns the sum. */
+  public ReadCounts and(ReadCounts other) {
+    return new ReadCounts(asked + other.asked, flights + other.flights, database + other.database);
+  }
+
+  /** Returns the increase since {@code earlier}. */
+  public ReadCounts since(ReadCounts earlier) {
+    return new ReadCounts(
+        asked - earlier.asked, flights - earlier.flights, database - earlier.database);
+  }
+}

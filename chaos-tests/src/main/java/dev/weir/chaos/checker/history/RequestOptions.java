@@ -1,0 +1,40 @@
+package dev.weir.chaos.checker.history;
+
+import dev.weir.messages.Durability;
+import dev.weir.messages.ReadLevel;
+
+/**
+ * The options with which an operation was sent.
+ *
+ * @param home the session's home region
+ * @param level for reads
+ * @param durability for writes
+ * @param timeoutMicros from start to deadline; {@value #NO_TIMEOUT} if unknown
+ */
+public record RequestOptions(int home, ReadLevel level, Durability durability, int timeoutMicros) {
+
+  public static final int NO_TIMEOUT = 0;
+
+  public static final RequestOptions DEFAULT =
+      new RequestOptions(0, ReadLevel.SESSION, Durability.REGION);
+
+  public RequestOptions {
+    if (timeoutMicros < 0) {
+      throw new IllegalArgumentException("negative timeout: %d µs".formatted(timeoutMicros));
+    }
+  }
+
+  /** Creates options with an unknown deadline. */
+  public RequestOptions(int home, ReadLevel level, Durability durability) {
+    this(home, level, durability, NO_TIMEOUT);
+  }
+
+  /**
+   * Returns a copy with a timeout.
+   *
+   * @param nanos at most half an hour
+   */
+  public RequestOptions within(long nanos) {
+    return new RequestOptions(home, level, durability, Math.toIntExact(Math.ceilDiv(nanos, 1_000)));
+  }
+}

@@ -1,0 +1,10 @@
+/**
+ * The recorded operations of a load, as input for the checks.
+ *
+ * <p>Start at {@link dev.weir.chaos.checker.history.RecordedHistory}, which is thread-safe. The
+ * other public types are immutable.
+ */
+@NullMarked
+package dev.weir.chaos.checker.history;
+
+import org.jspecify.annotations.NullMarked;

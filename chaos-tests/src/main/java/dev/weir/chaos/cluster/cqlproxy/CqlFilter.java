@@ -1,0 +1,14 @@
+package dev.weir.chaos.cluster.cqlproxy;
+
+import java.io.IOException;
+
+/**
+ * Intercepts the frames of one connection between a node and its database. Requests and responses
+ * arrive on separate threads.
+ */
+interface CqlFilter {
+
+  void onRequest(CqlFrame request, ProxiedCqlConnection line) throws IOException;
+
+  void onResponse(CqlFrame answer, ProxiedCqlConnection line) throws IOException;
+}

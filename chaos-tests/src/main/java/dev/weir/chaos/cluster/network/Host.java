@@ -1,0 +1,4 @@
+package dev.weir.chaos.cluster.network;
+
+/** A virtual host: its network namespace and IP address. */
+record Host(NetworkNamespace place, String address) {}

@@ -1,9 +1,0 @@
-package dev.weir.chaos.evidence;
-
-/**
- * A period in which most requests went to one channel (I15).
- *
- * @param channel the hot channel's number in the history
- * @param baseline a calm period for comparison
- */
-public record HotChannelStorm(int channel, Period baseline, Period storm) implements Observation {}

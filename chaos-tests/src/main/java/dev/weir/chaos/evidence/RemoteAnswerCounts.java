@@ -1,9 +1,0 @@
-package dev.weir.chaos.evidence;
-
-/**
- * Answers while all regions were equally slow, so that failover could not help (I17).
- *
- * @param where the callers
- * @param away answers from outside the caller's home region
- */
-public record RemoteAnswerCounts(String where, long answers, long away) implements Observation {}

@@ -1,0 +1,75 @@
+package dev.weir.chaos.suite;
+
+import dev.weir.chaos.checker.evidence.Observations;
+import dev.weir.chaos.checker.evidence.TableAgreement;
+import dev.weir.chaos.cluster.Eventually;
+import dev.weir.chaos.cluster.NodeMetrics;
+import dev.weir.chaos.cluster.NodePlan;
+import dev.weir.chaos.cluster.RegionPlan;
+import dev.weir.chaos.cluster.TwoRegionCluster;
+import dev.weir.messages.Ticker;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * Measures how long the members of each region take to agree on a range table after healing (I18).
+ */
+final class TableConvergence {
+
+  private static final Duration ONE_VIEW = Duration.ofSeconds(30);
+  private static final Duration ONE_TABLE = Duration.ofSeconds(10);
+
+  private final TwoRegionCluster regions;
+  private final Ticker ticker;
+
+  TableConvergence(TwoRegionCluster regions, Ticker ticker) {
+    this.regions = regions;
+    this.ticker = ticker;
+  }
+
+  /**
+   * Waits for agreement or a timeout, and records the time.
+   *
+   * @return a description of each node in regions that did not agree
+   */
+  List<String> await(Observations observations) {
+    List<String> status = new ArrayList<>();
+    for (RegionPlan region : List.of(regions.eu(), regions.us())) {
+      Eventually.holdsWithin(ONE_VIEW, () -> haveOneView(region), ticker);
+      long viewNanos = ticker.nanos();
+      boolean agree = Eventually.holdsWithin(ONE_TABLE, () -> haveOneTable(region), ticker);
+      long now = ticker.nanos();
+      observations.add(
+          new TableAgreement(
+              region.region().name(),
+              viewNanos,
+              agree ? OptionalLong.of(now) : OptionalLong.empty(),
+              now));
+      if (!agree) {
+        region.nodes().forEach(node -> status.add(status(node)));
+      }
+    }
+    return status;
+  }
+
+  private static String status(NodePlan node) {
+    NodeMetrics metrics = NodeMetrics.of(node);
+    return "%s sees %d members, table %d".formatted(node.id(), metrics.members(), metrics.epoch());
+  }
+
+  private static boolean haveOneView(RegionPlan region) {
+    return region.nodes().stream()
+        .allMatch(node -> NodeMetrics.of(node).members() == region.nodes().size());
+  }
+
+  private static boolean haveOneTable(RegionPlan region) {
+    return haveOneView(region)
+        && region.nodes().stream()
+                .mapToLong(node -> NodeMetrics.of(node).epoch())
+                .distinct()
+                .count()
+            == 1;
+  }
+}

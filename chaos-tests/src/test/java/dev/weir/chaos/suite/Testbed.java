@@ -1,0 +1,157 @@
+package dev.weir.chaos.suite;
+
+import dev.weir.chaos.checker.history.HistoryFile;
+import dev.weir.chaos.cluster.ClusterTuning;
+import dev.weir.chaos.cluster.RegionPlan;
+import dev.weir.chaos.cluster.TwoRegionCluster;
+import dev.weir.chaos.cluster.cqlproxy.DatabaseFaultProxy;
+import dev.weir.chaos.suite.faults.FaultContext;
+import dev.weir.chaos.suite.faults.FaultTools;
+import dev.weir.chaos.suite.faults.SkewableClock;
+import dev.weir.chaos.suite.faults.TestCertificateAuthority;
+import dev.weir.messages.Ticker;
+import dev.weir.messages.WeirException;
+import dev.weir.topology.NodeId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The cluster shared by consecutive runs. Faults target eu, which has three nodes and a database
+ * proxy; us has two nodes. Each run heals its faults.
+ */
+public final class Testbed implements AutoCloseable {
+
+  /** The nodes' initial retry budget, kept small so that excess retries show. */
+  static final int RETRY_CREDIT = 50;
+
+  private static final int EU_NODES = 3;
+  private static final int US_NODES = 2;
+  private static final long PROXY_SEED = 1;
+
+  private final TwoRegionCluster regions;
+  private final FaultTools tools;
+  private final Path records;
+  private final Ticker ticker;
+  private int runs;
+
+  private Testbed(TwoRegionCluster regions, FaultTools tools, Path records, Ticker ticker) {
+    this.regions = regions;
+    this.tools = tools;
+    this.records = records;
+    this.ticker = ticker;
+  }
+
+  /**
+   * Starts the cluster and blocks until all nodes serve.
+   *
+   * @param instead an optional folder of classes that override the nodes' own
+   * @param directory holds databases, configurations and logs
+   * @param records receives each run's result and history
+   */
+  public static Testbed start(
+      Optional<Path> instead,
+      Path directory,
+      Path records,
+      Ticker ticker,
+      Consumer<String> progress) {
+    TestCertificateAuthority certificates =
+        TestCertificateAuthority.in(directory.resolve("certificates"));
+    Map<String, String> settings =
+        new HashMap<>(certificates.settings(certificates.sign(FaultContext.KEYS, "-1d", 3)));
+    settings.put("cluster.hold-down", "1s");
+    settings.put("failover.retry-credit", Integer.toString(RETRY_CREDIT));
+    List<DatabaseFaultProxy> proxies = new ArrayList<>();
+    Optional<SkewableClock> clock = clock(directory.resolve("clock"), progress);
+    ClusterTuning tuning = tuning(clock);
+    try {
+      TwoRegionCluster regions =
+          TwoRegionCluster.start(
+              new TwoRegionCluster.Shape(
+                  EU_NODES,
+                  US_NODES,
+                  instead.map(tuning::patchedClasses).orElse(tuning),
+                  plan -> plan.number() == 0 ? proxied(plan, settings, proxies) : settings),
+              directory,
+              ticker,
+              progress);
+      return new Testbed(
+          regions, new FaultTools(proxies.getFirst(), certificates, clock), records, ticker);
+    } catch (RuntimeException e) {
+      proxies.forEach(DatabaseFaultProxy::close);
+      throw e;
+    }
+  }
+
+  /** Starts a database proxy, adds it to the list and returns node settings that use it. */
+  private static Map<String, String> proxied(
+      RegionPlan plan, Map<String, String> settings, List<DatabaseFaultProxy> proxies) {
+    DatabaseFaultProxy proxy = DatabaseFaultProxy.before(plan, PROXY_SEED);
+    proxies.add(proxy);
+    Map<String, String> all = new HashMap<>(settings);
+    all.putAll(proxy.settings());
+    return all;
+  }
+
+  private static Optional<SkewableClock> clock(Path offset, Consumer<String> progress) {
+    try {
+      return Optional.of(SkewableClock.controlledBy(offset));
+    } catch (WeirException e) {
+      progress.accept(e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private static ClusterTuning tuning(Optional<SkewableClock> clock) {
+    List<String> flags = new ArrayList<>(ClusterTuning.SMALL.nodeJvm());
+    flags.add(DatabaseFaultProxy.NODE_FLAG);
+    Map<NodeId, ClusterTuning.NodeExtras> extras = new HashMap<>();
+    extras.put(new NodeId("eu-1"), ClusterTuning.NodeExtras.DEBUGGABLE);
+    clock.ifPresent(own ->
+        extras.put(
+            FaultTools.MISTIMED, new ClusterTuning.NodeExtras(List.of(), own.environment())));
+    return new ClusterTuning(ClusterTuning.SMALL.database(), flags, extras, List.of());
+  }
+
+  /** Runs a schedule; blocks until all is healed and checked. */
+  public ChaosRunResult run(FaultSchedule schedule) throws InterruptedException {
+    runs++;
+    try (ChaosRun run = new ChaosRun(this, schedule, runs)) {
+      ChaosRunResult result = run.run();
+      String name = "%02d-%s".formatted(runs, schedule.name().replace(' ', '-'));
+      HistoryFile.write(records.resolve(name + ".tsv.gz"), run.history(), run.faultNanos());
+      Files.writeString(records.resolve(name + ".txt"), result.describe() + "\n");
+      return result;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  TwoRegionCluster regions() {
+    return regions;
+  }
+
+  FaultTools tools() {
+    return tools;
+  }
+
+  Ticker ticker() {
+    return ticker;
+  }
+
+  @Override
+  public void close() {
+    try {
+      regions.close();
+    } finally {
+      tools.database().close();
+    }
+  }
+}
