@@ -76,7 +76,7 @@ public final class WeirClient implements Room, AutoCloseable {
   private final ClientLease lease;
   private final MessageIdPacer ids;
   private final RequestDispatcher dispatcher;
-  private final HistoryReader historyReader;
+  private final CursorReader historyReader;
   private final Session defaultSession;
   private final RequestListeners listeners;
 
@@ -99,8 +99,7 @@ public final class WeirClient implements Room, AutoCloseable {
             (node, frame) -> seen.observe(frame));
     dispatcher.setReadSharing(true);
     this.historyReader =
-        new HistoryReader(
-            dispatcher::submit, dispatcher::submitInternal, ticker, wall::nodesMillis);
+        new CursorReader(dispatcher::submit, dispatcher::submitInternal, ticker, wall::nodesMillis);
     this.lease = new ClientLease(holder, idGenerator, seen, dispatcher, ticker, random);
     this.listeners = new RequestListeners(ticker);
     RequestDispatcher.Sender naming = listeners.observing(dispatcher::submit);

@@ -7,7 +7,7 @@
  *
  * <ol>
  *   <li>{@code Channel} builds the request, and {@code Session} adds its tokens.
- *   <li>{@code WeirClient} hands page reads to the {@code HistoryReader}, which adds late messages.
+ *   <li>{@code WeirClient} hands page reads to the {@code CursorReader}, which adds late messages.
  *   <li>{@code RequestDispatcher.submit} encodes it, and enforces the limit and the deadline.
  *   <li>{@code RequestRouter.route} picks the region, and retries.
  *   <li>{@code NodeRouter.select} picks a node from that region's {@code ConnectionPool}.

@@ -7,7 +7,7 @@ import dev.weir.node.failover.overrides.RegionOverride;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.ids.lease.LeaseTable;
 import dev.weir.node.ownership.SharedMap;
-import dev.weir.node.server.WeirServer;
+import dev.weir.node.server.ProtocolServer;
 import dev.weir.node.store.Store;
 import dev.weir.topology.NodeAddress;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
  */
 public final class InMemoryNode implements AutoCloseable {
   private final NodeCore core;
-  private final WeirServer server;
+  private final ProtocolServer server;
   private final NodeAddress address;
 
   /**
@@ -42,7 +42,7 @@ public final class InMemoryNode implements AutoCloseable {
                 SharedMap.join(
                     config.cluster(), config.identity().region(), config.identity().node()),
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT)));
-    server = new WeirServer(core.acceptor());
+    server = new ProtocolServer(core.acceptor());
     try {
       address = server.start();
     } catch (RuntimeException e) {

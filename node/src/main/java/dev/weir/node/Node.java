@@ -20,8 +20,8 @@ import dev.weir.node.operations.StorageOperations;
 import dev.weir.node.operations.telemetry.DeploymentSnapshot;
 import dev.weir.node.operations.telemetry.Telemetry;
 import dev.weir.node.ownership.SharedMap;
+import dev.weir.node.server.ProtocolServer;
 import dev.weir.node.server.ServerMetrics;
-import dev.weir.node.server.WeirServer;
 import dev.weir.node.store.CqlStore;
 import dev.weir.node.store.StoreMetrics;
 import dev.weir.node.store.driver.DriverResources;
@@ -76,7 +76,7 @@ public final class Node implements AutoCloseable {
   private volatile Optional<NodeAddress> cqlAddress = Optional.empty();
   private Optional<Serving> serving = Optional.empty();
 
-  private record Serving(NodeCore core, WeirServer server, NodeTelemetry telemetry) {}
+  private record Serving(NodeCore core, ProtocolServer server, NodeTelemetry telemetry) {}
 
   private Node(NodeConfig config) {
     this.config = config;
@@ -144,8 +144,8 @@ public final class Node implements AutoCloseable {
     started.add(() -> endLease(core));
     RequestDiagnostics diagnostics =
         started.add(new RequestDiagnostics(config, core.observers(), ground.wall(), registry));
-    WeirServer server =
-        started.add(new WeirServer(core.acceptor(), core.security().tls(), loops.lent()));
+    ProtocolServer server =
+        started.add(new ProtocolServer(core.acceptor(), core.security().tls(), loops.lent()));
     ServerMetrics.registerNetty(registry, loops);
     started.add(ExportedMetrics.registerSampled(platform, core.hotChannels()));
     admin.starting("waiting for a worker number");
@@ -249,7 +249,7 @@ public final class Node implements AutoCloseable {
         PeriodicTask::newThread,
         store,
         store.leases(config.workerRegion()),
-        store.regionOrders(),
+        store.regionOverrides(),
         SharedMap.join(config.cluster(), config.identity().region(), config.identity().node()),
         registry);
   }

@@ -7,7 +7,7 @@ import dev.weir.node.admin.EpochView;
 import dev.weir.node.admin.HotChannel;
 import dev.weir.node.admin.MemberView;
 import dev.weir.node.admin.NodeView;
-import dev.weir.node.admin.OrderResultView;
+import dev.weir.node.admin.OverrideResultView;
 import dev.weir.node.admin.RangesView;
 import dev.weir.node.admin.ReadinessCheck;
 import dev.weir.node.admin.RegionCommand;
@@ -189,7 +189,7 @@ final class NodeOperations implements AdminOperations {
   }
 
   @Override
-  public OrderResultView override(String region, RegionCommand command, String by) {
+  public OverrideResultView override(String region, RegionCommand command, String by) {
     return regions.override(region, command, by);
   }
 

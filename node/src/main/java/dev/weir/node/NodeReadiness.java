@@ -3,7 +3,7 @@ package dev.weir.node;
 import dev.weir.node.admin.ReadinessCheck;
 import dev.weir.node.failover.FailoverStatus;
 import dev.weir.node.ownership.OwnershipStatus;
-import dev.weir.node.server.WeirServer;
+import dev.weir.node.server.ProtocolServer;
 import dev.weir.node.store.CqlStore;
 import java.time.Duration;
 import java.util.List;
@@ -16,7 +16,7 @@ final class NodeReadiness {
 
   private NodeReadiness() {}
 
-  static List<ReadinessCheck> checks(NodeCore core, CqlStore store, WeirServer server) {
+  static List<ReadinessCheck> checks(NodeCore core, CqlStore store, ProtocolServer server) {
     return List.of(
         databaseCheck(store, core.failover()),
         serverCheck(core, server.longestStall()),

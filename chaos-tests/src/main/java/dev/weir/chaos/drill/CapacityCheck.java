@@ -3,7 +3,7 @@ package dev.weir.chaos.drill;
 import dev.weir.chaos.cluster.Eventually;
 import dev.weir.chaos.drill.spec.DrillSpec;
 import dev.weir.messages.Ticker;
-import dev.weir.node.admin.OrderView;
+import dev.weir.node.admin.OverrideView;
 import dev.weir.node.admin.RegionView;
 import dev.weir.node.admin.RegionsView;
 import java.time.Duration;
@@ -93,9 +93,9 @@ record CapacityCheck(String explained, Optional<String> refusal) {
     if (!region.state().equals(RegionView.HERE) && !region.state().equals(RegionView.FRESH)) {
       return Optional.of("it has sent no recent report");
     }
-    Optional<OrderView> order = region.order().filter(OrderView::inForce);
-    if (order.isPresent()) {
-      return Optional.of("the override '%s' is in force".formatted(order.get().kind()));
+    Optional<OverrideView> override = region.order().filter(OverrideView::inForce);
+    if (override.isPresent()) {
+      return Optional.of("the override '%s' is in force".formatted(override.get().kind()));
     }
     if (!region.database().map(RegionView.Database::well).orElse(false)) {
       return Optional.of(

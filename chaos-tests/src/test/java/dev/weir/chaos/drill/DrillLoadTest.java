@@ -19,9 +19,9 @@ import dev.weir.node.foundation.auth.ClientAuthenticator;
 import dev.weir.node.foundation.requests.RequestObservers;
 import dev.weir.node.server.ConnectionAcceptor;
 import dev.weir.node.server.NodeIdentity;
+import dev.weir.node.server.ProtocolServer;
 import dev.weir.node.server.ServerConfig;
 import dev.weir.node.server.ServerServices;
-import dev.weir.node.server.WeirServer;
 import dev.weir.node.store.memory.InMemoryStore;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;
@@ -50,7 +50,7 @@ final class DrillLoadTest {
         DrillSpec.read(
             ShippedDrills.file("hot-channel-storm"),
             Map.of("load.hot-reads", "200", "load.surge", "6400"));
-    try (WeirServer node = new WeirServer(acceptor())) {
+    try (ProtocolServer node = new ProtocolServer(acceptor())) {
       RegionEndpoints eu =
           new RegionEndpoints(new Region("eu"), 0, List.of(node.start()), List.of());
       try (DrillLoad drillLoad =
@@ -71,7 +71,7 @@ final class DrillLoadTest {
   void everyHotRead_reachesTheNode() {
     DrillSpec spec =
         DrillSpec.read(ShippedDrills.file("hot-channel-storm"), Map.of("load.hot-reads", "5000"));
-    try (WeirServer node = new WeirServer(acceptor())) {
+    try (ProtocolServer node = new ProtocolServer(acceptor())) {
       RegionEndpoints eu =
           new RegionEndpoints(new Region("eu"), 0, List.of(node.start()), List.of());
       try (DrillLoad drillLoad =

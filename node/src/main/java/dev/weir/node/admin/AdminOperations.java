@@ -30,7 +30,7 @@ public interface AdminOperations {
    * @throws dev.weir.messages.WeirException {@code INVALID_ARGUMENT} for an unknown region or an
    *     inapplicable command; {@code EVACUATION_REFUSED} if the other regions lack capacity
    */
-  OrderResultView override(String region, RegionCommand command, String by);
+  OverrideResultView override(String region, RegionCommand command, String by);
 
   /**
    * Starts or undoes a drain. Blocks briefly until the node's phase has changed; the ranges move

@@ -29,7 +29,7 @@ public record RegionView(
     List<Node> nodes,
     List<Hot> hot,
     Optional<Load> load,
-    Optional<OrderView> order) {
+    Optional<OverrideView> order) {
 
   public static final String HERE = "here";
   public static final String FRESH = "fresh";

@@ -3,7 +3,7 @@ package dev.weir.node.operations;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.FailoverView;
-import dev.weir.node.admin.OrderResultView;
+import dev.weir.node.admin.OverrideResultView;
 import dev.weir.node.admin.RegionCommand;
 import dev.weir.node.admin.RegionsView;
 import dev.weir.node.failover.bridge.EvacuationPreflight;
@@ -90,7 +90,7 @@ public final class RegionOperations {
    *
    * @throws WeirException {@code INVALID_ARGUMENT}, {@code EVACUATION_REFUSED}
    */
-  public OrderResultView override(String name, RegionCommand command, String by) {
+  public OverrideResultView override(String name, RegionCommand command, String by) {
     List<RemoteRegionStatus> known = known();
     RemoteRegionStatus region =
         known.stream()
@@ -108,7 +108,7 @@ public final class RegionOperations {
     String explained = explain(region.region(), known, command, now);
     RegionOverride override = override(region, command, by, now);
     boolean kept = overrides.applyAndWait(override);
-    return new OrderResultView(name, RegionViewMapper.of(override, now), kept, explained);
+    return new OverrideResultView(name, RegionViewMapper.of(override, now), kept, explained);
   }
 
   /**

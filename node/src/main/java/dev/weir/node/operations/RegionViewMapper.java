@@ -1,7 +1,7 @@
 package dev.weir.node.operations;
 
 import dev.weir.node.admin.EpochView;
-import dev.weir.node.admin.OrderView;
+import dev.weir.node.admin.OverrideView;
 import dev.weir.node.admin.RegionView;
 import dev.weir.node.failover.bridge.HotChannelRate;
 import dev.weir.node.failover.bridge.NodeLoad;
@@ -67,12 +67,12 @@ record RegionViewMapper(Region local, OverrideSet overrides, Instant now) {
         load.requestsPerSecond(), load.inFlight(), load.limit(), capacity.carries());
   }
 
-  static OrderView of(RegionOverride override, Instant now) {
+  static OverrideView of(RegionOverride override, Instant now) {
     Optional<RegionOverride.Evacuate> evacuation =
         override.action() instanceof RegionOverride.Evacuate some
             ? Optional.of(some)
             : Optional.empty();
-    return new OrderView(
+    return new OverrideView(
         kind(override.action()),
         !override.hasExpired(now) && !(override.action() instanceof RegionOverride.Serve),
         evacuation.map(RegionOverride.Evacuate::steps).orElse(List.of()),
@@ -88,8 +88,8 @@ record RegionViewMapper(Region local, OverrideSet overrides, Instant now) {
   private static String kind(RegionOverride.Action action) {
     return switch (action) {
       case RegionOverride.Serve _ -> "serve";
-      case RegionOverride.Evacuate _ -> OrderView.EVACUATE;
-      case RegionOverride.Lost _ -> OrderView.LOST;
+      case RegionOverride.Evacuate _ -> OverrideView.EVACUATE;
+      case RegionOverride.Lost _ -> OverrideView.LOST;
     };
   }
 }

@@ -24,7 +24,7 @@ import java.time.Duration;
 
 /**
  * Accepts connections, and broadcasts range tables and the drain signal to them. Connections come
- * from {@link WeirServer} or {@link InMemoryServer}. Thread-safe and non-blocking.
+ * from {@link ProtocolServer} or {@link InMemoryServer}. Thread-safe and non-blocking.
  */
 public final class ConnectionAcceptor {
 

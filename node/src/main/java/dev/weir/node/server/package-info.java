@@ -2,9 +2,9 @@
  * The server for the wire protocol: connections, frames, backpressure and draining, built on Netty.
  *
  * <p>Start at {@link dev.weir.node.server.ConnectionAcceptor}, then {@link
- * dev.weir.node.server.ClientConnectionHandler}. {@link dev.weir.node.server.WeirServer} (sockets)
- * and {@link dev.weir.node.server.InMemoryServer} (simulation) use the same handlers. A connection
- * is confined to one event loop, where nothing may block.
+ * dev.weir.node.server.ClientConnectionHandler}. {@link dev.weir.node.server.ProtocolServer}
+ * (sockets) and {@link dev.weir.node.server.InMemoryServer} (simulation) use the same handlers. A
+ * connection is confined to one event loop, where nothing may block.
  */
 @NullMarked
 package dev.weir.node.server;

@@ -286,7 +286,7 @@ public final class CqlStore implements Store, AutoCloseable {
   }
 
   /** Opens the table of region overrides. Blocks. */
-  public OverrideStore regionOrders() {
+  public OverrideStore regionOverrides() {
     return new RegionOverrideTable(database, ticker);
   }
 

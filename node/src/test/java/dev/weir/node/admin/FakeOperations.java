@@ -30,8 +30,8 @@ public final class FakeOperations implements AdminOperations {
   public volatile List<RegionView> regions = List.of();
 
   /** The override that every region command returns. */
-  public volatile OrderView order =
-      new OrderView(
+  public volatile OverrideView order =
+      new OverrideView(
           "evacuate",
           true,
           List.of(1, 100),
@@ -114,12 +114,12 @@ public final class FakeOperations implements AdminOperations {
   }
 
   @Override
-  public synchronized OrderResultView override(String region, RegionCommand command, String by) {
+  public synchronized OverrideResultView override(String region, RegionCommand command, String by) {
     asked.add("%s %s by %s".formatted(region, command, by));
     refusal.ifPresent(refused -> {
       throw refused;
     });
-    return new OrderResultView(region, order, kept, "eu has 10 requests/s");
+    return new OverrideResultView(region, order, kept, "eu has 10 requests/s");
   }
 
   @Override

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.FailoverView;
-import dev.weir.node.admin.OrderResultView;
+import dev.weir.node.admin.OverrideResultView;
 import dev.weir.node.admin.RegionCommand;
 import dev.weir.node.admin.RegionView;
 import dev.weir.node.admin.RegionsView;
@@ -66,7 +66,7 @@ class RegionOperationsTest {
         .hasMessageContaining("eu has 0 requests/s");
     assertThat(book.known()).isEqualTo(OverrideSet.NONE);
 
-    OrderResultView ordered = desk.override("eu", FORCED, "me");
+    OverrideResultView ordered = desk.override("eu", FORCED, "me");
     assertThat(ordered.kept()).isTrue();
     assertThat(ordered.order().awayShare()).isEqualTo(10);
     assertThat(ordered.order().expiresInMillis()).contains(7_200_000L);

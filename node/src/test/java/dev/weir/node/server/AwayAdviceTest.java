@@ -22,7 +22,7 @@ class AwayAdviceTest {
     AtomicInteger away = new AtomicInteger();
     ServerServices services =
         FakeServices.of(new FakeMessages(), seenMicros -> MessageId.MIN).withAway(away::get);
-    try (WeirServer server = server(services);
+    try (ProtocolServer server = server(services);
         RawClient client = RawClient.welcomed(server.start())) {
       client.send(2, new Query.Ping());
       assertThat(client.receive().away()).isEmpty();
@@ -42,8 +42,8 @@ class AwayAdviceTest {
     }
   }
 
-  private static WeirServer server(ServerServices services) {
-    return new WeirServer(
+  private static ProtocolServer server(ServerServices services) {
+    return new ProtocolServer(
         new ConnectionAcceptor(
             ServerConfig.at(new NodeAddress("127.0.0.1", 0)),
             new NodeIdentity(new NodeId("eu-1"), new Region("eu")),

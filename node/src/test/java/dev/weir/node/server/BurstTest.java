@@ -74,7 +74,7 @@ class BurstTest {
 
   @Test
   void backlogAfterAPause_isNotDispatchedAtOnce() throws Exception {
-    try (WeirServer server = server();
+    try (ProtocolServer server = server();
         RawClient client = RawClient.welcomed(server.start())) {
       client.ask(REQUESTS, get());
       client.bytes(burst());
@@ -100,8 +100,8 @@ class BurstTest {
     return new Get(new ChannelId(1), MessageId.MIN);
   }
 
-  private WeirServer server() {
-    return new WeirServer(
+  private ProtocolServer server() {
+    return new ProtocolServer(
         new ConnectionAcceptor(
             new ServerConfig(new NodeAddress("127.0.0.1", 0), 10, 65_536, LONG, LONG, LONG, LONG),
             new NodeIdentity(new NodeId("eu-1"), new Region("eu")),

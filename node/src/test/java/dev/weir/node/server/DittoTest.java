@@ -44,8 +44,8 @@ class DittoTest {
   private static final NodeId SELF = new NodeId("eu-1");
 
   private final FakeMessages messages = new FakeMessages();
-  private final WeirServer server =
-      new WeirServer(
+  private final ProtocolServer server =
+      new ProtocolServer(
           new ConnectionAcceptor(
               ServerConfig.at(new NodeAddress("127.0.0.1", 0)),
               new NodeIdentity(SELF, EU),

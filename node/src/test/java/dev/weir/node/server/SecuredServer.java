@@ -44,7 +44,7 @@ public final class SecuredServer implements AutoCloseable {
   final PrivateKey issuer;
   final ClientAuthenticator authenticator;
   final Tls tls;
-  final WeirServer server;
+  final ProtocolServer server;
   public final NodeAddress address;
   private final List<WeirClient> clients = new ArrayList<>();
 
@@ -65,7 +65,7 @@ public final class SecuredServer implements AutoCloseable {
     this.tls = Tls.trusting(authorities).withCertificate(own.certificate(), own.key());
     tls.refresh();
     this.server =
-        new WeirServer(
+        new ProtocolServer(
             new ConnectionAcceptor(
                 new ServerConfig(
                     new NodeAddress("127.0.0.1", 0), 100, 1_000, hello, LONG, idle, LONG),

@@ -58,12 +58,12 @@ class SharedAnswersTest {
   private final FakeMessages messages = new FakeMessages();
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
   private final List<RawClient> clients = new ArrayList<>();
-  private final WeirServer server = server();
+  private final ProtocolServer server = server();
   private final NodeAddress address = server.start();
 
-  private WeirServer server() {
-    WeirServer made =
-        new WeirServer(
+  private ProtocolServer server() {
+    ProtocolServer made =
+        new ProtocolServer(
             new ConnectionAcceptor(
                 new ServerConfig(
                     new NodeAddress("127.0.0.1", 0), 2_000, IN_FLIGHT, LONG, LONG, LONG, SHORT),

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 /** Range table subscriptions and worker leases. */
 class TableFollowingTest {
 
-  private final WeirServer server =
-      new WeirServer(
+  private final ProtocolServer server =
+      new ProtocolServer(
           new ConnectionAcceptor(
               ServerConfig.at(new NodeAddress("127.0.0.1", 0)),
               new NodeIdentity(new NodeId("eu-1"), new Region("eu")),

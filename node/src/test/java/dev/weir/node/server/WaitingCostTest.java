@@ -66,7 +66,7 @@ class WaitingCostTest {
   }
 
   private long bytesEach() throws Exception {
-    try (WeirServer server = server();
+    try (ProtocolServer server = server();
         RawClient client = RawClient.welcomed(server.start())) {
       ask(client, WARM_UP);
       long before = usedBytes();
@@ -95,8 +95,8 @@ class WaitingCostTest {
     return runtime.totalMemory() - runtime.freeMemory();
   }
 
-  private WeirServer server() {
-    return new WeirServer(
+  private ProtocolServer server() {
+    return new ProtocolServer(
         new ConnectionAcceptor(
             new ServerConfig(new NodeAddress("127.0.0.1", 0), 10, 65_536, LONG, LONG, LONG, LONG),
             new NodeIdentity(new NodeId("eu-1"), new Region("eu")),

@@ -22,7 +22,7 @@ class RegionOverrideTableIT {
   void overrides_roundTrip_andTheLaterOneWinsInAnyWriteOrder() {
     try (CqlStore store =
         CqlStores.open(CqlStores.settings(), CqlStores.wall(), StoreEvents.NONE)) {
-      OverrideStore table = store.regionOrders();
+      OverrideStore table = store.regionOverrides();
       RegionOverride evacuate =
           order(
               "eu-orders",

@@ -3,8 +3,8 @@ package dev.weir.chaos.drill.injectors;
 import dev.weir.chaos.checker.evidence.FaultEvidence;
 import dev.weir.chaos.cluster.AdminHttpClient;
 import dev.weir.chaos.drill.spec.DrillSpec;
-import dev.weir.node.admin.OrderResultView;
-import dev.weir.node.admin.OrderView;
+import dev.weir.node.admin.OverrideResultView;
+import dev.weir.node.admin.OverrideView;
 import dev.weir.node.admin.RegionsView;
 import dev.weir.topology.NodeAddress;
 import java.time.Duration;
@@ -40,8 +40,8 @@ public final class EvacuationInjector implements FaultInjector {
     String steps =
         spec.timing().steps().stream().map(String::valueOf).collect(Collectors.joining(","));
     ordered = true;
-    OrderResultView view =
-        order(
+    OverrideResultView view =
+        override(
             "evacuate?expires_s=%d&steps=%s&step_ms=%d&by=drill%s"
                 .formatted(
                     Math.max(1, expiry.toSeconds()),
@@ -51,9 +51,11 @@ public final class EvacuationInjector implements FaultInjector {
     return new FaultEvidence("evacuate", view.order().inForce(), view.explained());
   }
 
-  private OrderResultView order(String what) {
+  private OverrideResultView override(String what) {
     return port.post(
-        operators, "/regions/%s/%s".formatted(spec.scope().region(), what), OrderResultView.class);
+        operators,
+        "/regions/%s/%s".formatted(spec.scope().region(), what),
+        OverrideResultView.class);
   }
 
   @Override
@@ -63,8 +65,8 @@ public final class EvacuationInjector implements FaultInjector {
         view.regions().stream()
             .filter(each -> each.region().equals(spec.scope().region()))
             .flatMap(each -> each.order().stream())
-            .filter(order -> order.inForce() && order.kind().equals(OrderView.EVACUATE))
-            .mapToInt(OrderView::awayShare)
+            .filter(override -> override.inForce() && override.kind().equals(OverrideView.EVACUATE))
+            .mapToInt(OverrideView::awayShare)
             .findFirst()
             .orElse(0);
     return new FaultEvidence(
@@ -73,7 +75,7 @@ public final class EvacuationInjector implements FaultInjector {
 
   @Override
   public FaultEvidence heal() {
-    OrderResultView view = order("restore?by=drill");
+    OverrideResultView view = override("restore?by=drill");
     ordered = false;
     return new FaultEvidence("restore", !view.order().inForce(), view.order().kind());
   }

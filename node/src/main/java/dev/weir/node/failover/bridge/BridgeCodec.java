@@ -126,7 +126,7 @@ final class BridgeCodec {
         all(in, RegionDigest.MAX_HOT, BridgeCodec::hot),
         all(in, RegionDigest.MAX_REGIONS, BridgeCodec::echo),
         all(in, RegionDigest.MAX_REGIONS, BridgeCodec::clock),
-        OverrideSet.of(all(in, OverrideSet.MAX, BridgeCodec::order)),
+        OverrideSet.of(all(in, OverrideSet.MAX, BridgeCodec::override)),
         endpointsAfter(attachment, in));
   }
 
@@ -311,7 +311,7 @@ final class BridgeCodec {
     }
   }
 
-  private static RegionOverride order(DataInputStream in) throws IOException {
+  private static RegionOverride override(DataInputStream in) throws IOException {
     Region region = new Region(in.readUTF());
     int number = in.readUnsignedByte();
     long revision = in.readLong();

@@ -56,7 +56,7 @@ import java.util.stream.Stream;
 public final class InMemoryStore implements Store {
 
   private final Object lock = new Object();
-  private final Map<ChannelId, InMemoryChannel> channels = new TreeMap<>();
+  private final Map<ChannelId, StoredChannel> channels = new TreeMap<>();
   private final Map<ChannelId, String> names = new HashMap<>();
   private final InMemoryImports imports;
   private final FutureTimestampCheck timestamps;
@@ -103,7 +103,7 @@ public final class InMemoryStore implements Store {
         () -> {
           request.messages().forEach(message -> timestamps.check(message.id()));
           for (AppendAll batch : request.batches()) {
-            InMemoryChannel channel = opened(batch.channel());
+            StoredChannel channel = opened(batch.channel());
             for (Message message : batch.messages()) {
               channel.append(
                   message.id(), RowCells.appended(message.id(), message.author(), message.body()));
@@ -149,7 +149,7 @@ public final class InMemoryStore implements Store {
         call,
         () -> {
           timestamps.check(request.atMicros());
-          InMemoryChannel channel = opened(request.channel());
+          StoredChannel channel = opened(request.channel());
           switch (request.selection()) {
             case DeleteBulk.Ids some ->
                 some.ids().forEach(id -> channel.delete(id, request.atMicros()));
@@ -165,7 +165,7 @@ public final class InMemoryStore implements Store {
         call,
         () -> {
           List<ChannelId> found = new ArrayList<>();
-          for (Map.Entry<ChannelId, InMemoryChannel> entry : channels.entrySet()) {
+          for (Map.Entry<ChannelId, StoredChannel> entry : channels.entrySet()) {
             boolean passed =
                 request.after().map(after -> entry.getKey().compareTo(after) > 0).orElse(true);
             if (!passed || !entry.getValue().wasAppendedTo()) {
@@ -240,7 +240,7 @@ public final class InMemoryStore implements Store {
    */
   public void purgeTombstones() {
     synchronized (lock) {
-      channels.values().forEach(InMemoryChannel::purgeTombstones);
+      channels.values().forEach(StoredChannel::purgeTombstones);
     }
   }
 
@@ -264,13 +264,13 @@ public final class InMemoryStore implements Store {
     return 1;
   }
 
-  private InMemoryChannel channel(ChannelId id) {
-    InMemoryChannel channel = channels.get(id);
-    return channel == null ? new InMemoryChannel() : channel;
+  private StoredChannel channel(ChannelId id) {
+    StoredChannel channel = channels.get(id);
+    return channel == null ? new StoredChannel() : channel;
   }
 
-  private InMemoryChannel opened(ChannelId id) {
-    return channels.computeIfAbsent(id, _ -> new InMemoryChannel());
+  private StoredChannel opened(ChannelId id) {
+    return channels.computeIfAbsent(id, _ -> new StoredChannel());
   }
 
   private <A> CompletionStage<A> answer(Call call, Supplier<A> work) {

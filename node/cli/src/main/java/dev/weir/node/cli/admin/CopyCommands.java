@@ -163,7 +163,7 @@ public final class CopyCommands extends CommandGroup {
     @Override
     public int run(CommandContext context) {
       try (RegionAdminClient admin = adminOptions.open(context)) {
-        CopyPoller poller = new CopyPoller(admin::copy, context);
+        CopyWatcher poller = new CopyWatcher(admin::copy, context);
         poller.follow(admin.copy(), "history", CopyView::history);
         CopyView started = admin.changeCopy("/copy/compare");
         CopyView ended = poller.follow(started, "comparison", CopyView::comparison);
@@ -241,7 +241,7 @@ public final class CopyCommands extends CommandGroup {
       try (RegionAdminClient admin = adminOptions.open(context)) {
         Supplier<CopyView> step = () -> admin.changeCopy("/copy/finish");
         CopyView last =
-            new CopyPoller(step, context)
+            new CopyWatcher(step, context)
                 .until(
                     step.get(),
                     view ->

@@ -25,13 +25,13 @@ final class ReadTurn {
   private static final int MIN_FALLBACKS = 20;
 
   private final RegionAdminClient admin;
-  private final CopyPoller poller;
+  private final CopyWatcher poller;
   private final CopyPrinter printer;
   private final Ticker ticker;
 
   ReadTurn(RegionAdminClient admin, CommandContext context, CopyPrinter printer) {
     this.admin = admin;
-    this.poller = new CopyPoller(admin::copy, context);
+    this.poller = new CopyWatcher(admin::copy, context);
     this.printer = printer;
     this.ticker = context.ticker();
   }

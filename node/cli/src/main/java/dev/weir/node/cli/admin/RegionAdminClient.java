@@ -8,7 +8,7 @@ import dev.weir.node.admin.CqlView;
 import dev.weir.node.admin.HotChannel;
 import dev.weir.node.admin.MemberView;
 import dev.weir.node.admin.NodeView;
-import dev.weir.node.admin.OrderResultView;
+import dev.weir.node.admin.OverrideResultView;
 import dev.weir.node.admin.RangesView;
 import dev.weir.node.admin.RegionsView;
 import dev.weir.node.admin.StorageView;
@@ -85,8 +85,8 @@ final class RegionAdminClient implements AutoCloseable {
   }
 
   /** Posts a region override to the first contact that answers. */
-  OrderResultView override(String path) {
-    return firstThatAnswers(contact -> client.post(contact, path, OrderResultView.class));
+  OverrideResultView override(String path) {
+    return firstThatAnswers(contact -> client.post(contact, path, OverrideResultView.class));
   }
 
   /** Returns the keyspace's storage format, from the first contact that answers. */

@@ -1,7 +1,7 @@
 package dev.weir.node.cli.admin;
 
 import dev.weir.messages.WeirException;
-import dev.weir.node.admin.OrderResultView;
+import dev.weir.node.admin.OverrideResultView;
 import dev.weir.node.admin.RegionsView;
 import dev.weir.node.cli.command.CliCommand;
 import dev.weir.node.cli.command.CommandContext;
@@ -72,23 +72,23 @@ public final class RegionCommands extends CommandGroup {
     return ExitStatus.OK;
   }
 
-  private static void printResult(Output output, OrderResultView ordered, String confirmation) {
+  private static void printResult(Output output, OverrideResultView result, String confirmation) {
     if (output.isJson()) {
       Map<String, Object> json = new LinkedHashMap<>();
-      json.put("region", ordered.region());
-      json.put("order", RegionFormatter.json(ordered.order()));
-      json.put("kept", ordered.kept());
-      if (!ordered.explained().isEmpty()) {
-        json.put("explained", ordered.explained());
+      json.put("region", result.region());
+      json.put("order", RegionFormatter.json(result.order()));
+      json.put("kept", result.kept());
+      if (!result.explained().isEmpty()) {
+        json.put("explained", result.explained());
       }
       output.json(json);
       return;
     }
     output.line(confirmation);
-    if (!ordered.explained().isEmpty()) {
-      output.line("  " + ordered.explained());
+    if (!result.explained().isEmpty()) {
+      output.line("  " + result.explained());
     }
-    if (!ordered.kept()) {
+    if (!result.kept()) {
       output.note(
           "weir: the override is active and sent to the other regions, but the database does not"
               + " answer. It is stored when the database returns; until then, a restart of all"

@@ -1,6 +1,6 @@
 package dev.weir.node.cli.admin;
 
-import dev.weir.node.admin.OrderView;
+import dev.weir.node.admin.OverrideView;
 import dev.weir.node.admin.RegionView;
 import dev.weir.node.admin.RegionsView;
 import dev.weir.node.cli.command.Output;
@@ -53,7 +53,7 @@ final class RegionFormatter {
             "SENT AWAY",
             "EXPIRES IN");
     for (RegionView region : view.regions()) {
-      Optional<OrderView> order = region.order().filter(OrderView::inForce);
+      Optional<OverrideView> override = region.order().filter(OverrideView::inForce);
       table.row(
           region.region(),
           region.state(),
@@ -61,10 +61,10 @@ final class RegionFormatter {
           database(region),
           region.load().map(load -> Long.toString(load.requestsPerSecond())).orElse(NOTHING),
           region.load().map(load -> Long.toString(load.carries())).orElse(NOTHING),
-          order.map(OrderView::kind).orElse(NOTHING),
-          order.map(each -> each.awayShare() + " %").orElse(NOTHING),
-          order
-              .flatMap(OrderView::expiresInMillis)
+          override.map(OverrideView::kind).orElse(NOTHING),
+          override.map(each -> each.awayShare() + " %").orElse(NOTHING),
+          override
+              .flatMap(OverrideView::expiresInMillis)
               .map(Duration::ofMillis)
               .map(Durations::format)
               .orElse(NOTHING));
@@ -75,26 +75,26 @@ final class RegionFormatter {
   /** Returns a line for each active or expired override. */
   static List<String> warnings(RegionsView view) {
     return view.regions().stream()
-        .flatMap(region -> region.order().stream().map(order -> warning(region, order)))
+        .flatMap(region -> region.order().stream().map(override -> warning(region, override)))
         .flatMap(Optional::stream)
         .toList();
   }
 
-  private static Optional<String> warning(RegionView region, OrderView order) {
-    boolean expired = order.expiresInMillis().filter(left -> left == 0).isPresent();
+  private static Optional<String> warning(RegionView region, OverrideView override) {
+    boolean expired = override.expiresInMillis().filter(left -> left == 0).isPresent();
     if (expired) {
       return Optional.of(
           "the override '%s' for %s, set by %s, has expired"
-              .formatted(order.kind(), region.region(), order.by()));
+              .formatted(override.kind(), region.region(), override.by()));
     }
-    return order.inForce()
+    return override.inForce()
         ? Optional.of(
             "%s: %s by %s, since %s"
                 .formatted(
                     region.region(),
-                    order.kind().equals(OrderView.LOST) ? "declared lost" : "evacuated",
-                    order.by(),
-                    order.setAt()))
+                    override.kind().equals(OverrideView.LOST) ? "declared lost" : "evacuated",
+                    override.by(),
+                    override.setAt()))
         : Optional.empty();
   }
 
@@ -145,7 +145,7 @@ final class RegionFormatter {
     json.put("ready", region.ready());
     json.put("hot_channels", region.hot().stream().map(RegionFormatter::json).toList());
     region.load().ifPresent(load -> json.put("load", json(load)));
-    region.order().ifPresent(order -> json.put("order", json(order)));
+    region.order().ifPresent(override -> json.put("order", json(override)));
     return json;
   }
 
@@ -165,18 +165,18 @@ final class RegionFormatter {
     return json;
   }
 
-  static Map<String, Object> json(OrderView order) {
+  static Map<String, Object> json(OverrideView override) {
     Map<String, Object> json = new LinkedHashMap<>();
-    json.put("kind", order.kind());
-    json.put("in_force", order.inForce());
-    json.put("away_share", order.awayShare());
-    json.put("steps", order.steps());
-    json.put("step_ms", order.stepMillis());
-    json.put("set_at", order.setAt());
-    order.expiresAt().ifPresent(at -> json.put("expires_at", at));
-    order.expiresInMillis().ifPresent(left -> json.put("expires_in_ms", left));
-    json.put("by", order.by());
-    json.put("revision", Long.toString(order.revision()));
+    json.put("kind", override.kind());
+    json.put("in_force", override.inForce());
+    json.put("away_share", override.awayShare());
+    json.put("steps", override.steps());
+    json.put("step_ms", override.stepMillis());
+    json.put("set_at", override.setAt());
+    override.expiresAt().ifPresent(at -> json.put("expires_at", at));
+    override.expiresInMillis().ifPresent(left -> json.put("expires_in_ms", left));
+    json.put("by", override.by());
+    json.put("revision", Long.toString(override.revision()));
     return json;
   }
 }

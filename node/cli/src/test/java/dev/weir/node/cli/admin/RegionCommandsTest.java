@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.admin.OrderView;
+import dev.weir.node.admin.OverrideView;
 import dev.weir.node.admin.RegionView;
 import dev.weir.node.cli.CommandFixture;
 import dev.weir.node.cli.FakeRegion;
@@ -24,7 +24,7 @@ class RegionCommandsTest {
   void start() {
     fixture.environment.put("WEIR_ADMIN", region.admin("eu-1"));
     fixture.environment.put("USER", "ann o'nym");
-    OrderView order = region.node("eu-1").order;
+    OverrideView order = region.node("eu-1").order;
     region.node("eu-1").regions =
         List.of(
             view("eu", RegionView.HERE, Optional.empty(), Optional.of(order)),
@@ -172,7 +172,7 @@ class RegionCommandsTest {
   }
 
   private static RegionView view(
-      String name, String state, Optional<Long> age, Optional<OrderView> order) {
+      String name, String state, Optional<Long> age, Optional<OverrideView> order) {
     return new RegionView(
         name,
         Optional.of(1),

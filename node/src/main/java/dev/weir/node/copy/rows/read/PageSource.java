@@ -13,7 +13,7 @@ interface PageSource {
    *
    * @param position {@link Page#next} of the previous page
    */
-  CompletionStage<Page> read(Slice slice, @Nullable ByteBuffer position, int rows);
+  CompletionStage<Page> read(RowSlice slice, @Nullable ByteBuffer position, int rows);
 
   /** The size of a row in the table's recent pages, which a scan assumes for its first. */
   long rowBytes();

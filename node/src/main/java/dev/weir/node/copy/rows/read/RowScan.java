@@ -10,7 +10,7 @@ import dev.weir.node.copy.rows.Pacer;
 import dev.weir.node.copy.rows.RangeResult.Failure;
 import dev.weir.node.copy.rows.RangeResult.Side;
 import dev.weir.node.copy.rows.read.PageSource.Page;
-import dev.weir.node.copy.rows.read.Slice.Rows;
+import dev.weir.node.copy.rows.read.RowSlice.Rows;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -66,7 +66,7 @@ public final class RowScan {
    */
   public @Nullable TableRow next() {
     while (ready.isEmpty()) {
-      Slice slice = plan.current();
+      RowSlice slice = plan.current();
       if (slice == null) {
         return null;
       }
@@ -88,7 +88,7 @@ public final class RowScan {
     return Optional.ofNullable(next());
   }
 
-  private void read(Slice slice) {
+  private void read(RowSlice slice) {
     CompletionStage<Page> answer =
         requested == null ? pages.read(slice, null, pageRows) : requested;
     requested = null;
@@ -134,13 +134,13 @@ public final class RowScan {
     }
   }
 
-  private void shrink(Slice slice, DatabaseFailure failure) {
+  private void shrink(RowSlice slice, DatabaseFailure failure) {
     if (!mayBeTooMuch(failure)) {
       throw failure;
     }
     onRead.run();
     // If an empty read fails too, the database is down, and smaller slices would not help.
-    Slice probe = Rows.ofToken(slice.range().upTo() ^ TO_NEIGHBOUR);
+    RowSlice probe = Rows.ofToken(slice.range().upTo() ^ TO_NEIGHBOUR);
     DatabaseFailure.await(side, pages.read(probe, null, 1));
     plan.onFailure(failure, pageRows == 1);
     pageRows = Math.max(1, pageRows / PAGE_GROWTH);

@@ -3,8 +3,8 @@ package dev.weir.node.copy.rows.read;
 import dev.weir.node.copy.rows.DatabaseFailure;
 import dev.weir.node.copy.rows.FailureList;
 import dev.weir.node.copy.rows.RangeResult.Failure;
-import dev.weir.node.copy.rows.read.Slice.Rows;
-import dev.weir.node.copy.rows.read.Slice.Tokens;
+import dev.weir.node.copy.rows.read.RowSlice.Rows;
+import dev.weir.node.copy.rows.read.RowSlice.Tokens;
 import dev.weir.node.copy.rows.schema.TableShape;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -26,10 +26,10 @@ final class ScanPlan {
   static final int MAX_FAILED_READS = 1_000;
 
   /** A slice, and the number of times that the slices around it were divided. */
-  private record Part(Slice slice, int splits) {}
+  private record Part(RowSlice slice, int splits) {}
 
   /** A divided partition that has shown no row yet, and the number of parts behind it. */
-  private record HiddenStatics(Slice partition, DatabaseFailure cause, int partsBehind) {}
+  private record HiddenStatics(RowSlice partition, DatabaseFailure cause, int partsBehind) {}
 
   private final Slicer slicer;
   private final boolean hasStatics;
@@ -41,7 +41,7 @@ final class ScanPlan {
   private @Nullable DatabaseFailure unreadable;
   private int failedReads;
 
-  ScanPlan(TableShape shape, Slice whole) {
+  ScanPlan(TableShape shape, RowSlice whole) {
     slicer = new Slicer(shape);
     hasStatics = shape.hasStatics();
     isOfKey = whole instanceof Rows;
@@ -53,7 +53,7 @@ final class ScanPlan {
    *
    * @throws DatabaseFailure at the end of a key's scan that left rows out
    */
-  @Nullable Slice current() {
+  @Nullable RowSlice current() {
     Part part = parts.peekFirst();
     if (part == null && isOfKey && unreadable != null) {
       throw unreadable;
@@ -87,16 +87,16 @@ final class ScanPlan {
    */
   void onFailure(DatabaseFailure cause, boolean wasSmallestPage) {
     Part part = parts.getFirst();
-    Slice slice = part.slice();
+    RowSlice slice = part.slice();
     if (++failedReads >= MAX_FAILED_READS) {
       parts.forEach(each -> leaveOut(each.slice(), cause));
       parts.clear();
     } else if (lastOfSlice != null) {
-      List<Slice> rest = slicer.after(slice, lastOfSlice.token(), lastOfSlice.key().values());
+      List<RowSlice> rest = slicer.after(slice, lastOfSlice.token(), lastOfSlice.key().values());
       replaceCurrent(rest, part.splits());
     } else {
       int halvings = Math.min(part.splits() + 1, MAX_HALVINGS_AT_ONCE);
-      List<Slice> pieces = slicer.split(slice, 1 << halvings);
+      List<RowSlice> pieces = slicer.split(slice, 1 << halvings);
       if (!pieces.isEmpty()) {
         if (hasStatics && pieces.getFirst() instanceof Rows && isWholePartitions(slice)) {
           hiddenStatics = new HiddenStatics(slice, cause, parts.size() - 1);
@@ -109,7 +109,7 @@ final class ScanPlan {
     }
   }
 
-  private void replaceCurrent(List<Slice> pieces, int splits) {
+  private void replaceCurrent(List<RowSlice> pieces, int splits) {
     parts.removeFirst();
     pieces.reversed().forEach(piece -> parts.addFirst(new Part(piece, splits)));
     lastOfSlice = null;
@@ -120,12 +120,12 @@ final class ScanPlan {
     }
   }
 
-  private void leaveOut(Slice slice, DatabaseFailure cause) {
+  private void leaveOut(RowSlice slice, DatabaseFailure cause) {
     unreadable = cause;
     failures.add(cause.leavingOut(slice.range(), true));
   }
 
-  private static boolean isWholePartitions(Slice slice) {
+  private static boolean isWholePartitions(RowSlice slice) {
     return switch (slice) {
       case Tokens _ -> true;
       case Rows rows -> rows.isWholePartition();

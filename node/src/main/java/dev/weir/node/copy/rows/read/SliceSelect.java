@@ -12,8 +12,8 @@ import dev.weir.node.copy.rows.Pacer.Work;
 import dev.weir.node.copy.rows.RangeResult.Side;
 import dev.weir.node.copy.rows.TokenRange;
 import dev.weir.node.copy.rows.read.PageSource.Page;
-import dev.weir.node.copy.rows.read.Slice.Rows;
-import dev.weir.node.copy.rows.read.Slice.Tokens;
+import dev.weir.node.copy.rows.read.RowSlice.Rows;
+import dev.weir.node.copy.rows.read.RowSlice.Tokens;
 import dev.weir.node.copy.rows.schema.CqlTable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -50,7 +50,7 @@ final class SliceSelect {
   }
 
   CompletionStage<Page> read(
-      Slice slice, @Nullable ByteBuffer position, int rows, ConsistencyLevel consistency) {
+      RowSlice slice, @Nullable ByteBuffer position, int rows, ConsistencyLevel consistency) {
     BoundStatementBuilder statement =
         switch (slice) {
           case Tokens(TokenRange range) -> ofTokens(range);

@@ -1,8 +1,8 @@
 package dev.weir.node.copy.rows.read;
 
 import dev.weir.node.copy.rows.TokenRange;
-import dev.weir.node.copy.rows.read.Slice.Rows;
-import dev.weir.node.copy.rows.read.Slice.Tokens;
+import dev.weir.node.copy.rows.read.RowSlice.Rows;
+import dev.weir.node.copy.rows.read.RowSlice.Tokens;
 import dev.weir.node.copy.rows.schema.Column;
 import dev.weir.node.copy.rows.schema.Column.Role;
 import dev.weir.node.copy.rows.schema.TableShape;
@@ -27,7 +27,7 @@ final class Slicer {
    *
    * @return empty if the slice cannot be divided
    */
-  List<Slice> split(Slice slice, int pieces) {
+  List<RowSlice> split(RowSlice slice, int pieces) {
     return switch (slice) {
       case Tokens(TokenRange range) when range.after() + 1 == range.upTo() ->
           splitRows(Rows.ofToken(range.upTo()), pieces);
@@ -42,11 +42,11 @@ final class Slicer {
    *
    * @param key the row's primary key, or the partition key of a partition without rows
    */
-  List<Slice> after(Slice slice, long token, List<ByteBuffer> key) {
+  List<RowSlice> after(RowSlice slice, long token, List<ByteBuffer> key) {
     Rows within = slice instanceof Rows rows ? rows : Rows.ofToken(token);
     List<ByteBuffer> partition = key.subList(0, partitionKeySize);
     List<ByteBuffer> values = key.subList(partitionKeySize, key.size());
-    List<Slice> rest = new ArrayList<>();
+    List<RowSlice> rest = new ArrayList<>();
     for (int i = values.size() - 1; i >= within.prefix().size(); i--) {
       boolean isBounded = i == within.prefix().size();
       List<ByteBuffer> prefix = values.subList(0, i);
@@ -62,8 +62,8 @@ final class Slicer {
     return rest;
   }
 
-  private static List<Slice> splitTokens(TokenRange range, int pieces) {
-    List<Slice> slices = new ArrayList<>();
+  private static List<RowSlice> splitTokens(TokenRange range, int pieces) {
+    List<RowSlice> slices = new ArrayList<>();
     long after = range.after();
     for (BigInteger cut :
         ValueScale.cuts(BigInteger.valueOf(after), BigInteger.valueOf(range.upTo()), pieces)) {
@@ -75,7 +75,7 @@ final class Slicer {
   }
 
   /** Each cut is a slice of its own, which the following clustering column can divide further. */
-  private List<Slice> splitRows(Rows rows, int pieces) {
+  private List<RowSlice> splitRows(Rows rows, int pieces) {
     if (rows.prefix().size() == clustering.size()) {
       return List.of();
     }
@@ -87,7 +87,7 @@ final class Slicer {
     if (cuts.isEmpty()) {
       return List.of();
     }
-    List<Slice> slices = new ArrayList<>();
+    List<RowSlice> slices = new ArrayList<>();
     ByteBuffer above = rows.above();
     for (ByteBuffer cut : cuts) {
       List<ByteBuffer> longer = new ArrayList<>(rows.prefix());

@@ -13,8 +13,8 @@ import dev.weir.node.copy.rows.Pacer;
 import dev.weir.node.copy.rows.RangeResult.Side;
 import dev.weir.node.copy.rows.TokenRange;
 import dev.weir.node.copy.rows.read.PageSource.Page;
-import dev.weir.node.copy.rows.read.Slice.Rows;
-import dev.weir.node.copy.rows.read.Slice.Tokens;
+import dev.weir.node.copy.rows.read.RowSlice.Rows;
+import dev.weir.node.copy.rows.read.RowSlice.Tokens;
 import dev.weir.node.copy.rows.schema.CqlTable;
 import dev.weir.node.copy.rows.schema.TableShape;
 import dev.weir.node.cql.missed.MissedWrite;
@@ -119,7 +119,7 @@ public final class TableReader {
     return rows;
   }
 
-  private RowScan scan(Slice whole, ConsistencyLevel consistency, Runnable onRead) {
+  private RowScan scan(RowSlice whole, ConsistencyLevel consistency, Runnable onRead) {
     var pages = new Pages(select, consistency);
     return new RowScan(new ScanPlan(shape, whole), pages, side, pacer, clock, onRead);
   }
@@ -155,7 +155,7 @@ public final class TableReader {
 
   private record Pages(SliceSelect select, ConsistencyLevel consistency) implements PageSource {
     @Override
-    public CompletionStage<Page> read(Slice slice, @Nullable ByteBuffer position, int rows) {
+    public CompletionStage<Page> read(RowSlice slice, @Nullable ByteBuffer position, int rows) {
       return select.read(slice, position, rows, consistency);
     }
 

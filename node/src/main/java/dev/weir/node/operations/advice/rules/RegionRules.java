@@ -30,7 +30,7 @@ final class RegionRules {
     return snapshot.regions().stream()
         .flatMap(region ->
             Stream.concat(
-                Stream.of(region.override().map(order -> override(region.region(), order))),
+                Stream.of(region.override().map(override -> override(region.region(), override))),
                 region.freshness() == Freshness.FRESH
                     ? Stream.of(database(region, snapshot), split(region, snapshot), clock(region))
                     : Stream.of(stale(region, snapshot))))
@@ -128,25 +128,25 @@ final class RegionRules {
                 "weir status"));
   }
 
-  private static Advice override(String region, ActiveOverride order) {
+  private static Advice override(String region, ActiveOverride override) {
     String end =
-        order
+        override
             .endsAtMillis()
             .map(at -> "it ends at " + Instant.ofEpochMilli(at).truncatedTo(ChronoUnit.SECONDS))
             .orElse("it never expires");
-    return order.lost()
+    return override.lost()
         ? Rule.OVERRIDE_IN_FORCE.advice(
             region,
             ("%s is declared lost, so no write waits for it. End this only once its database has"
                     + " caught up.")
                 .formatted(region),
-            "Declared by %s; %s.".formatted(order.by(), end),
+            "Declared by %s; %s.".formatted(override.by(), end),
             "weir region declare-back " + quoted(region))
         : Rule.OVERRIDE_IN_FORCE.advice(
             region,
             "%s is evacuated. Restore it when the work on it is done.".formatted(region),
             "%d %% of its requests go elsewhere, by order of %s; %s."
-                .formatted(order.awayPercent(), order.by(), end),
+                .formatted(override.awayPercent(), override.by(), end),
             "weir region restore " + quoted(region));
   }
 }

@@ -13,8 +13,8 @@ import dev.weir.node.copy.rows.Pacer;
 import dev.weir.node.copy.rows.RangeResult.Failure;
 import dev.weir.node.copy.rows.RangeResult.Side;
 import dev.weir.node.copy.rows.TokenRange;
-import dev.weir.node.copy.rows.read.Slice.Rows;
-import dev.weir.node.copy.rows.read.Slice.Tokens;
+import dev.weir.node.copy.rows.read.RowSlice.Rows;
+import dev.weir.node.copy.rows.read.RowSlice.Tokens;
 import dev.weir.node.copy.rows.schema.Column.Role;
 import dev.weir.node.copy.rows.schema.Shapes;
 import dev.weir.node.copy.rows.schema.TableShape;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 /** Scans a model of a database that fails a page with too many tombstones. */
 final class RowScanTest {
   private static final int THRESHOLD = 10;
-  private static final Slice RING = new Tokens(new TokenRange(Long.MIN_VALUE, Long.MAX_VALUE));
+  private static final RowSlice RING = new Tokens(new TokenRange(Long.MIN_VALUE, Long.MAX_VALUE));
   private static final CopyClock CLOCK =
       new CopyClock(InstantSource.fixed(Instant.EPOCH), () -> 0, _ -> {});
 
@@ -83,7 +83,7 @@ final class RowScanTest {
     assertThat(drain(scan)).isEqualTo(table.live());
     assertThat(scan.failures())
         .containsExactly(new Failure(new TokenRange(6, 7), Side.SOURCE, true, "timed out"));
-    Slice partition = new Rows(0, List.of(bigint(7)), List.of(), null, null);
+    RowSlice partition = new Rows(0, List.of(bigint(7)), List.of(), null, null);
     assertThatThrownBy(() -> drain(table.scan(partition))).isInstanceOf(DatabaseFailure.class);
   }
 
@@ -189,13 +189,13 @@ final class RowScanTest {
           .toList();
     }
 
-    RowScan scan(Slice whole) {
+    RowScan scan(RowSlice whole) {
       return new RowScan(
           new ScanPlan(shape, whole), this, Side.SOURCE, new Pacer(CLOCK), CLOCK, () -> {});
     }
 
     @Override
-    public CompletionStage<Page> read(Slice slice, @Nullable ByteBuffer position, int maxRows) {
+    public CompletionStage<Page> read(RowSlice slice, @Nullable ByteBuffer position, int maxRows) {
       List<Entry> selected = entries.stream().filter(entry -> holds(slice, entry)).toList();
       List<TableRow> page = new ArrayList<>();
       int next = position == null ? 0 : (int) position.getLong(0);
@@ -221,7 +221,7 @@ final class RowScanTest {
       return rowBytes;
     }
 
-    private static boolean holds(Slice slice, Entry entry) {
+    private static boolean holds(RowSlice slice, Entry entry) {
       if (!(slice instanceof Rows(var token, var partition, var prefix, var above, var below))) {
         return slice.range().after() < entry.token() && entry.token() <= slice.range().upTo();
       }

@@ -6,13 +6,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Consecutive rows that one statement selects. */
-sealed interface Slice {
+sealed interface RowSlice {
 
   /** The tokens that the rows lie in. */
   TokenRange range();
 
   /** Whole partitions. */
-  record Tokens(TokenRange range) implements Slice {}
+  record Tokens(TokenRange range) implements RowSlice {}
 
   /**
    * Rows of one partition.
@@ -28,7 +28,7 @@ sealed interface Slice {
       List<ByteBuffer> prefix,
       @Nullable ByteBuffer above,
       @Nullable ByteBuffer below)
-      implements Slice {
+      implements RowSlice {
 
     static Rows ofToken(long token) {
       return new Rows(token, List.of(), List.of(), null, null);

@@ -8,4 +8,5 @@ package dev.weir.node.admin;
  *     spreads the override either way
  * @param explained the preflight figures in one line; empty if there are none
  */
-public record OrderResultView(String region, OrderView order, boolean kept, String explained) {}
+public record OverrideResultView(
+    String region, OverrideView order, boolean kept, String explained) {}

@@ -30,7 +30,7 @@ import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
 /** Followers receive messages that are stored after higher ids were read. */
-class HistoryReaderTest {
+class CursorReaderTest {
 
   private static final long START = 1_800_000_000_000L;
   private static final ChannelId CHANNEL = new ChannelId(42);
@@ -42,8 +42,8 @@ class HistoryReaderTest {
   private boolean rescansHang;
   private boolean pagesFail;
 
-  private final HistoryReader late =
-      new HistoryReader(
+  private final CursorReader late =
+      new CursorReader(
           this::first, this::rescan, () -> nowMillis * 1_000_000, nanos -> nanos / 1_000_000);
 
   private CompletableFuture<Reply> first(Query query, Deadline deadline, Executor callbacks) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link #start}, {@link #drain} and {@link #close} block, and only one thread may call them.
  */
-public final class WeirServer implements AutoCloseable {
+public final class ProtocolServer implements AutoCloseable {
 
   private static final int BACKLOG = 1_024;
   private static final int USER_TIMEOUT_MILLIS = 15_000;
@@ -43,7 +43,7 @@ public final class WeirServer implements AutoCloseable {
   private @Nullable Channel listener;
 
   /** Creates a plaintext server with its own event loops. */
-  public WeirServer(ConnectionAcceptor acceptor) {
+  public ProtocolServer(ConnectionAcceptor acceptor) {
     this(acceptor, Optional.empty(), EventLoops.start("weir-server"));
   }
 
@@ -52,7 +52,7 @@ public final class WeirServer implements AutoCloseable {
    *
    * @param loops serve the connections; closed with the server
    */
-  public WeirServer(ConnectionAcceptor acceptor, Optional<Tls> tls, EventLoops loops) {
+  public ProtocolServer(ConnectionAcceptor acceptor, Optional<Tls> tls, EventLoops loops) {
     this.acceptor = acceptor;
     this.tlsHandlers = tls.map(some -> new TlsHandlers(some, acceptor));
     this.loops = loops;

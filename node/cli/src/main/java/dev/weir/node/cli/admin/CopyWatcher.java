@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Polls a copy's state and shows a progress line meanwhile. Methods block. */
-final class CopyPoller {
+final class CopyWatcher {
 
   /** The pause doubles from here, so that a short wait ends soon. */
   private static final Duration FIRST_PAUSE = Duration.ofMillis(10);
@@ -27,7 +27,7 @@ final class CopyPoller {
   private final Supplier<CopyView> request;
   private final CommandContext context;
 
-  CopyPoller(Supplier<CopyView> request, CommandContext context) {
+  CopyWatcher(Supplier<CopyView> request, CommandContext context) {
     this.request = request;
     this.context = context;
   }

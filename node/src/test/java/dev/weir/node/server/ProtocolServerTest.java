@@ -37,14 +37,14 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class WeirServerTest {
+class ProtocolServerTest {
 
   private static final Duration SHORT = Duration.ofMillis(150);
   private static final Duration LONG = Duration.ofSeconds(60);
   private static final Get GET = new Get(new ChannelId(42), MessageId.floor(1_500_000_000_000L));
 
   private final FakeMessages messages = new FakeMessages();
-  private WeirServer server = server(LONG, LONG, LONG, 100);
+  private ProtocolServer server = server(LONG, LONG, LONG, 100);
   private NodeAddress address = server.start();
 
   @AfterEach
@@ -58,11 +58,12 @@ class WeirServerTest {
     address = server.start();
   }
 
-  private WeirServer server(Duration hello, Duration frame, Duration unwritable, int connections) {
+  private ProtocolServer server(
+      Duration hello, Duration frame, Duration unwritable, int connections) {
     HybridClock clock = new HybridClock(InstantSource.system());
     MessageNamer namer = new MessageNamer(clock, System::nanoTime);
     namer.hold(new WorkerLease(2, 7, 0, Long.MAX_VALUE), new Deadline(Long.MAX_VALUE));
-    return new WeirServer(
+    return new ProtocolServer(
         new ConnectionAcceptor(
             new ServerConfig(
                 new NodeAddress("127.0.0.1", 0), connections, 4, hello, frame, LONG, unwritable),
@@ -334,8 +335,8 @@ class WeirServerTest {
 
   @Test
   void takenPort_isNamed() {
-    WeirServer second =
-        new WeirServer(
+    ProtocolServer second =
+        new ProtocolServer(
             new ConnectionAcceptor(
                 ServerConfig.at(address),
                 new NodeIdentity(new NodeId("eu-2"), new Region("eu")),

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /** One channel of the in-memory store. Not thread-safe. */
-final class InMemoryChannel implements InMemoryPaging.Rows {
+final class StoredChannel implements InMemoryPaging.Rows {
 
   private static final RowCells NOTHING =
       new RowCells(Optional.empty(), Optional.empty(), RowCells.NEVER);

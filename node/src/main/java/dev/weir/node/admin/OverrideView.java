@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param by the operator
  * @param revision microseconds since 1970; the higher revision wins
  */
-public record OrderView(
+public record OverrideView(
     String kind,
     boolean inForce,
     List<Integer> steps,
@@ -32,7 +32,7 @@ public record OrderView(
   public static final String EVACUATE = "evacuate";
   public static final String LOST = "lost";
 
-  public OrderView {
+  public OverrideView {
     steps = List.copyOf(steps);
   }
 }

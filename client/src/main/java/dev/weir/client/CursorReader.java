@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe and non-blocking.
  */
-final class HistoryReader {
+final class CursorReader {
 
   /** How long a page waits for its rescans. A failed rescan is repeated later. */
   private static final Duration RESCAN_TIMEOUT = Duration.ofSeconds(1);
@@ -66,7 +66,7 @@ final class HistoryReader {
    * @param rescans sends rescans, which are exempt from the application's in-flight limit
    * @param nodeMillis converts ticker time to node time
    */
-  HistoryReader(Sender pages, Sender rescans, Ticker ticker, LongUnaryOperator nodeMillis) {
+  CursorReader(Sender pages, Sender rescans, Ticker ticker, LongUnaryOperator nodeMillis) {
     this.pages = pages;
     this.rescans = rescans;
     this.ticker = ticker;
@@ -100,7 +100,7 @@ final class HistoryReader {
     for (Rescan rescan : due) {
       results =
           results.thenCombine(
-              runRescan(rescan, now, request.channel(), call, callbacks), HistoryReader::and);
+              runRescan(rescan, now, request.channel(), call, callbacks), CursorReader::and);
     }
     completeUnwrapped(
         page.thenCombine(
