@@ -5,10 +5,10 @@ import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.chaos.cluster.TwoRegionCluster;
 import dev.weir.chaos.cluster.cqlproxy.DatabaseFaultProxy;
+import dev.weir.chaos.suite.faults.ClusterKeyStores;
 import dev.weir.chaos.suite.faults.FaultContext;
 import dev.weir.chaos.suite.faults.FaultTools;
 import dev.weir.chaos.suite.faults.SkewableClock;
-import dev.weir.chaos.suite.faults.TestCertificateAuthority;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.topology.NodeId;
@@ -62,10 +62,8 @@ public final class Testbed implements AutoCloseable {
       Path records,
       Ticker ticker,
       Consumer<String> progress) {
-    TestCertificateAuthority certificates =
-        TestCertificateAuthority.in(directory.resolve("certificates"));
-    Map<String, String> settings =
-        new HashMap<>(certificates.settings(certificates.sign(FaultContext.KEYS, "-1d", 3)));
+    ClusterKeyStores certificates = new ClusterKeyStores(directory.resolve("certificates"));
+    Map<String, String> settings = new HashMap<>(certificates.issue(FaultContext.KEYS));
     settings.put("cluster.hold-down", "1s");
     settings.put("failover.retry-credit", Integer.toString(RETRY_CREDIT));
     List<DatabaseFaultProxy> proxies = new ArrayList<>();

@@ -63,15 +63,8 @@ final class CertificateFaults extends RealFault {
     Map<String, String> settings = new HashMap<>(context.eu().settings());
     Path directory = context.cluster().directory().resolve("stranger");
     switch (flaw) {
-      case EXPIRED ->
-          settings.putAll(
-              context
-                  .certificates()
-                  .settings(context.certificates().sign("expired.p12", "-3d", 1)));
-      case OF_ANOTHER_AUTHORITY -> {
-        TestCertificateAuthority another = TestCertificateAuthority.in(directory);
-        settings.putAll(another.settings(another.sign("node.p12", "-1d", 3)));
-      }
+      case EXPIRED -> settings.putAll(context.certificates().issue("expired", Duration.ofDays(-2)));
+      case OF_ANOTHER_AUTHORITY -> settings.putAll(new ClusterKeyStores(directory).issue("node"));
       case MISSING -> settings.keySet().removeIf(key -> key.startsWith("cluster.tls."));
     }
     return settings;
@@ -81,7 +74,7 @@ final class CertificateFaults extends RealFault {
   private void rotate() {
     RegionPlan region = context.eu();
     NodePlan node = any(context.nodes());
-    context.certificates().sign(FaultContext.KEYS, "-1d", 3);
+    context.certificates().issue(FaultContext.KEYS);
     context.cluster().stop(node.id());
     context.cluster().start(region, node);
     boolean isIn =

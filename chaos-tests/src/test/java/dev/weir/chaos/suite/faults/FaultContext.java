@@ -24,14 +24,14 @@ public record FaultContext(
     UnrecordedReaders crowd,
     Ticker ticker) {
 
-  /** The file with the nodes' keys. */
-  public static final String KEYS = "nodes.p12";
+  /** The name of the nodes' key store. */
+  public static final String KEYS = "nodes";
 
   DatabaseFaultProxy database() {
     return tools.database();
   }
 
-  TestCertificateAuthority certificates() {
+  ClusterKeyStores certificates() {
     return tools.certificates();
   }
 

@@ -12,9 +12,7 @@ import java.util.Optional;
  * @param clock the clock of {@link #MISTIMED}; empty without libfaketime
  */
 public record FaultTools(
-    DatabaseFaultProxy database,
-    TestCertificateAuthority certificates,
-    Optional<SkewableClock> clock) {
+    DatabaseFaultProxy database, ClusterKeyStores certificates, Optional<SkewableClock> clock) {
 
   /** The node whose clock can be shifted. */
   public static final NodeId MISTIMED = new NodeId("eu-2");

@@ -1,7 +1,9 @@
 package dev.weir.node.foundation.auth;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -12,8 +14,11 @@ import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.Signature;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -49,6 +54,7 @@ public final class TestCertificateAuthority {
   private final String name;
   private final KeyPair keys = pair("EC");
   private final Path directory;
+  private final byte[] own;
   private int serial;
 
   public TestCertificateAuthority(Path directory, String name) {
@@ -56,10 +62,8 @@ public final class TestCertificateAuthority {
     this.name = name;
     Instant now = Instant.now();
     byte[] extension = der(SEQUENCE, BASIC_CONSTRAINTS, hex("0101ff"), der(OCTETS, IS_AUTHORITY));
-    write(
-        certificate(),
-        "CERTIFICATE",
-        signed(name, keys, now.minusSeconds(3_600), now.plusSeconds(36_000), extension));
+    own = signed(name, keys, now.minusSeconds(3_600), now.plusSeconds(36_000), extension);
+    write(certificate(), "CERTIFICATE", own);
   }
 
   public Path certificate() {
@@ -73,20 +77,56 @@ public final class TestCertificateAuthority {
   }
 
   public Leaf issue(String subject, Instant until) {
-    KeyPair own = pair("EC");
+    KeyPair pair = pair("EC");
+    Leaf leaf = new Leaf(directory.resolve(subject + ".pem"), directory.resolve(subject + ".key"));
+    write(leaf.key(), "PRIVATE KEY", pair.getPrivate().getEncoded());
+    write(leaf.certificate(), "CERTIFICATE", forLoopback(subject, pair, until));
+    return leaf;
+  }
+
+  /** Issues a certificate, and writes it with its key to a PKCS#12 file. */
+  public Path keyStore(String subject, Instant until, String password) {
+    KeyPair pair = pair("EC");
+    Certificate[] chain = {parse(forLoopback(subject, pair, until)), parse(own)};
+    return store(subject, new KeyStore.PrivateKeyEntry(pair.getPrivate(), chain), password);
+  }
+
+  /** Writes the authority's certificate to a PKCS#12 file. */
+  public Path trustStore(String password) {
+    return store(name, new KeyStore.TrustedCertificateEntry(parse(own)), password);
+  }
+
+  private Path store(String alias, KeyStore.Entry entry, String password) {
+    Path file = directory.resolve(alias + ".p12");
+    try (OutputStream out = Files.newOutputStream(file)) {
+      KeyStore store = KeyStore.getInstance("PKCS12");
+      store.load(null, null);
+      var protection = new KeyStore.PasswordProtection(password.toCharArray());
+      store.setEntry(alias, entry, entry instanceof KeyStore.PrivateKeyEntry ? protection : null);
+      store.store(out, password.toCharArray());
+      return file;
+    } catch (IOException | GeneralSecurityException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private static Certificate parse(byte[] der) {
+    try {
+      return CertificateFactory.getInstance("X.509")
+          .generateCertificate(new ByteArrayInputStream(der));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private byte[] forLoopback(String subject, KeyPair pair, Instant until) {
     byte[] address = InetAddress.getLoopbackAddress().getAddress();
     byte[] extension =
         der(
             SEQUENCE,
             SUBJECT_ALTERNATIVE_NAME,
             der(OCTETS, der(SEQUENCE, der(IP_ADDRESS, address))));
-    Leaf leaf = new Leaf(directory.resolve(subject + ".pem"), directory.resolve(subject + ".key"));
-    write(leaf.key(), "PRIVATE KEY", own.getPrivate().getEncoded());
-    write(
-        leaf.certificate(),
-        "CERTIFICATE",
-        signed(subject, own, until.minus(Duration.ofDays(1)), until, extension));
-    return leaf;
+    return signed(subject, pair, until.minus(Duration.ofDays(1)), until, extension);
   }
 
   /** The files of a certificate and its key. */
@@ -100,7 +140,7 @@ public final class TestCertificateAuthority {
   }
 
   private byte[] signed(
-      String subject, KeyPair own, Instant from, Instant until, byte[] extension) {
+      String subject, KeyPair pair, Instant from, Instant until, byte[] extension) {
     byte[] content =
         der(
             SEQUENCE,
@@ -110,7 +150,7 @@ public final class TestCertificateAuthority {
             nameOf(name),
             der(SEQUENCE, time(from), time(until)),
             nameOf(subject),
-            own.getPublic().getEncoded(),
+            pair.getPublic().getEncoded(),
             der(EXTENSIONS, der(SEQUENCE, extension)));
     try {
       Signature signature = Signature.getInstance("SHA256withECDSA");
