@@ -94,7 +94,10 @@ final class RandomLoad implements AutoCloseable {
     Throwable cause = error instanceof CompletionException ? error.getCause() : error;
     // The database refuses the index of an empty list.
     boolean isRefused = cause instanceof QueryValidationException;
-    if (isRefused ? !write.text().contains("items[0]") : !(cause instanceof DriverException)) {
+    // The driver reports a timeout of its own second PREPARE as an IllegalStateException.
+    boolean isFault =
+        cause instanceof DriverException || cause.toString().contains("error for a PREPARE query");
+    if (isRefused ? !write.text().contains("items[0]") : !isFault) {
       mistakes.add(write.text() + ": " + cause);
     }
     if (!isRefused) {
