@@ -6,6 +6,8 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.cql.CqlConfig;
 import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.cql.discovery.CqlMember;
+import dev.weir.node.cql.routing.DriverRing;
+import dev.weir.node.cql.routing.Ring;
 import dev.weir.node.cql.upstream.Database;
 import dev.weir.node.failover.bridge.RegionBridge;
 import dev.weir.node.foundation.eventloops.EventLoops;
@@ -45,8 +47,10 @@ record CqlEndpointFactory(
             this::others,
             this::remote);
     StoreConnection connection = store.connection();
+    String datacenter = connection.localDatacenter();
+    var ring = new DriverRing(store::metadata, datacenter);
     Database database =
-        database(connection, connection.localDatacenter(), store::nodes, core.budget());
+        database(connection, datacenter, store::nodes, core.budget(), ring, config.rack());
     var instruments = new CqlEndpoint.Instruments(registry, core.observers(), Optional.empty());
     return new CqlEndpoint(cql, region, database, core.security(), loops, instruments, ticker);
   }
@@ -66,18 +70,24 @@ record CqlEndpointFactory(
       StoreConnection connection,
       String datacenter,
       Supplier<List<DatabaseNode>> nodes,
-      RetryBudget retries) {
+      RetryBudget retries,
+      Ring ring,
+      Optional<String> rack) {
     return new Database(
         datacenter,
         () -> databaseNodes(nodes.get()),
         connection.tls().map(tls -> tls::engine),
         connection.tls().flatMap(tls -> tls.tls().expiry()).isPresent(),
-        retries);
+        retries,
+        ring,
+        rack);
   }
 
   private static List<Database.Node> databaseNodes(List<DatabaseNode> nodes) {
     return nodes.stream()
-        .map(node -> new Database.Node(node.hostId(), node.address(), node.datacenter(), node.up()))
+        .map(node ->
+            new Database.Node(
+                node.hostId(), node.address(), node.datacenter(), node.rack(), node.up()))
         .toList();
   }
 

@@ -7,6 +7,7 @@ import dev.weir.node.admin.RequestMetrics;
 import dev.weir.node.admin.TrafficView;
 import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.cql.SlowdownEstimate;
+import dev.weir.node.cql.routing.DriverRing;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.requests.RequestObservers;
 import dev.weir.node.foundation.requests.RetryBudget;
@@ -38,7 +39,7 @@ public final class CqlTrial implements AutoCloseable {
    * Connects to the database and starts listening. Blocks.
    *
    * @param config must have an endpoint
-   * @param connection its login only lists the database's nodes; drivers bring their own
+   * @param connection its login only lists the database's nodes and tables; drivers bring their own
    * @throws WeirException {@code DATABASE_UNREACHABLE}, {@code CONFIG_INVALID}, {@code PORT_TAKEN};
    *     nothing is left running
    */
@@ -58,12 +59,14 @@ public final class CqlTrial implements AutoCloseable {
           new CqlEndpoint.RegionView(
               config.identity().node(), Optional.empty(), () -> false, List::of, List::of);
       var retries = new RetryBudget(config.failover().retryCredit());
+      var ring = new DriverRing(topology::metadata, datacenter);
       endpoint =
           started.add(
               new CqlEndpoint(
                   config.cql().orElseThrow(),
                   alone,
-                  CqlEndpointFactory.database(connection, datacenter, topology::nodes, retries),
+                  CqlEndpointFactory.database(
+                      connection, datacenter, topology::nodes, retries, ring, config.rack()),
                   config.security().load(ground.wall()),
                   loops,
                   new CqlEndpoint.Instruments(registry, observers, Optional.of(slowdown)),

@@ -340,7 +340,7 @@ public final class Node implements AutoCloseable {
             ground.wall(),
             ticker,
             new StoreMetrics(registry),
-            new DriverResources(loops.lent(), registry, ground.random()));
+            new DriverResources(loops.lent(), registry, ground.random(), config.cql().isPresent()));
       } catch (WeirException e) {
         if (!TRANSIENT_ERRORS.contains(e.code()) || ticker.nanos() >= deadlineNanos) {
           throw e;

@@ -48,6 +48,7 @@ import java.util.Optional;
 public record NodeConfig(
     NodeIdentity identity,
     int workerRegion,
+    Optional<String> rack,
     ServerConfig server,
     Optional<NodeAddress> advertise,
     NodeAddress adminListen,
@@ -85,6 +86,11 @@ public record NodeConfig(
   private static final ConfigKey<Region> REGION =
       KEYS.parsed("region", "eu", "lower-case letters, digits and hyphens, at most 32", Region::new)
           .help("The node's region. Also the default of database.local-datacenter.");
+  private static final ConfigKey<String> RACK =
+      KEYS.text("rack", "")
+          .help(
+              "The database's name for the rack or zone of this node. The CQL endpoint prefers"
+                  + " replicas in it, and shows it to drivers. If empty, it prefers none.");
   private static final ConfigKey<Integer> REGION_NUMBER =
       KEYS.number("ids.region", 0, 0, MessageId.MAX_REGION, "")
           .help("The region's number in message ids. Each region needs a different one.");
@@ -176,6 +182,7 @@ public record NodeConfig(
         new NodeConfig(
             new NodeIdentity(settings.get(ID), region),
             number,
+            Optional.of(settings.get(RACK)).filter(rack -> !rack.isEmpty()),
             server,
             settings.get(ADVERTISE),
             settings.get(ADMIN_LISTEN),

@@ -2,8 +2,6 @@ package dev.weir.node.copy;
 
 import com.datastax.oss.driver.api.core.CqlIdentifier;
 import com.datastax.oss.driver.api.core.CqlSession;
-import com.datastax.oss.driver.api.core.ProtocolVersion;
-import com.datastax.oss.driver.api.core.metadata.NodeState;
 import com.datastax.oss.driver.api.core.metadata.schema.ColumnMetadata;
 import com.datastax.oss.driver.api.core.metadata.schema.TableMetadata;
 import com.datastax.oss.driver.api.core.type.DataType;
@@ -11,16 +9,13 @@ import com.datastax.oss.driver.api.core.type.DataTypes;
 import com.datastax.oss.driver.api.core.type.ListType;
 import com.datastax.oss.driver.api.core.type.MapType;
 import com.datastax.oss.driver.api.core.type.SetType;
-import com.datastax.oss.driver.api.core.type.codec.TypeCodec;
-import com.datastax.oss.driver.api.core.type.codec.registry.CodecRegistry;
 import dev.weir.node.cql.mirror.MirrorPlan;
-import dev.weir.node.cql.statements.Term;
-import dev.weir.node.cql.statements.TimeLiteral;
+import dev.weir.node.cql.routing.CqlTypes;
+import dev.weir.node.cql.routing.DriverRing;
+import dev.weir.node.cql.routing.Literals;
 import dev.weir.node.cql.upstream.Database;
 import dev.weir.node.foundation.requests.RetryBudget;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
+import dev.weir.node.store.driver.DatabaseNode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,9 +29,6 @@ final class MirrorPlans {
 
   private static final CqlIdentifier DEFAULT_TTL =
       CqlIdentifier.fromInternal("default_time_to_live");
-  private static final Set<DataType> TEXTS = Set.of(DataTypes.TEXT, DataTypes.ASCII);
-  private static final Set<DataType> OTHER_QUOTED =
-      Set.of(DataTypes.INET, DataTypes.DATE, DataTypes.TIME);
   private static final Set<DataType> AMBIGUOUS =
       Set.of(DataTypes.TIMESTAMP, DataTypes.DECIMAL, DataTypes.VARINT);
 
@@ -105,18 +97,17 @@ final class MirrorPlans {
             () -> nodes(session),
             access.tls().map(tls -> tls::engine),
             access.tls().flatMap(tls -> tls.tls().expiry()).isPresent(),
-            new RetryBudget(0));
+            new RetryBudget(0),
+            new DriverRing(session::getMetadata, access.datacenter()),
+            Optional.empty());
     return new MirrorPlan.Target(database, access.saslToken());
   }
 
   private static List<Database.Node> nodes(CqlSession session) {
-    return session.getMetadata().getNodes().entrySet().stream()
-        .map(entry ->
+    return DatabaseNode.listOf(session.getMetadata()).stream()
+        .map(node ->
             new Database.Node(
-                entry.getKey(),
-                (InetSocketAddress) entry.getValue().getEndPoint().resolve(),
-                String.valueOf(entry.getValue().getDatacenter()),
-                entry.getValue().getState() == NodeState.UP))
+                node.hostId(), node.address(), node.datacenter(), node.rack(), node.up()))
         .toList();
   }
 
@@ -155,7 +146,7 @@ final class MirrorPlans {
     return new MirrorPlan.KeyColumn(
         column.getName().asInternal(),
         form(column.getType()),
-        literal -> serialize(column.getType(), literal));
+        literal -> Literals.serialize(column.getType(), literal));
   }
 
   private static MirrorPlan.Form form(DataType type) {
@@ -165,34 +156,6 @@ final class MirrorPlans {
     if (type.equals(DataTypes.TIMEUUID)) {
       return MirrorPlan.Form.TIMEUUID;
     }
-    return TEXTS.contains(type) || OTHER_QUOTED.contains(type)
-        ? MirrorPlan.Form.QUOTED
-        : MirrorPlan.Form.UNQUOTED;
-  }
-
-  /** Returns a CQL literal's bytes; empty if they are uncertain, and for any other term. */
-  static Optional<ByteBuffer> serialize(DataType type, String literal) {
-    if (type.equals(DataTypes.TIMESTAMP)) {
-      return TimeLiteral.exactMillis(new Term.Literal(literal).string().orElse(literal))
-          .map(millis -> ByteBuffer.allocate(Long.BYTES).putLong(0, millis));
-    }
-    // The driver takes a concatenation for one string, and reads times in its own way.
-    if (TEXTS.contains(type)
-        ? new Term.Literal(literal).string().isEmpty()
-        : literal.contains("'") && CqlTypes.within(type).anyMatch(DataTypes.TIMESTAMP::equals)) {
-      return Optional.empty();
-    }
-    try {
-      if (type.equals(DataTypes.INET)) {
-        // The driver would look a name up, on the event loop.
-        return new Term.Literal(literal)
-            .string()
-            .map(text -> ByteBuffer.wrap(InetAddress.ofLiteral(text).getAddress()));
-      }
-      TypeCodec<Object> codec = CodecRegistry.DEFAULT.codecFor(type);
-      return Optional.ofNullable(codec.encode(codec.parse(literal), ProtocolVersion.V4));
-    } catch (RuntimeException _) {
-      return Optional.empty();
-    }
+    return Literals.isQuoted(type) ? MirrorPlan.Form.QUOTED : MirrorPlan.Form.UNQUOTED;
   }
 }

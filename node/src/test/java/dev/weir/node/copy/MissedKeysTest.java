@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.datastax.oss.driver.api.core.type.DataTypes;
 import dev.weir.node.copy.state.MissedKey;
 import dev.weir.node.cql.missed.MissedWrite;
+import dev.weir.node.cql.routing.Literals;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashSet;
@@ -37,16 +38,16 @@ class MissedKeysTest {
 
   @Test
   void literal_givesAKeyOnlyIfItsBytesAreCertain() {
-    assertThat(MirrorPlans.serialize(DataTypes.TEXT, "'it''s'")).contains(UTF_8.encode("it's"));
-    assertThat(MirrorPlans.serialize(DataTypes.TEXT, "'a'+'b'")).isEmpty();
-    assertThat(MirrorPlans.serialize(DataTypes.INT, "null")).isEmpty();
-    assertThat(MirrorPlans.serialize(DataTypes.INET, "'localhost'")).isEmpty();
-    assertThat(MirrorPlans.serialize(DataTypes.INET, "'0.0.0.7'"))
-        .isEqualTo(MirrorPlans.serialize(DataTypes.INT, "7"));
-    assertThat(MirrorPlans.serialize(DataTypes.TIMEUUID, "now()")).isEmpty();
-    assertThat(MirrorPlans.serialize(DataTypes.TIMESTAMP, "'2024-01-02'")).isEmpty();
-    assertThat(MirrorPlans.serialize(DataTypes.TIMESTAMP, "'1970-01-01 01:00:01+0100'"))
-        .isEqualTo(MirrorPlans.serialize(DataTypes.BIGINT, "1000"));
+    assertThat(Literals.serialize(DataTypes.TEXT, "'it''s'")).contains(UTF_8.encode("it's"));
+    assertThat(Literals.serialize(DataTypes.TEXT, "'a'+'b'")).isEmpty();
+    assertThat(Literals.serialize(DataTypes.INT, "null")).isEmpty();
+    assertThat(Literals.serialize(DataTypes.INET, "'localhost'")).isEmpty();
+    assertThat(Literals.serialize(DataTypes.INET, "'0.0.0.7'"))
+        .isEqualTo(Literals.serialize(DataTypes.INT, "7"));
+    assertThat(Literals.serialize(DataTypes.TIMEUUID, "now()")).isEmpty();
+    assertThat(Literals.serialize(DataTypes.TIMESTAMP, "'2024-01-02'")).isEmpty();
+    assertThat(Literals.serialize(DataTypes.TIMESTAMP, "'1970-01-01 01:00:01+0100'"))
+        .isEqualTo(Literals.serialize(DataTypes.BIGINT, "1000"));
   }
 
   @Test

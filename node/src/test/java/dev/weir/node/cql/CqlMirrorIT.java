@@ -23,6 +23,7 @@ import dev.weir.node.cql.mirror.MirrorPlan;
 import dev.weir.node.cql.missed.MissedWrite;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
+import dev.weir.node.cql.routing.Ring;
 import dev.weir.node.cql.upstream.Database;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
@@ -130,7 +131,7 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
     var key =
         new MirrorPlan.KeyColumn(
             "k", MirrorPlan.Form.UNQUOTED, text -> Optional.of(number(Integer.parseInt(text))));
-    var nodes = List.of(new Database.Node(new UUID(0, 3), target, "eu", true));
+    var nodes = List.of(new Database.Node(new UUID(0, 3), target, "eu", "rack1", true));
     Mirror mirror = weir.endpoint.mirror();
     mirror.start(
         new MirrorPlan(
@@ -139,7 +140,14 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
                 new MirrorPlan.Table(List.of(key), 1, Set.of(), Set.of(), Set.of(), Set.of(), 0)),
             Optional.of(
                 new MirrorPlan.Target(
-                    new Database("eu", () -> nodes, Optional.empty(), false, new RetryBudget(10)),
+                    new Database(
+                        "eu",
+                        () -> nodes,
+                        Optional.empty(),
+                        false,
+                        new RetryBudget(10),
+                        Ring.UNKNOWN,
+                        Optional.empty()),
                     login)),
             this,
             InstantSource.system()));

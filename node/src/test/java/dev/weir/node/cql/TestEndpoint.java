@@ -8,6 +8,7 @@ import com.datastax.oss.protocol.internal.request.Startup;
 import dev.weir.node.NodeConfig;
 import dev.weir.node.cql.discovery.CqlMember;
 import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.routing.Ring;
 import dev.weir.node.cql.upstream.Database;
 import dev.weir.node.embedded.SharedCassandra;
 import dev.weir.node.foundation.eventloops.EventLoops;
@@ -68,7 +69,7 @@ final class TestEndpoint implements AutoCloseable {
     Map<String, String> flags = new HashMap<>(settings);
     flags.put("cql.listen", "127.0.0.1:0");
     NodeConfig config = NodeConfig.read(Optional.empty(), Map.of(), flags);
-    nodes.add(new Database.Node(new UUID(0, 1), relay.address(), "eu", true));
+    nodes.add(new Database.Node(new UUID(0, 1), relay.address(), "eu", "rack1", true));
     endpoint =
         new CqlEndpoint(
             config.cql().orElseThrow(),
@@ -83,7 +84,9 @@ final class TestEndpoint implements AutoCloseable {
                 () -> nodes,
                 config.store().connection().tls().map(tls -> tls::engine),
                 settings.containsKey("database.tls.certificate"),
-                retries),
+                retries,
+                Ring.UNKNOWN,
+                config.rack()),
             config.security().load(InstantSource.system()),
             loops,
             new CqlEndpoint.Instruments(registry, observers, Optional.empty()),
@@ -122,17 +125,18 @@ final class TestEndpoint implements AutoCloseable {
    * Lists the spare as a database node that is down, so that it is used only if the relay fails.
    */
   void listSpare() {
-    nodes.add(new Database.Node(new UUID(0, 2), spare.address(), "eu", false));
+    nodes.add(new Database.Node(new UUID(0, 2), spare.address(), "eu", "rack1", false));
   }
 
   /** Makes the spare the only database node. Open connections stay on the relay. */
   void moveToSpare() {
-    nodes.set(0, new Database.Node(new UUID(0, 2), spare.address(), "eu", true));
+    nodes.set(0, new Database.Node(new UUID(0, 2), spare.address(), "eu", "rack1", true));
   }
 
   /** Lists a database node of another data centre. */
   void listDatabaseNodeIn(String datacenter) {
-    nodes.add(new Database.Node(new UUID(1, nodes.size()), spare.address(), datacenter, true));
+    nodes.add(
+        new Database.Node(new UUID(1, nodes.size()), spare.address(), datacenter, "rack1", true));
   }
 
   /** Opens a connection without a handshake. */

@@ -244,7 +244,8 @@ final class RowAccessParser {
 
   private Map<String, Term> restricted(List<String> fromWhere) {
     Map<String, Term> columns = new HashMap<>();
-    for (List<String> relation : split(withoutGrouping(before(fromWhere, AFTER_WHERE)), "and")) {
+    for (List<String> relation :
+        split(withoutLaterClauses(before(fromWhere, AFTER_WHERE)), "and")) {
       if (relation.size() < 3) {
         continue;
       }
@@ -263,10 +264,11 @@ final class RowAccessParser {
     return columns;
   }
 
-  /** GROUP and PER are not reserved, so only the next word tells a clause from a column. */
-  private static List<String> withoutGrouping(List<String> where) {
+  /** GROUP, PER and BYPASS are not reserved, so only the next word tells a clause from a column. */
+  private static List<String> withoutLaterClauses(List<String> where) {
     for (int i = 1; i < where.size(); i++) {
       if (where.get(i).equals("by")
+          || (where.get(i).equals("cache") && where.get(i - 1).equals("bypass"))
           || (where.get(i).equals("partition") && where.get(i - 1).equals("per"))) {
         return where.subList(0, i - 1);
       }

@@ -1,5 +1,6 @@
 package dev.weir.node.cql.upstream;
 
+import dev.weir.node.cql.routing.Ring;
 import dev.weir.node.foundation.requests.RetryBudget;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -18,13 +19,17 @@ import javax.net.ssl.SSLEngine;
  * @param tls creates the engine of a new connection; empty for plaintext
  * @param showsCertificate whether the database sees this node's client certificate
  * @param retries shared with the node's other requests
+ * @param rack this Weir node's, if one is configured
  */
 public record Database(
     String datacenter,
     Supplier<List<Node>> nodes,
     Optional<Function<InetSocketAddress, SSLEngine>> tls,
     boolean showsCertificate,
-    RetryBudget retries) {
+    RetryBudget retries,
+    Ring ring,
+    Optional<String> rack) {
   /** A database node. */
-  public record Node(UUID hostId, InetSocketAddress address, String datacenter, boolean up) {}
+  public record Node(
+      UUID hostId, InetSocketAddress address, String datacenter, String rack, boolean up) {}
 }

@@ -57,7 +57,7 @@ public final class CqlSessions implements AutoCloseable {
       StoreConnection connection, DriverResources resources, ContactPointResolver.Hosts hosts) {
     CqlSessions sessions = new CqlSessions(connection, resources, hosts);
     try {
-      sessions.openAll();
+      sessions.openAll(resources.followsAllKeyspaces());
       return sessions;
     } catch (RuntimeException e) {
       sessions.close();
@@ -65,17 +65,19 @@ public final class CqlSessions implements AutoCloseable {
     }
   }
 
-  private void openAll() {
+  private void openAll(boolean followsAllKeyspaces) {
+    List<String> ownKeyspace = List.of(connection().keyspace());
+    List<String> ofFirst = followsAllKeyspaces ? DriverOptions.USER_KEYSPACES : ownKeyspace;
     int wanted = Math.min(loops.count(), MAX_SESSIONS);
-    each.add(opener.open(() -> sockets.builder(0).addRequestTracker(latencies)));
+    each.add(opener.open(ofFirst, () -> sockets.builder(0).addRequestTracker(latencies)));
     if (wanted > 1 && wanted * shards() > MAX_CONNECTIONS) {
       each.removeFirst().close();
-      each.add(opener.open(() -> sockets.builder().addRequestTracker(latencies)));
+      each.add(opener.open(ofFirst, () -> sockets.builder().addRequestTracker(latencies)));
       return;
     }
     for (int loop = 1; loop < wanted; loop++) {
       int own = loop;
-      each.add(opener.open(() -> sockets.builder(own).addRequestTracker(latencies)));
+      each.add(opener.open(ownKeyspace, () -> sockets.builder(own).addRequestTracker(latencies)));
     }
   }
 

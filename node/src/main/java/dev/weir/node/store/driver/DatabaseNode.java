@@ -11,7 +11,8 @@ import java.util.UUID;
  *
  * @param up false if it is down or its state is unknown
  */
-public record DatabaseNode(UUID hostId, InetSocketAddress address, String datacenter, boolean up) {
+public record DatabaseNode(
+    UUID hostId, InetSocketAddress address, String datacenter, String rack, boolean up) {
   /** Lists the nodes of all data centres. */
   public static List<DatabaseNode> listOf(Metadata metadata) {
     return metadata.getNodes().entrySet().stream()
@@ -20,6 +21,7 @@ public record DatabaseNode(UUID hostId, InetSocketAddress address, String datace
                 entry.getKey(),
                 (InetSocketAddress) entry.getValue().getEndPoint().resolve(),
                 String.valueOf(entry.getValue().getDatacenter()),
+                String.valueOf(entry.getValue().getRack()),
                 entry.getValue().getState() == NodeState.UP))
         .toList();
   }

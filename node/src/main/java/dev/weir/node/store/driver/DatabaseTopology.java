@@ -6,6 +6,7 @@ import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
 import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.metadata.Metadata;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import java.net.InetAddress;
@@ -14,8 +15,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Follows the nodes of a database in which Weir has no keyspace. It reads only the system tables
- * that every login may read.
+ * Follows the nodes and the schema of a database in which Weir has no keyspace. It reads only the
+ * system tables that every login may read.
  */
 public final class DatabaseTopology implements AutoCloseable {
   private static final String LOCAL = "SELECT data_center, partitioner FROM system.local";
@@ -68,13 +69,11 @@ public final class DatabaseTopology implements AutoCloseable {
   }
 
   private static DriverConfigLoader configuration() {
-    return DriverOptions.forKeyspaces(List.of())
+    return DriverOptions.forKeyspaces(DriverOptions.USER_KEYSPACES)
         .withString(
             DefaultDriverOption.LOAD_BALANCING_POLICY_CLASS, "DcInferringLoadBalancingPolicy")
         .withString(DefaultDriverOption.REQUEST_CONSISTENCY, "ONE")
         .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, DriverOptions.START_TIMEOUT)
-        .withBoolean(DefaultDriverOption.METADATA_SCHEMA_ENABLED, false)
-        .withBoolean(DefaultDriverOption.METADATA_TOKEN_MAP_ENABLED, false)
         .withBoolean(DefaultDriverOption.NETTY_DAEMON, true)
         .withInt(DefaultDriverOption.NETTY_IO_SIZE, 1)
         .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
@@ -88,6 +87,11 @@ public final class DatabaseTopology implements AutoCloseable {
 
   public String partitioner() {
     return String.valueOf(local.getString("partitioner"));
+  }
+
+  /** Returns the driver's view of the ring and the schema. Does not block. */
+  public Metadata metadata() {
+    return session.getMetadata();
   }
 
   /** Lists the database's nodes in all data centres. Does not block. */

@@ -15,6 +15,16 @@ public final class DriverOptions {
   /** The timeout of connecting, and of each request about the schema. */
   public static final Duration START_TIMEOUT = Duration.ofSeconds(10);
 
+  /**
+   * Selects all keyspaces but the database's own. Their replication strategies can make the token
+   * map large, or stop its updates.
+   */
+  static final List<String> USER_KEYSPACES =
+      List.of(
+          "!system",
+          "!/^system_(schema|virtual_schema|views|metrics|traces|auth|auth_v2)$/",
+          "!/^system_(distributed|distributed_everywhere|replicated_keys|cluster_metadata)$/");
+
   private static final Duration DEBOUNCE = Duration.ofMillis(100);
 
   private DriverOptions() {}

@@ -10,5 +10,12 @@ import java.util.random.RandomGenerator;
  * @param loops serve the connections; closed with the store
  * @param registry receives the driver's metrics
  * @param random seeds the reconnection jitter and the order of contact points
+ * @param followsAllKeyspaces whether the store's metadata covers the users' keyspaces too
  */
-public record DriverResources(EventLoops loops, MeterRegistry registry, RandomGenerator random) {}
+public record DriverResources(
+    EventLoops loops, MeterRegistry registry, RandomGenerator random, boolean followsAllKeyspaces) {
+  /** For a store that follows only its own keyspace. */
+  public DriverResources(EventLoops loops, MeterRegistry registry, RandomGenerator random) {
+    this(loops, registry, random, false);
+  }
+}

@@ -65,11 +65,12 @@ final class SessionOpener {
   /**
    * Opens a session, and creates the keyspace if it is missing and the settings allow it. Blocks.
    *
+   * @param keyspaces those whose schema the session follows
    * @param sockets supplies a new builder on each call
    */
-  CqlSession open(Supplier<CqlSessionBuilder> sockets) {
+  CqlSession open(List<String> keyspaces, Supplier<CqlSessionBuilder> sockets) {
     try {
-      return openOrCreate(sockets);
+      return openOrCreate(() -> sockets.get().withConfigLoader(configuration(keyspaces)));
     } catch (DriverException e) {
       throw new ConnectErrors(connection).of(e);
     }
@@ -137,11 +138,7 @@ final class SessionOpener {
   }
 
   private CqlSessionBuilder builder(CqlSessionBuilder sockets, MeterRegistry metrics) {
-    CqlSessionBuilder builder =
-        sockets
-            .addContactPoints(addresses())
-            .withConfigLoader(configuration())
-            .withMetricRegistry(metrics);
+    CqlSessionBuilder builder = sockets.addContactPoints(addresses()).withMetricRegistry(metrics);
     connection
         .login()
         .ifPresent(login -> builder.withAuthCredentials(login.username(), login.password()));
@@ -161,8 +158,8 @@ final class SessionOpener {
     return found;
   }
 
-  private DriverConfigLoader configuration() {
-    return DriverOptions.forKeyspaces(List.of(connection.keyspace()))
+  private DriverConfigLoader configuration(List<String> keyspaces) {
+    return DriverOptions.forKeyspaces(keyspaces)
         .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, connection.requestTimeout())
         .withDuration(DefaultDriverOption.HEARTBEAT_INTERVAL, HEARTBEAT)
         .withDuration(DefaultDriverOption.HEARTBEAT_TIMEOUT, HEARTBEAT_TIMEOUT)

@@ -24,7 +24,8 @@ class OtherDataCentersTest {
   private List<CqlMember> listAt(int second, CqlMember... remote) {
     List<Database.Node> database =
         Stream.of("eu", "us", "ap", "ap", "ap", "ap")
-            .map(datacenter -> new Database.Node(new UUID(0, 0), SELF.address(), datacenter, true))
+            .map(datacenter ->
+                new Database.Node(new UUID(0, 0), SELF.address(), datacenter, "rack1", true))
             .toList();
     return others.list(
         SELF, List.of(), List.of(remote), database, Duration.ofSeconds(second).toNanos());

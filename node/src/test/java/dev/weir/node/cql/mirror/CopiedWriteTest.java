@@ -12,6 +12,7 @@ import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestStatements;
+import dev.weir.node.cql.routing.Ring;
 import dev.weir.node.cql.statements.RowAccess;
 import dev.weir.node.cql.upstream.Database;
 import dev.weir.node.foundation.requests.RetryBudget;
@@ -51,7 +52,14 @@ class CopiedWriteTest implements MirrorPlan.MissedWrites {
                   0)),
           Optional.of(
               new MirrorPlan.Target(
-                  new Database("eu", List::of, Optional.empty(), false, new RetryBudget(0)),
+                  new Database(
+                      "eu",
+                      List::of,
+                      Optional.empty(),
+                      false,
+                      new RetryBudget(0),
+                      Ring.UNKNOWN,
+                      Optional.empty()),
                   Optional.empty())),
           this,
           InstantSource.system());

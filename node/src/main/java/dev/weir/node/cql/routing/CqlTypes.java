@@ -1,4 +1,4 @@
-package dev.weir.node.copy;
+package dev.weir.node.cql.routing;
 
 import static java.util.stream.Collectors.joining;
 
@@ -13,19 +13,19 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Takes nested types apart, and spells them. */
-final class CqlTypes {
+public final class CqlTypes {
 
   private CqlTypes() {}
 
   /** Returns the types within a type, each after those that it needs, and then the type itself. */
-  static Stream<DataType> within(DataType type) {
+  public static Stream<DataType> within(DataType type) {
     List<DataType> parts =
         type instanceof UserDefinedType user ? user.getFieldTypes() : parameters(type);
     return Stream.concat(parts.stream().flatMap(CqlTypes::within), Stream.of(type));
   }
 
   /** Spells a type for a statement in its own keyspace. The driver gives a vector's Java class. */
-  static String cql(DataType type) {
+  public static String cql(DataType type) {
     String inner = parameters(type).stream().map(CqlTypes::cql).collect(joining(", "));
     return switch (type) {
       case UserDefinedType user -> frozenIf(user.isFrozen(), user.getName().asCql(false));

@@ -1,0 +1,187 @@
+package dev.weir.node.cql.routing;
+
+import com.datastax.oss.driver.api.core.metadata.schema.ColumnMetadata;
+import com.datastax.oss.driver.internal.core.metadata.token.Murmur3Token;
+import com.datastax.oss.driver.internal.core.metadata.token.Murmur3TokenFactory;
+import com.datastax.oss.driver.internal.core.util.RoutingKey;
+import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
+import dev.weir.node.cql.protocol.StatementFrame.Value;
+import dev.weir.node.cql.statements.PreparedStatements;
+import dev.weir.node.cql.statements.RowAccess;
+import dev.weir.node.cql.statements.Statement;
+import dev.weir.node.cql.statements.Term;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Where one statement has its partition key. A textual batch goes by its first statement.
+ *
+ * @param columns the table's partition key when the plan was made; empty if it was unknown
+ * @param components one for each key column; empty unless the statement has one known partition
+ * @param json an {@code INSERT JSON}, whose document holds the key
+ */
+record KeyPlan(
+    String keyspace,
+    String table,
+    List<ColumnMetadata> columns,
+    List<Component> components,
+    Optional<RowAccess> json,
+    boolean conditional) {
+  /**
+   * A longer statement or JSON document stays unread, because parsing it would hold up the event
+   * loop.
+   */
+  static final int MAX_TEXT = 65_536;
+
+  /** Parsing a number takes time quadratic in its length. */
+  private static final int MAX_LITERAL = 4_096;
+
+  /** ScyllaDB's CDC logs have a partitioner of their own. */
+  private static final String CDC_LOG = "_scylla_cdc_log";
+
+  private static final Murmur3TokenFactory MURMUR3 = new Murmur3TokenFactory();
+  private static final KeyPlan NONE =
+      new KeyPlan("", "", List.of(), List.of(), Optional.empty(), false);
+
+  /** Finds the bytes of one key column. */
+  interface Component {
+    Optional<ByteBuffer> in(List<Value> values);
+  }
+
+  static KeyPlan of(
+      String text, String usedKeyspace, Optional<PreparedStatements.Entry> prepared, Ring ring) {
+    List<RowAccess> all = RowAccess.of(text, usedKeyspace).orElse(List.of());
+    if (all.isEmpty()) {
+      return NONE;
+    }
+    RowAccess first = all.getFirst();
+    if (first.table().endsWith(CDC_LOG) || Statement.isSystemTable(first.table())) {
+      return NONE;
+    }
+    String[] name = first.table().split("\\.", 2);
+    List<ColumnMetadata> columns = ring.partitionKey(name[0], name[1]);
+    List<Component> components =
+        columns.isEmpty()
+            ? prepared.map(entry -> byIndices(first, entry)).orElse(List.of())
+            : bySchema(
+                first,
+                columns,
+                prepared.map(PreparedStatements.Entry::variables).orElse(List.of()));
+    return new KeyPlan(
+        name[0],
+        name[1],
+        columns,
+        components,
+        first.clauses().json().map(_ -> first),
+        all.stream().anyMatch(each -> each.clauses().conditional()));
+  }
+
+  /** False once the table has appeared, or has returned with another key. */
+  boolean fits(Ring ring) {
+    return table.isEmpty() || columns.equals(ring.partitionKey(keyspace, table));
+  }
+
+  Optional<Long> token(List<Value> values) {
+    List<Component> sources = json.map(insert -> byDocument(insert, values)).orElse(components);
+    ByteBuffer[] parts = new ByteBuffer[sources.size()];
+    for (int i = 0; i < parts.length; i++) {
+      Optional<ByteBuffer> part = sources.get(i).in(values);
+      if (part.isEmpty()) {
+        return Optional.empty();
+      }
+      parts[i] = part.orElseThrow();
+    }
+    ByteBuffer key = RoutingKey.compose(parts);
+    return key.hasRemaining()
+        ? Optional.of(((Murmur3Token) MURMUR3.hash(key)).getValue())
+        : Optional.empty();
+  }
+
+  private List<Component> byDocument(RowAccess insert, List<Value> values) {
+    if (values.stream().anyMatch(value -> value.bytes().remaining() > MAX_TEXT)) {
+      return List.of();
+    }
+    return bySchema(insert.withJsonColumns(values, this::isQuoted), columns, List.of());
+  }
+
+  private boolean isQuoted(String name) {
+    return columns.stream()
+        .anyMatch(
+            each -> each.getName().asInternal().equals(name) && Literals.isQuoted(each.getType()));
+  }
+
+  private static List<Component> bySchema(
+      RowAccess access, List<ColumnMetadata> columns, List<ColumnSpec> variables) {
+    List<Component> found = new ArrayList<>();
+    for (ColumnMetadata column : columns) {
+      Optional.ofNullable(access.fixed().get(column.getName().asInternal()))
+          .flatMap(term -> component(term, column, variables))
+          .ifPresent(found::add);
+    }
+    return found.size() == columns.size() ? found : List.of();
+  }
+
+  /**
+   * Serves until the schema is known. The database also gives key indices for {@code IN (?, ?)}, so
+   * each must be a column's only value.
+   */
+  private static List<Component> byIndices(RowAccess access, PreparedStatements.Entry entry) {
+    List<Component> found = new ArrayList<>();
+    for (ColumnSpec variable : entry.partitionKey()) {
+      for (Term term : access.fixed().values()) {
+        if (term instanceof Term.Marker marker
+            && marker.index() == variable.index
+            && !marker.ambiguous()) {
+          found.add(bound(marker, variable.name, entry.variables()));
+        }
+      }
+    }
+    return found.size() == entry.partitionKey().size() ? found : List.of();
+  }
+
+  private static Optional<Component> component(
+      Term term, ColumnMetadata column, List<ColumnSpec> variables) {
+    String name = column.getName().asInternal();
+    return switch (term) {
+      case Term.Literal(String text) ->
+          text.length() > MAX_LITERAL
+              ? Optional.empty()
+              : Literals.serialize(column.getType(), text).map(KeyPlan::constant);
+      case Term.Marker marker -> Optional.of(bound(marker, name, variables));
+      case Term.AnyOf(List<Term> terms) ->
+          terms.size() == 1 ? component(terms.getFirst(), column, variables) : Optional.empty();
+      case Term.AnyIn(Term.Marker marker) -> {
+        Component list = bound(marker, "in(" + name + ")", variables);
+        yield Optional.of(values -> list.in(values).flatMap(KeyPlan::onlyElement));
+      }
+      case Term.Computed _ -> Optional.empty();
+    };
+  }
+
+  private static Component constant(ByteBuffer bytes) {
+    return _ -> Optional.of(bytes);
+  }
+
+  /** After a repeated name, only the database's list of variables tells a marker's position. */
+  private static Component bound(
+      Term.Marker marker, String defaultName, List<ColumnSpec> variables) {
+    String name = marker.name().isEmpty() ? defaultName : marker.name();
+    Term.Marker resolved =
+        variables.stream()
+            .filter(variable -> marker.ambiguous() && variable.name.equals(name))
+            .findFirst()
+            .map(variable -> new Term.Marker(variable.index, name, false))
+            .orElseGet(() -> new Term.Marker(marker.index(), name, marker.ambiguous()));
+    return values -> resolved.findIn(values).filter(value -> !value.isUnset()).map(Value::bytes);
+  }
+
+  /** A serialized list starts with its size and the length of its first element. */
+  private static Optional<ByteBuffer> onlyElement(ByteBuffer list) {
+    int header = 2 * Integer.BYTES;
+    return list.remaining() >= header && list.getInt(list.position()) == 1
+        ? Optional.of(list.slice(list.position() + header, list.remaining() - header))
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,9 @@
+package dev.weir.node.cql.routing;
+
+/**
+ * The partition that a request reaches.
+ *
+ * @param table without its keyspace
+ * @param conditional whether the request has a condition, or reads at a serial consistency level
+ */
+public record Partition(String keyspace, String table, long token, boolean conditional) {}

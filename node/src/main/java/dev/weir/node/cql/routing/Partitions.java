@@ -1,0 +1,123 @@
+package dev.weir.node.cql.routing;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.weir.node.cql.protocol.MalformedFrameException;
+import dev.weir.node.cql.protocol.RequestStatements;
+import dev.weir.node.cql.protocol.RequestStatements.Part;
+import dev.weir.node.cql.statements.CqlRequest;
+import dev.weir.node.cql.statements.CqlTokenizer;
+import dev.weir.node.cql.statements.PreparedStatements;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Finds the partition of a request. A statement's text is parsed once, into a {@link KeyPlan}. */
+public final class Partitions {
+  private static final int MAX_SIMPLE_BYTES = 4 << 20;
+  private static final int PLAN_BYTES = 512;
+
+  /** The text, and the literals that its plan keeps. */
+  private static final int BYTES_PER_CHARACTER = 4;
+
+  private record Simple(String keyspace, String text) {}
+
+  private final Ring ring;
+  private final PreparedStatements prepared;
+
+  /** A plan lives as long as its entry, so {@link PreparedStatements} bounds this cache. */
+  private final Cache<PreparedStatements.Entry, KeyPlan> preparedPlans =
+      Caffeine.newBuilder().executor(Runnable::run).weakKeys().build();
+
+  private final Cache<Simple, KeyPlan> simplePlans =
+      Caffeine.newBuilder()
+          .executor(Runnable::run)
+          .maximumWeight(MAX_SIMPLE_BYTES)
+          .weigher((Simple key, KeyPlan _) ->
+              PLAN_BYTES + BYTES_PER_CHARACTER * (key.keyspace().length() + key.text().length()))
+          .build();
+
+  public Partitions(Ring ring, PreparedStatements prepared) {
+    this.ring = ring;
+    this.prepared = prepared;
+  }
+
+  /**
+   * Returns the partition of a statement, or of a batch's first statement. It is empty for scans,
+   * several partitions, computed keys, system tables, CDC logs and malformed requests.
+   */
+  public Optional<Partition> of(CqlRequest request) {
+    if (!request.frame().hasStatements()) {
+      return Optional.empty();
+    }
+    RequestStatements statements;
+    try {
+      statements = new RequestStatements(request.frame());
+    } catch (MalformedFrameException _) {
+      return Optional.empty();
+    }
+    if (statements.parts().isEmpty()) {
+      return Optional.empty();
+    }
+    Part first = statements.parts().getFirst();
+    return planOf(first, request)
+        .flatMap(plan ->
+            plan.token(first.values())
+                .map(token ->
+                    new Partition(
+                        plan.keyspace(),
+                        plan.table(),
+                        token,
+                        plan.conditional()
+                            || isSerial(statements)
+                            || hasLaterCondition(statements, request))));
+  }
+
+  private static boolean isSerial(RequestStatements statements) {
+    int level = statements.consistency();
+    return level == ConsistencyLevel.SERIAL || level == ConsistencyLevel.LOCAL_SERIAL;
+  }
+
+  private boolean hasLaterCondition(RequestStatements statements, CqlRequest request) {
+    for (Part part : statements.parts().subList(1, statements.parts().size())) {
+      // IF is a reserved word, so a text needs no parsing.
+      if (part.id().isPresent()
+          ? planOf(part, request).filter(KeyPlan::conditional).isPresent()
+          : CqlTokenizer.tokens(part.text(), KeyPlan.MAX_TEXT).contains("if")) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private Optional<KeyPlan> planOf(Part part, CqlRequest request) {
+    if (part.id().isPresent()) {
+      return request
+          .prepared()
+          .or(() -> part.id().flatMap(prepared::find))
+          .map(entry -> cached(preparedPlans, entry, this::planPrepared));
+    }
+    return part.text().length() > KeyPlan.MAX_TEXT
+        ? Optional.empty()
+        : Optional.of(
+            cached(simplePlans, new Simple(request.keyspace(), part.text()), this::planSimple));
+  }
+
+  private KeyPlan planPrepared(PreparedStatements.Entry entry) {
+    return KeyPlan.of(entry.statement().text(), entry.keyspace(), Optional.of(entry), ring);
+  }
+
+  private KeyPlan planSimple(Simple statement) {
+    return KeyPlan.of(statement.text(), statement.keyspace(), Optional.empty(), ring);
+  }
+
+  /** Parses outside the cache's locks, so that no event loop waits for another. */
+  private <K> KeyPlan cached(Cache<K, KeyPlan> plans, K key, Function<K, KeyPlan> planner) {
+    KeyPlan plan = plans.getIfPresent(key);
+    if (plan == null || !plan.fits(ring)) {
+      plan = planner.apply(key);
+      plans.put(key, plan);
+    }
+    return plan;
+  }
+}

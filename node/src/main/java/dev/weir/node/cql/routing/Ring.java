@@ -1,0 +1,21 @@
+package dev.weir.node.cql.routing;
+
+import com.datastax.oss.driver.api.core.metadata.schema.ColumnMetadata;
+import java.util.List;
+import java.util.UUID;
+
+/** The database's token ring and partition keys. Names have no quotes. */
+public interface Ring {
+  Ring UNKNOWN = (_, _) -> List.of();
+
+  /**
+   * Returns the host ids of the local data centre's replicas, in the same order on all Weir nodes.
+   * The list is empty for an unknown keyspace, and for one with tablets.
+   */
+  List<UUID> replicas(String keyspace, long token);
+
+  /** Returns the partition key of a table or view; empty if it is unknown. */
+  default List<ColumnMetadata> partitionKey(String keyspace, String table) {
+    return List.of();
+  }
+}

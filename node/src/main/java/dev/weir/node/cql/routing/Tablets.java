@@ -1,0 +1,164 @@
+package dev.weir.node.cql.routing;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.weir.node.cql.protocol.Frame;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/**
+ * The tablets of one ScyllaDB cluster. The database describes a tablet in its answer to a request
+ * that has reached the wrong node or shard. Lookups take no lock.
+ */
+public final class Tablets {
+  /** The option of SUPPORTED and STARTUP, whose value is empty. */
+  public static final String OPTION = "TABLETS_ROUTING_V1";
+
+  /** About 25 MiB with three replicas. Beyond it, the oldest tablet is forgotten. */
+  static final int MAX_TABLETS = 65_536;
+
+  private static final ByteBuffer PAYLOAD_KEY = UTF_8.encode("tablets-routing-v1");
+  private static final int WARNINGS = 0x08;
+  private static final int TRACING_ID_BYTES = 16;
+
+  private record Table(String keyspace, String name) {
+    Table(Partition partition) {
+      this(partition.keyspace(), partition.table());
+    }
+  }
+
+  private record Tablet(Table table, long after, long last, List<Replica> replicas) {
+    boolean holds(long token) {
+      return after < token && token <= last;
+    }
+  }
+
+  private final Map<Table, NavigableMap<Long, Tablet>> byLastToken = new ConcurrentHashMap<>();
+  private final SequencedSet<Tablet> byAge = new LinkedHashSet<>();
+
+  /** Returns the replicas in all data centres, in the database's order; empty if unknown. */
+  public List<Replica> replicas(Partition partition) {
+    NavigableMap<Long, Tablet> tablets = byLastToken.get(new Table(partition));
+    Map.Entry<Long, Tablet> next = tablets == null ? null : tablets.ceilingEntry(partition.token());
+    return next != null && next.getValue().holds(partition.token())
+        ? next.getValue().replicas()
+        : List.of();
+  }
+
+  /**
+   * Records the tablet in an answer's custom payload. Returns the answer without that entry,
+   * because it names database nodes that drivers do not know.
+   *
+   * @param partition that of the request, because the payload names no table
+   */
+  public Frame learn(Optional<Partition> partition, Frame answer) {
+    if ((answer.flags() & Frame.CUSTOM_PAYLOAD) == 0) {
+      return answer;
+    }
+    try {
+      ByteBuffer body = ByteBuffer.wrap(answer.body());
+      take(body, (answer.flags() & Frame.TRACING) == 0 ? 0 : TRACING_ID_BYTES);
+      for (int left = (answer.flags() & WARNINGS) == 0 ? 0 : body.getChar(); left > 0; left--) {
+        take(body, body.getChar());
+      }
+      int countAt = body.position();
+      for (int left = body.getChar(); left > 0; left--) {
+        int entryAt = body.position();
+        ByteBuffer key = take(body, body.getChar());
+        ByteBuffer value = field(body);
+        if (key.equals(PAYLOAD_KEY)) {
+          partition.flatMap(known -> parse(known, value)).ifPresent(this::add);
+          return withoutEntry(answer, countAt, entryAt, body.position());
+        }
+      }
+      return answer;
+    } catch (BufferUnderflowException | IndexOutOfBoundsException _) {
+      return answer;
+    }
+  }
+
+  /** The payload's count and flag go with its last entry. */
+  private static Frame withoutEntry(Frame answer, int countAt, int entryAt, int end) {
+    byte[] body = answer.body();
+    int others = ByteBuffer.wrap(body).getChar(countAt) - 1;
+    int start = others == 0 ? countAt : entryAt;
+    ByteBuffer rest = ByteBuffer.allocate(body.length - (end - start));
+    rest.put(body, 0, start).put(body, end, body.length - end);
+    if (others > 0) {
+      return answer.withBody(rest.putShort(countAt, (short) others).array());
+    }
+    int flags = answer.flags() & ~Frame.CUSTOM_PAYLOAD;
+    return new Frame(answer.versionByte(), flags, answer.stream(), answer.opcode(), rest.array());
+  }
+
+  /** Reads a {@code tuple<bigint, bigint, list<tuple<uuid, int>>>}. */
+  private static Optional<Tablet> parse(Partition partition, ByteBuffer tuple) {
+    try {
+      long after = field(tuple).getLong();
+      long last = field(tuple).getLong();
+      ByteBuffer list = field(tuple);
+      List<Replica> replicas = new ArrayList<>();
+      for (int left = list.getInt(); left > 0; left--) {
+        ByteBuffer replica = field(list);
+        ByteBuffer host = field(replica);
+        replicas.add(
+            new Replica(new UUID(host.getLong(), host.getLong()), field(replica).getInt()));
+      }
+      var tablet = new Tablet(new Table(partition), after, last, List.copyOf(replicas));
+      return tablet.holds(partition.token())
+              && replicas.stream().allMatch(each -> each.shard() >= 0)
+          ? Optional.of(tablet)
+          : Optional.empty();
+    } catch (BufferUnderflowException | IndexOutOfBoundsException _) {
+      return Optional.empty();
+    }
+  }
+
+  private static ByteBuffer field(ByteBuffer bytes) {
+    return take(bytes, Math.max(0, bytes.getInt()));
+  }
+
+  private static ByteBuffer take(ByteBuffer bytes, int length) {
+    ByteBuffer view = bytes.slice(bytes.position(), length);
+    bytes.position(bytes.position() + length);
+    return view;
+  }
+
+  private synchronized void add(Tablet tablet) {
+    if (byAge.contains(tablet)) {
+      return;
+    }
+    NavigableMap<Long, Tablet> tablets =
+        byLastToken.computeIfAbsent(tablet.table(), _ -> new ConcurrentSkipListMap<>());
+    List<Tablet> overlapping =
+        tablets.tailMap(tablet.after(), false).values().stream()
+            .takeWhile(other -> other.after() < tablet.last())
+            .toList();
+    tablets.put(tablet.last(), tablet);
+    byAge.add(tablet);
+    overlapping.forEach(this::forget);
+    if (byAge.size() > MAX_TABLETS) {
+      forget(byAge.getFirst());
+    }
+  }
+
+  private void forget(Tablet tablet) {
+    byAge.remove(tablet);
+    byLastToken.computeIfPresent(
+        tablet.table(),
+        (_, tablets) -> {
+          tablets.remove(tablet.last(), tablet);
+          return tablets.isEmpty() ? null : tablets;
+        });
+  }
+}
