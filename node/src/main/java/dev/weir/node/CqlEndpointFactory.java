@@ -1,7 +1,7 @@
 package dev.weir.node;
 
+import dev.weir.client.Ground;
 import dev.weir.messages.ErrorCode;
-import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.node.cql.CqlConfig;
 import dev.weir.node.cql.CqlEndpoint;
@@ -32,12 +32,12 @@ record CqlEndpointFactory(
    *
    * @throws WeirException {@code CONFIG_INVALID} if the endpoint cannot serve this database
    */
-  Optional<CqlEndpoint> create(EventLoops loops, MeterRegistry registry, Ticker ticker) {
-    return config.cql().map(cql -> create(cql, loops, registry, ticker));
+  Optional<CqlEndpoint> create(EventLoops loops, MeterRegistry registry, Ground ground) {
+    return config.cql().map(cql -> create(cql, loops, registry, ground));
   }
 
   private CqlEndpoint create(
-      CqlConfig cql, EventLoops loops, MeterRegistry registry, Ticker ticker) {
+      CqlConfig cql, EventLoops loops, MeterRegistry registry, Ground ground) {
     requireMurmur3(store.partitioner(), "remove cql.listen");
     var region =
         new CqlEndpoint.RegionView(
@@ -52,7 +52,8 @@ record CqlEndpointFactory(
     Database database =
         database(connection, datacenter, store::nodes, core.budget(), ring, config.rack());
     var instruments = new CqlEndpoint.Instruments(registry, core.observers(), Optional.empty());
-    return new CqlEndpoint(cql, region, database, core.security(), loops, instruments, ticker);
+    return new CqlEndpoint(
+        cql, region, database, core.security(), loops, instruments, ground.ticker(), ground.wall());
   }
 
   /** Drivers would compute wrong tokens for their range queries. */

@@ -70,7 +70,8 @@ public final class CqlTrial implements AutoCloseable {
                   config.security().load(ground.wall()),
                   loops,
                   new CqlEndpoint.Instruments(registry, observers, Optional.of(slowdown)),
-                  ground.ticker()));
+                  ground.ticker(),
+                  ground.wall()));
       requests =
           new RecentRequests(metrics, Optional.of(CqlViewMapper.saving(endpoint)), ground.ticker());
       address = endpoint.start();

@@ -155,8 +155,7 @@ public final class Node implements AutoCloseable {
     Supplier<List<ReadinessCheck>> checks = () -> NodeReadiness.checks(core, store, server);
     Optional<RegionBridge> bridge = bridge(core, store, checks);
     Optional<CqlEndpoint> cql =
-        new CqlEndpointFactory(config, core, store, bridge)
-            .create(loops, registry, ground.ticker());
+        new CqlEndpointFactory(config, core, store, bridge).create(loops, registry, ground);
     admin.starting("warming up");
     new WarmUp(core.handler(), loops, ground.ticker()).read(config.warmUp());
     var copy = new NodeCopy(config, new NodeCopy.Parts(core, store, bridge), cql, registry, ground);

@@ -1,10 +1,6 @@
 package dev.weir.node.cql;
 
-import io.netty.channel.Channel;
-import java.util.HashMap;
 import java.util.IdentityHashMap;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -16,14 +12,16 @@ final class BufferBudget {
   /** A larger answer counts once, however many connections hold it. */
   private static final int SMALL_ANSWER_BYTES = 16 * 1024;
 
+  /** A connection lags while its unread answers exceed this part of the limit. */
+  private static final int LAG_PARTS = 64;
+
   private final long limit;
   private final AtomicLong requestBytes = new AtomicLong();
   private final LongAdder answerBytes = new LongAdder();
+  private final LongAdder writerBytes = new LongAdder();
 
-  /** The number of holders of each large answer. Guarded by this, as is {@code backlogs}. */
+  /** The number of holders of each large answer. Guarded by this. */
   private final IdentityHashMap<byte[], Integer> holders = new IdentityHashMap<>();
-
-  private final Map<Channel, Long> backlogs = new HashMap<>();
 
   BufferBudget(long limit) {
     this.limit = limit;
@@ -64,28 +62,33 @@ final class BufferBudget {
     return before == 0 || before + change == 0;
   }
 
+  /** Counts a change of the memory that a writer needs beside its answers. */
+  void holdWriterBytes(long change) {
+    writerBytes.add(change);
+  }
+
+  /** Whether an answer is in memory for a connection already, and so costs nothing more. */
+  synchronized boolean holds(byte[] answer) {
+    return holders.containsKey(answer);
+  }
+
+  boolean isLagging(long backlogBytes) {
+    return backlogBytes > limit / LAG_PARTS;
+  }
+
   /**
-   * Records a connection's unread bytes. Above the limit, returns the connection to close: the one
-   * with the most.
+   * Whether a connection may get a further answer. Lagging connections stop at half of the limit,
+   * and large answers at three quarters. A small answer for an empty queue always fits.
    */
-  synchronized Optional<Channel> setBacklog(Channel channel, long bytes) {
-    if (bytes == 0) {
-      backlogs.remove(channel);
-    } else {
-      backlogs.put(channel, bytes);
+  boolean hasRoom(int bytes, long backlogBytes) {
+    if (bytes + backlogBytes <= SMALL_ANSWER_BYTES) {
+      return true;
     }
-    // Answers that are about to be flushed are no reason to close a connection.
-    if (answerBytes.sum() <= limit
-        || backlogs.values().stream().mapToLong(each -> each).sum() <= limit) {
-      return Optional.empty();
-    }
-    return backlogs.entrySet().stream()
-        .max(Map.Entry.comparingByValue())
-        .map(Map.Entry::getKey)
-        .filter(Channel::isOpen);
+    long ceiling = bytes > SMALL_ANSWER_BYTES ? limit - limit / 4 : limit;
+    return answerBytes.sum() < (isLagging(backlogBytes) ? limit / 2 : ceiling);
   }
 
   long usedBytes() {
-    return requestBytes.get() + answerBytes.sum();
+    return requestBytes.get() + answerBytes.sum() + writerBytes.sum();
   }
 }

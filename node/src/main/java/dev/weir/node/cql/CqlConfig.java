@@ -24,6 +24,7 @@ public record CqlConfig(
     Share share,
     Set<String> tables,
     int connections,
+    int databaseConnections,
     int inFlight,
     int requestBytes,
     long bufferBytes,
@@ -66,7 +67,12 @@ public record CqlConfig(
                   + " accessible.");
   private static final ConfigKey<Integer> CONNECTIONS =
       KEYS.number("cql.connections", 4_096, 1, 100_000, "connections")
-          .help("The most driver connections. Each has its own database connection.");
+          .help("The most driver connections.");
+  private static final ConfigKey<Integer> DATABASE_CONNECTIONS =
+      KEYS.number("cql.database-connections", 8_192, 1, 100_000, "connections")
+          .help(
+              "The most pooled database connections. At this limit a login uses those that it has,"
+                  + " whatever their node or shard.");
   private static final ConfigKey<Integer> IN_FLIGHT =
       KEYS.number("cql.in-flight", 4_096, 1, 16_384, "requests")
           .help(
@@ -80,13 +86,13 @@ public record CqlConfig(
           .help(
               "The memory for unanswered requests, for arriving answers and for unread answers;"
                   + " each at most an eighth of the heap. Further requests go to another node."
-                  + " Further unread answers close the connection that has the most.");
+                  + " Further reads wait until drivers have taken their answers.");
   private static final ConfigKey<Duration> REQUEST_TIMEOUT =
       KEYS.duration("cql.request-timeout", "10s", "1s", "1h")
           .help(
               "How long the node waits for the database's answer. Schema changes and TRUNCATE get"
                   + " at least two minutes, and a statement with USING TIMEOUT gets a day. A"
-                  + " database node that ignores a heartbeat for half this time is replaced.");
+                  + " connection that ignores a heartbeat for half this time is replaced.");
 
   /** Reads the {@link #KEYS}; empty if the endpoint is off. */
   public static Optional<CqlConfig> read(Settings settings) {
@@ -102,6 +108,7 @@ public record CqlConfig(
             settings.get(SHARE),
             settings.get(TABLES),
             settings.get(CONNECTIONS),
+            settings.get(DATABASE_CONNECTIONS),
             settings.get(IN_FLIGHT),
             (int) Math.min((long) settings.get(REQUEST_SIZE) * MEBIBYTE, buffer / 2),
             buffer,

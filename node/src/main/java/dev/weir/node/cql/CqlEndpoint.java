@@ -11,7 +11,7 @@ import dev.weir.node.cql.discovery.OtherDataCenters;
 import dev.weir.node.cql.mirror.Mirror;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.cql.upstream.Database;
-import dev.weir.node.cql.upstream.DatabaseConnector;
+import dev.weir.node.cql.upstream.DatabasePools;
 import dev.weir.node.foundation.auth.ServerSecurity;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
@@ -26,10 +26,10 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -47,11 +47,9 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #start}, {@link #drain} and {@link #close} block, and only one thread may call them.
  */
 public final class CqlEndpoint implements AutoCloseable {
-  private static final int BACKLOG = 1_024;
+  private static final int BACKLOG = 4_096;
   private static final int REPORTED_PARTITIONS = 100;
   private static final Duration REFRESH = Duration.ofMillis(100);
-  private static final WriteBufferWaterMark WATER_MARK =
-      new WriteBufferWaterMark(64 * 1024, 128 * 1024);
 
   /**
    * The endpoint's place in its region. The functions are thread-safe and do not block.
@@ -98,7 +96,8 @@ public final class CqlEndpoint implements AutoCloseable {
       ServerSecurity security,
       EventLoops loops,
       Instruments instruments,
-      Ticker ticker) {
+      Ticker ticker,
+      InstantSource wall) {
     this.region = region;
     this.tls = security.tls();
     this.loops = loops;
@@ -109,24 +108,33 @@ public final class CqlEndpoint implements AutoCloseable {
         new CqlMetrics(
             instruments.registry(), config.share(), connections::size, buffers::usedBytes);
     var limits =
-        new DatabaseConnector.Limits(
-            config.requestTimeout(), Math.toIntExact(config.bufferBytes()));
+        new DatabasePools.Limits(
+            config.requestTimeout(),
+            Math.toIntExact(config.bufferBytes()),
+            config.databaseConnections(),
+            false);
     PreparedStatements prepared = new PreparedStatements();
+    var counts =
+        new DatabasePools.Counts(metrics.retries::increment, metrics.reconnects::increment);
+    var pools = new DatabasePools(database, limits, prepared, counts, loops, ticker);
+    CqlMetrics.POOLED.observe(instruments.registry(), pools::connections);
+    CqlMetrics.NODES_LEFT.observe(instruments.registry(), pools::nodesLeft);
     this.context =
         new EndpointContext(
             config,
             security.authenticator(),
             database,
-            new DatabaseConnector(database, limits, loops.transport(), ticker, region.self()),
+            pools,
             () -> topology.orElseThrow(),
             prepared,
-            new Mirror(prepared, loops.transport(), ticker, region.self()),
+            new Mirror(prepared, loops, ticker),
             new SharedReads(config.share(), metrics, instruments.slowdown(), ticker),
             new HotPartitions(),
             buffers,
             metrics,
             instruments.observers(),
-            ticker);
+            ticker,
+            wall);
   }
 
   /**
@@ -147,7 +155,6 @@ public final class CqlEndpoint implements AutoCloseable {
             .option(ChannelOption.AUTO_READ, false)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
-            .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
             .childHandler(new Acceptor())
             .bind(listen.host(), listen.port())
             .awaitUninterruptibly();
@@ -276,6 +283,7 @@ public final class CqlEndpoint implements AutoCloseable {
     }
     forEachConnection(connection -> DriverConnection.abort(connection.channel()));
     context.mirror().stop();
+    context.pools().close();
     handshakes.close();
   }
 

@@ -44,7 +44,7 @@ public final class CqlMetrics {
   private static final Metric RETRIES =
       METRICS
           .counter("weir.cql.retries")
-          .help("Reads repeated after their database connection was lost.");
+          .help("Reads sent a second time, because their database node failed or was late.");
   private static final Metric RECONNECTS =
       METRICS.counter("weir.cql.reconnects").help("Database connections that were lost.");
   public static final Metric REFUSED =
@@ -54,6 +54,14 @@ public final class CqlMetrics {
           .help("Requests and connections that the endpoint refused or closed.");
   private static final Metric CONNECTIONS =
       METRICS.gauge("weir.cql.connections").help("Driver connections.");
+  static final Metric POOLED =
+      METRICS.gauge("weir.cql.database.connections").help("Pooled database connections.");
+  static final Metric NODES_LEFT =
+      METRICS
+          .gauge("weir.cql.database.nodes.left")
+          .help(
+              "Local database nodes that the endpoint avoids, because they are down, failing or"
+                  + " slow.");
   private static final Metric BUFFERED =
       METRICS
           .gauge("weir.cql.buffered.bytes")

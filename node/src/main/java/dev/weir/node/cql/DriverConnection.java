@@ -12,8 +12,6 @@ import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.FrameDecoder;
 import dev.weir.node.cql.protocol.FrameWriter;
 import dev.weir.node.cql.protocol.MessageCodec;
-import dev.weir.node.cql.protocol.TimeoutTerms;
-import dev.weir.node.cql.statements.TimeoutParser;
 import dev.weir.node.cql.upstream.Upstream;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
 import io.netty.buffer.ByteBuf;
@@ -24,7 +22,6 @@ import io.netty.handler.ssl.NotSslRecordException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -49,6 +46,9 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
    * within 1 s.
    */
   private static final Duration UNUSED = Duration.ofSeconds(2);
+
+  /** A driver that reads none of its answers for this long is closed. */
+  private static final Duration UNREAD = Duration.ofSeconds(10);
 
   /** After a lost write, the connection's other requests get this long to end. */
   private static final Duration AFTER_LOST_WRITE = Duration.ofSeconds(1);
@@ -79,6 +79,11 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   private boolean admitted;
   private long requestBytes;
   private long backlogBytes;
+  private long writerBytes;
+  private long sentBytes;
+
+  /** When the driver last read, or had nothing to read. */
+  private long readNanos;
 
   /** The length of the frame that is arriving; -1 between frames. */
   private long arrivingBytes = -1;
@@ -105,9 +110,9 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     writer = new FrameWriter(channel, context.buffers()::holdAnswer, this::onBacklog);
     session = new DriverSession(((InetSocketAddress) channel.remoteAddress()).getHostString());
     events = new DriverEvents(session, writer, channel.eventLoop());
-    upstream = new Upstream(context.connector(), channel.eventLoop(), this);
+    upstream = new Upstream(context.pools(), channel.eventLoop(), this);
     router = new StatementRouter(context, session, upstream, channel.eventLoop());
-    requests = new RequestQueue(context.config(), context.ticker(), this::route, this::respond);
+    requests = new RequestQueue(context, writer, this::route, this::respond);
     timer = PeriodicTask.schedule(channel.eventLoop(), TICK, TICK, this::tick);
   }
 
@@ -208,7 +213,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     context.metrics().refused(Refusal.DRAINING);
     Frame error =
         ErrorFrames.notRun(request.frame(), "this connection is closing: use another node");
-    if (!upstream.isClosed() && lostWriteAtNanos.isEmpty()) {
+    if (!upstream.isStranded() && lostWriteAtNanos.isEmpty()) {
       request.redirect();
     } else if (admitted) {
       // The database is the cause, so the request counts as a failed read or write.
@@ -229,7 +234,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     }
     Optional<String> denial = admitted ? Optional.empty() : checkAccess();
     report(answered, answer.errorCode(), denial.isPresent());
-    if (ErrorFrames.isOutcomeUnknown(answer)) {
+    if (ErrorFrames.isOutcomeUnknown(answer) && !session.driver().takesServerErrorAsLoss()) {
       onLostWrite(answer.errorText());
     } else {
       writer.write(
@@ -289,22 +294,24 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   }
 
   private void onBacklog(long bytes) {
-    if (bytes != backlogBytes) {
-      stalledTicks = admitted && bytes < backlogBytes ? 0 : stalledTicks;
-      backlogBytes = bytes;
-      updateReading();
-      context
-          .buffers()
-          .setBacklog(channel, bytes)
-          .ifPresent(slowest ->
-              closeSlow(slowest, "it has the most unread answers, and cql.buffer is full"));
+    if (writerBytes == 0 || writer.sentBytes() != sentBytes) {
+      sentBytes = writer.sentBytes();
+      readNanos = context.ticker().nanos();
     }
+    context.buffers().holdWriterBytes(writer.overheadBytes() - writerBytes);
+    writerBytes = writer.overheadBytes();
+    stalledTicks = admitted && bytes < backlogBytes ? 0 : stalledTicks;
+    backlogBytes = bytes;
+    requests.startWaiting();
+    updateReading();
   }
 
-  private void closeSlow(Channel slow, String reason) {
-    log.info("closing the CQL connection of {}: {}", slow.remoteAddress(), reason);
-    context.metrics().refused(Refusal.SLOW_DRIVER);
-    abort(slow);
+  private void closeSlow(String reason) {
+    if (channel.isOpen()) {
+      log.info("closing the CQL connection of {}: {}", channel.remoteAddress(), reason);
+      context.metrics().refused(Refusal.SLOW_DRIVER);
+      abort(channel);
+    }
   }
 
   /** Closes below TLS, whose orderly close would wait for the driver. */
@@ -315,16 +322,22 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
 
   private void tick() {
     upstream.tick();
+    requests.startWaiting();
+    if (writerBytes > 0 && context.ticker().nanos() - readNanos > UNREAD.toNanos()) {
+      closeSlow("it has read none of its answers for %d s".formatted(UNREAD.toSeconds()));
+    }
     checkAccess();
     if (lostWriteAtNanos.isPresent()
         && context.ticker().nanos() - lostWriteAtNanos.getAsLong() > AFTER_LOST_WRITE.toNanos()) {
       writer.closeWhenFlushed();
     }
     boolean waitsForDriver =
-        closing ? requests.size() == 0 : !admitted || (arrivingBytes >= 0 && hasRoom());
+        closing
+            ? requests.size() == 0
+            : !admitted || (arrivingBytes >= 0 && channel.config().isAutoRead());
     if (waitsForDriver
         && TICK.multipliedBy(stalledTicks++).compareTo(context.config().requestTimeout()) > 0) {
-      closeSlow(channel, "its handshake or a frame took longer than cql.request-timeout");
+      closeSlow("its handshake or a frame took longer than cql.request-timeout");
     }
     unusedTicks =
         context.topology().get().isLeaving() && requests.size() == 0 ? unusedTicks + 1 : 0;
@@ -346,23 +359,11 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   }
 
   @Override
-  public List<Upstream.HandshakeStep> handshake() {
-    return session.handshake(version);
-  }
-
-  @Override
-  public void onReconnect(int retries) {
-    context.metrics().reconnects.increment();
-    context.metrics().retries.increment(retries);
+  public void onEventGap() {
     if (session.wants(EventType.SCHEMA_CHANGE) && !router.servesApplication()) {
-      // Events may have been lost. A driver reloads the schema when its control connection closes.
+      // A driver reloads the schema when its control connection closes.
       channel.eventLoop().execute(this::closeWhenIdle);
     }
-  }
-
-  @Override
-  public TimeoutTerms termsOf(Frame request) {
-    return TimeoutParser.termsOf(request, context.prepared());
   }
 
   @Override
@@ -386,14 +387,9 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     } else if (!finished) {
       finished = true;
       timer.close();
-      upstream.close("the driver has disconnected");
+      upstream.close();
       ended.accept(this);
     }
-  }
-
-  @Override
-  public void channelWritabilityChanged(ChannelHandlerContext handler) {
-    writer.flushSoon();
   }
 
   @Override
@@ -402,8 +398,9 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
       context.buffers().release(arrivingBytes);
     }
     writer.flushSoon();
-    closeWhenIdle();
     upstream.abandon();
+    closeWhenIdle();
+    requests.abandon();
   }
 
   @Override

@@ -1,10 +1,7 @@
 package dev.weir.node.cql;
 
-import com.datastax.oss.protocol.internal.ProtocolConstants.EventType;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ResultKind;
-import com.datastax.oss.protocol.internal.request.Query;
-import com.datastax.oss.protocol.internal.request.Register;
 import com.datastax.oss.protocol.internal.request.Startup;
 import com.datastax.oss.protocol.internal.response.Supported;
 import com.datastax.oss.protocol.internal.response.result.SetKeyspace;
@@ -12,12 +9,8 @@ import dev.weir.node.cql.discovery.DriverKind;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MalformedFrameException;
 import dev.weir.node.cql.protocol.MessageCodec;
-import dev.weir.node.cql.upstream.Upstream;
+import dev.weir.node.cql.upstream.Login;
 import dev.weir.node.foundation.requests.CallerIdentity;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -31,20 +24,14 @@ final class DriverSession {
   private static final int MAX_NAME = 64;
   private static final int MAX_LOGIN_STEPS = 16;
 
-  /** These name no host. ScyllaDB's Go driver recognises its database by them. */
-  private static final List<String> PASSED_EXTENSIONS =
-      List.of("SCYLLA_LWT_ADD_METADATA_MARK", "SCYLLA_RATE_LIMIT_ERROR");
-
   private final String host;
 
-  /**
-   * STARTUP and the login. The credentials stay in memory, because a new database connection needs
-   * them.
-   */
-  private final List<Upstream.HandshakeStep> login = new ArrayList<>();
-
   private final Set<String> events = new TreeSet<>();
-  private ReadKey.Scope scope = new ReadKey.Scope("", "");
+  private String keyspace = "";
+
+  /** STARTUP and each AUTH_RESPONSE that the database has accepted. */
+  private int loginSteps;
+
   private String caller;
   private CallerIdentity identity;
   private DriverKind driver = DriverKind.OTHER;
@@ -57,7 +44,7 @@ final class DriverSession {
   }
 
   /** Removes from the database's SUPPORTED frame what the endpoint does not offer. */
-  static Frame supported(Frame answer) {
+  static Frame supported(int version, Frame answer) {
     if (answer.opcode() != Opcode.SUPPORTED) {
       return answer;
     }
@@ -67,12 +54,12 @@ final class DriverSession {
     // The Python driver needs the key even if the list is empty.
     options.put(COMPRESSION, List.of());
     options.replace("PROTOCOL_VERSIONS", List.of("3/v3", "4/v4"));
-    return MessageCodec.encode(answer.version(), new Supported(options));
+    return MessageCodec.encode(version, new Supported(options));
   }
 
   /** ScyllaDB's other extensions lead drivers past the endpoint, or change the layout of frames. */
   private static boolean isHidden(String option) {
-    return !PASSED_EXTENSIONS.contains(option)
+    return !Login.PASSED_EXTENSIONS.contains(option)
         && (option.toUpperCase(Locale.ROOT).startsWith("SCYLLA_") || option.startsWith("TABLETS_"));
   }
 
@@ -83,11 +70,12 @@ final class DriverSession {
 
   /** Whether the database asked for credentials. */
   boolean hasLogin() {
-    return login.size() > 1;
+    return loginSteps > 1;
   }
 
-  ReadKey.Scope scope() {
-    return scope;
+  /** Empty before the first USE. */
+  String keyspace() {
+    return keyspace;
   }
 
   /** The driver's name in the report. */
@@ -117,8 +105,8 @@ final class DriverSession {
     boolean expected =
         switch (request.opcode()) {
           case Opcode.OPTIONS -> true;
-          case Opcode.STARTUP -> login.isEmpty();
-          case Opcode.AUTH_RESPONSE -> !ready && !login.isEmpty() && login.size() < MAX_LOGIN_STEPS;
+          case Opcode.STARTUP -> loginSteps == 0;
+          case Opcode.AUTH_RESPONSE -> !ready && loginSteps > 0 && loginSteps < MAX_LOGIN_STEPS;
           case Opcode.REGISTER, Opcode.QUERY, Opcode.PREPARE, Opcode.EXECUTE, Opcode.BATCH -> ready;
           default -> false;
         };
@@ -153,47 +141,12 @@ final class DriverSession {
   /** Applies the outcome of a request that may have changed the connection's state. */
   void update(Frame request, Frame answer) {
     if (answer.resultKind() == ResultKind.SET_KEYSPACE) {
-      scope =
-          new ReadKey.Scope(scope.login(), MessageCodec.decode(answer, SetKeyspace.class).keyspace);
+      keyspace = MessageCodec.decode(answer, SetKeyspace.class).keyspace;
     } else if (request.opcode() == Opcode.REGISTER && answer.opcode() == Opcode.READY) {
       request.message().readStrings().forEach(type -> events.add(type.toUpperCase(Locale.ROOT)));
     } else if (!ready && answer.opcode() != Opcode.ERROR) {
-      login.add(new Upstream.HandshakeStep(request, answer.opcode()));
+      loginSteps++;
       ready = answer.opcode() == Opcode.READY || answer.opcode() == Opcode.AUTH_SUCCESS;
-      scope = new ReadKey.Scope(loginDigest(), "");
-    }
-  }
-
-  /** Returns the steps that recreate this state on a new database connection. */
-  List<Upstream.HandshakeStep> handshake(int version) {
-    List<Upstream.HandshakeStep> steps = new ArrayList<>(login);
-    if (!scope.keyspace().isEmpty()) {
-      Query use = new Query("USE \"%s\"".formatted(scope.keyspace().replace("\"", "\"\"")));
-      steps.add(new Upstream.HandshakeStep(MessageCodec.encode(version, use), Opcode.RESULT));
-    }
-    if (wants(EventType.SCHEMA_CHANGE)) {
-      steps.add(
-          new Upstream.HandshakeStep(
-              MessageCodec.encode(version, new Register(List.of(EventType.SCHEMA_CHANGE))),
-              Opcode.READY));
-    }
-    return steps;
-  }
-
-  /**
-   * Equal credentials mean an equal role, whatever the SASL mechanism. NO_COMPACT changes the
-   * columns of old tables, and the extensions change answers too.
-   */
-  private String loginDigest() {
-    try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      login.stream().skip(1).forEach(step -> digest.update(step.request().body()));
-      Map<String, String> options = login.getFirst().request().message().readStringMap();
-      return HexFormat.of().formatHex(digest.digest())
-          + Boolean.parseBoolean(options.get("NO_COMPACT"))
-          + PASSED_EXTENSIONS.stream().filter(options::containsKey).toList();
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
     }
   }
 }

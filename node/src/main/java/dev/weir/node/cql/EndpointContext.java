@@ -5,9 +5,10 @@ import dev.weir.node.cql.discovery.CqlTopology;
 import dev.weir.node.cql.mirror.Mirror;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.cql.upstream.Database;
-import dev.weir.node.cql.upstream.DatabaseConnector;
+import dev.weir.node.cql.upstream.DatabasePools;
 import dev.weir.node.foundation.auth.ClientAuthenticator;
 import dev.weir.node.foundation.requests.RequestObservers;
+import java.time.InstantSource;
 import java.util.function.Supplier;
 
 /** What all connections of an endpoint share. Every part is thread-safe. */
@@ -15,7 +16,7 @@ record EndpointContext(
     CqlConfig config,
     ClientAuthenticator authenticator,
     Database database,
-    DatabaseConnector connector,
+    DatabasePools pools,
     Supplier<CqlTopology> topology,
     PreparedStatements prepared,
     Mirror mirror,
@@ -24,4 +25,5 @@ record EndpointContext(
     BufferBudget buffers,
     CqlMetrics metrics,
     RequestObservers observers,
-    Ticker ticker) {}
+    Ticker ticker,
+    InstantSource wall) {}

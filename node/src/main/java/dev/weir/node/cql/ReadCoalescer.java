@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -29,7 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * @param <R> a read
  */
 final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
-  static final int MAX_FLIGHTS = 4;
+  static final int MAX_FLIGHTS = 3;
   private static final long MIN_USUAL_NANOS = Duration.ofMillis(1).toNanos();
   private static final long FIRST_USUAL_NANOS = Duration.ofMillis(10).toNanos();
 
@@ -38,8 +37,6 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
 
   /** What the coalescer needs from a read. Any thread may call. */
   interface Read<R> {
-    /** The database node that would run this read; empty if its connection is not ready. */
-    Optional<?> coordinator();
 
     /** Runs the query, then calls {@link ReadCoalescer#complete} exactly once. */
     void lead(Flight<R> flight);
@@ -94,22 +91,7 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
     do {
       group = groups.computeIfAbsent(key, _ -> new Group<>(key, usualNanos.get()));
     } while (!enqueue(group, read));
-    if (!timerSuffices(group, read)) {
-      startIfDue(group);
-    }
-  }
-
-  /**
-   * Spares most arrivals the search for a leader. Only a read on another database node can take the
-   * last slot.
-   */
-  private boolean timerSuffices(Group<R> group, R read) {
-    synchronized (group) {
-      return group.timerSet
-          && !group.running.isEmpty()
-          && (group.running.size() < MAX_FLIGHTS - 1
-              || avoided(group).contains(read.coordinator()));
-    }
+    startIfDue(group);
   }
 
   private boolean enqueue(Group<R> group, R read) {
@@ -152,10 +134,7 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
   private void startIfDue(Group<R> group) {
     Flight<R> flight;
     synchronized (group) {
-      boolean wanted =
-          !group.waiting.isEmpty()
-              || group.running.stream().anyMatch(each -> each.reads.size() > 1);
-      if (!wanted || group.running.size() == MAX_FLIGHTS) {
+      if (group.waiting.isEmpty() || group.running.size() == MAX_FLIGHTS) {
         return;
       }
       long now = ticker.nanos();
@@ -165,18 +144,9 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
         setTimer(group, patience - age);
         return;
       }
-      Optional<R> leader = chooseLeader(group);
-      if (leader.isEmpty()) {
-        // Each search visits all reads, so searches become rarer during a stall.
-        setTimer(group, Math.max(patience, age / SMOOTHING));
-        return;
-      }
-      flight = new Flight<>(group, leader.get(), now);
+      flight = new Flight<>(group, group.waiting.getFirst(), now);
       group.waiting = new ArrayList<>();
       group.running.add(flight);
-      if (flight.reads.size() > 1 || group.running.size() > 1) {
-        setTimer(group, patience);
-      }
     }
     flight.leader.lead(flight);
   }
@@ -197,38 +167,6 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
               },
               delayNanos);
     }
-  }
-
-  /**
-   * Prefers a ready connection to a database node that runs no query of this key. The last slot is
-   * kept for such a leader, so that one frozen node cannot fill them all.
-   */
-  private Optional<R> chooseLeader(Group<R> group) {
-    List<Optional<?>> avoided = avoided(group);
-    for (R read : group.waiting) {
-      if (!avoided.contains(read.coordinator())) {
-        return Optional.of(read);
-      }
-    }
-    for (Flight<R> overdue : group.running) {
-      for (R read : overdue.reads) {
-        if (!read.equals(overdue.leader) && !avoided.contains(read.coordinator())) {
-          overdue.reads.remove(read);
-          group.waiting.add(read);
-          return Optional.of(read);
-        }
-      }
-    }
-    return group.running.size() < MAX_FLIGHTS - 1
-        ? group.waiting.stream().findFirst()
-        : Optional.empty();
-  }
-
-  /** The coordinators of the running queries, and that of a connection that is not ready. */
-  private List<Optional<?>> avoided(Group<R> group) {
-    List<Optional<?>> avoided = new ArrayList<>(List.of(Optional.empty()));
-    group.running.forEach(flight -> avoided.add(flight.leader.coordinator()));
-    return avoided;
   }
 
   private static long average(long usual, long latest) {

@@ -10,7 +10,7 @@ final class ReadKey {
   /**
    * The state of a connection that affects its answers.
    *
-   * @param login a digest of the credentials and of the options that change results
+   * @param login names the pool, and so the credentials and the options that change results
    * @param keyspace empty before the first USE
    */
   record Scope(String login, String keyspace) {}

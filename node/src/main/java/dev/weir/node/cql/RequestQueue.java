@@ -1,33 +1,58 @@
 package dev.weir.node.cql;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import com.datastax.oss.protocol.internal.ProtocolConstants.ResultKind;
 import dev.weir.messages.Ticker;
 import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.FrameWriter;
+import dev.weir.node.cql.protocol.RequestKind;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * Starts the requests of one connection in order, up to a limit at a time. A request that changes
- * the connection's state runs alone. Otherwise a waiting read could run after a later USE, and
- * answer other drivers from the wrong keyspace.
+ * Starts the requests of one connection in order, as fast as its driver reads the answers. Requests
+ * behind a login or a USE wait for its answer.
+ *
+ * <p>A pooled connection cannot pause for one driver. So rows that find no room are dropped, and
+ * their read returns to the front of the queue. Their size then limits how many requests run.
  */
 final class RequestQueue {
 
+  /** The answers that a paced connection expects take this part of the buffer. */
+  private static final int WINDOW_PARTS = 16;
+
+  /** A new size makes up an eighth of the moving average. */
+  private static final int SMOOTHING = 8;
+
+  /** A read whose answer of {@code bytes} found no room. */
+  private record Deferred(DriverRequest request, StatementRouter.Route route, int bytes) {}
+
   private final CqlConfig config;
+  private final BufferBudget buffers;
   private final Ticker ticker;
+  private final FrameWriter writer;
   private final Function<DriverRequest, StatementRouter.Route> router;
   private final BiConsumer<DriverRequest, Frame> respond;
   private final Queue<DriverRequest> waiting = new ArrayDeque<>();
+  private final Queue<Deferred> deferred = new ArrayDeque<>(0);
   private int running;
 
-  /** Nothing starts until all running requests have ended. */
+  /** The average size of answers since the first that found no room; 0 before that. */
+  private long answerBytes;
+
+  /** When the driver's own backlog last held a deferred read back. */
+  private long laggedNanos;
+
+  /** A request that changes the session is running. */
   private boolean blocked;
 
   /** An immediate answer must not start the next request recursively. */
   private boolean starting;
+
+  private boolean abandoned;
 
   /**
    * Creates an empty queue.
@@ -35,14 +60,17 @@ final class RequestQueue {
    * @param respond gets each request once, with its answer
    */
   RequestQueue(
-      CqlConfig config,
-      Ticker ticker,
+      EndpointContext context,
+      FrameWriter writer,
       Function<DriverRequest, StatementRouter.Route> router,
       BiConsumer<DriverRequest, Frame> respond) {
-    this.config = config;
-    this.ticker = ticker;
+    this.config = context.config();
+    this.buffers = context.buffers();
+    this.ticker = context.ticker();
+    this.writer = writer;
     this.router = router;
     this.respond = respond;
+    this.laggedNanos = ticker.nanos();
   }
 
   void add(DriverRequest request) {
@@ -57,50 +85,110 @@ final class RequestQueue {
 
   /** The number of unanswered requests. */
   int size() {
-    return running + waiting.size();
+    return running + waiting.size() + deferred.size();
   }
 
-  private void startWaiting() {
+  /** Runs no read again, because the driver has disconnected. */
+  void abandon() {
+    abandoned = true;
+    startWaiting();
+  }
+
+  /** Call this when the driver has read, and regularly, because other drivers free memory too. */
+  void startWaiting() {
     if (starting) {
       return;
     }
     starting = true;
     try {
-      while (!waiting.isEmpty() && !blocked && running < config.inFlight()) {
-        StatementRouter.Route route = routeOf(waiting.element());
-        blocked = route.kind().isExclusive();
-        if (!blocked || running == 0) {
-          start(waiting.remove(), route);
-        }
+      boolean moved = true;
+      while (moved && size() > running && mayStart()) {
+        moved = startDeferred() || startNew();
       }
     } finally {
       starting = false;
     }
   }
 
-  /** A write that its driver has long given up could overwrite a newer one. */
-  private StatementRouter.Route routeOf(DriverRequest next) {
+  private boolean mayStart() {
+    if (buffers.isLagging(writer.backlogBytes())) {
+      laggedNanos = ticker.nanos();
+      return false;
+    }
+    return !blocked
+        && running < config.inFlight()
+        && running * answerBytes < config.bufferBytes() / WINDOW_PARTS;
+  }
+
+  private boolean startDeferred() {
+    Deferred first = deferred.peek();
+    if (first == null) {
+      return false;
+    }
+    boolean fits = !abandoned && buffers.hasRoom(first.bytes(), writer.backlogBytes());
+    if (!fits
+        && !abandoned
+        && !(isOverdue(first.request().arrivedNanos()) && isOverdue(laggedNanos))) {
+      return false;
+    }
+    deferred.remove();
+    start(
+        first.request(),
+        fits
+            ? first.route()
+            : first
+                .route()
+                .refusing(
+                    ErrorFrames.notRun(
+                        first.request().frame(), "other drivers' unread answers fill cql.buffer")));
+    return true;
+  }
+
+  private boolean startNew() {
+    DriverRequest next = waiting.peek();
+    if (next == null) {
+      return false;
+    }
     StatementRouter.Route route = router.apply(next);
-    return route.kind().isRepeatable()
-            || ticker.nanos() - next.arrivedNanos() <= config.requestTimeout().toNanos()
-        ? route
-        : route.refusing(
-            ErrorFrames.notRun(
-                next.frame(), "the request waited for its turn longer than cql.request-timeout"));
+    // A write that its driver has long given up could overwrite a newer one.
+    if (!route.kind().isRepeatable() && isOverdue(next.arrivedNanos())) {
+      route =
+          route.refusing(
+              ErrorFrames.notRun(
+                  next.frame(), "the request waited for its turn longer than cql.request-timeout"));
+    }
+    blocked = route.kind().isExclusive();
+    start(waiting.remove(), route);
+    return true;
+  }
+
+  private boolean isOverdue(long sinceNanos) {
+    return ticker.nanos() - sinceNanos > config.requestTimeout().toNanos();
   }
 
   private void start(DriverRequest request, StatementRouter.Route route) {
     running++;
     request.start(route.request(), ticker.nanos());
-    route
-        .handler()
-        .handle(
-            route.request(),
-            answer -> {
-              running--;
-              blocked &= running > 0;
-              respond.accept(request, answer);
-              startWaiting();
-            });
+    route.handler().handle(route.request(), answer -> onAnswer(request, route, answer));
+  }
+
+  private void onAnswer(DriverRequest request, StatementRouter.Route route, Frame answer) {
+    running--;
+    blocked &= !route.kind().isExclusive();
+    int bytes = answer.body().length;
+    if (route.kind() == RequestKind.READ
+        && !abandoned
+        && !buffers.hasRoom(bytes, writer.backlogBytes())
+        && !buffers.holds(answer.body())
+        && answer.resultKind() == ResultKind.ROWS) {
+      answerBytes = Math.max(answerBytes, bytes);
+      deferred.add(new Deferred(request, route, bytes));
+    } else {
+      if (answerBytes > 0) {
+        answerBytes += ((buffers.holds(answer.body()) ? 0 : bytes) - answerBytes) / SMOOTHING;
+      }
+      respond.accept(request, answer);
+    }
+    startWaiting();
   }
 }

@@ -1,19 +1,17 @@
 package dev.weir.node.cql;
 
-import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import dev.weir.messages.Ticker;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.statements.CqlHandler;
 import dev.weir.node.cql.statements.CqlRequest;
-import dev.weir.node.cql.upstream.Upstream;
+import dev.weir.node.foundation.eventloops.EventLoops;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -22,24 +20,11 @@ import java.util.function.Consumer;
  * Thread-safe.
  */
 final class SharedReads {
-  /**
-   * These errors describe the data's replicas. All others may depend on the leader's connection.
-   */
-  private static final Set<Integer> SHARED_ERRORS =
-      Set.of(ErrorCode.READ_TIMEOUT, ErrorCode.READ_FAILURE, ErrorCode.UNAVAILABLE);
-
-  /**
-   * These errors are shared if a second query fails too. ScyllaDB's partition rate limit is a
-   * CONFIG_ERROR, or has a code beyond the protocol's if the driver has asked for that.
-   */
-  private static final Set<Integer> LASTING_ERRORS =
-      Set.of(
-          ErrorCode.OVERLOADED, ErrorCode.CONFIG_ERROR, ErrorCode.INVALID, ErrorCode.SYNTAX_ERROR);
 
   /**
    * A shareable read. Its functions run on {@code loop}.
    *
-   * @param next runs the read on its own connection
+   * @param next runs the read in its login's pool
    * @param respond answers the driver
    */
   record Request(
@@ -47,7 +32,6 @@ final class SharedReads {
       ReadKey key,
       HotPartitions.Counts counts,
       EventLoop loop,
-      Upstream upstream,
       CqlHandler next,
       Consumer<Frame> respond) {}
 
@@ -81,24 +65,11 @@ final class SharedReads {
     }
   }
 
-  private static boolean isLasting(int errorCode) {
-    return LASTING_ERRORS.contains(errorCode) || errorCode > ErrorCode.UNPREPARED;
-  }
-
-  private static void runOn(EventLoop loop, Runnable task) {
-    if (loop.inEventLoop()) {
-      task.run();
-    } else {
-      loop.execute(task);
-    }
-  }
-
   /** The state of one read. Only its own event loop changes it. */
   private final class Waiter implements ReadCoalescer.Read<Waiter> {
     private final Request request;
     private final Optional<SlowdownEstimate.Arrivals> arrivals;
     private boolean led;
-    private boolean resubmitted;
 
     Waiter(Request request) {
       this.request = request;
@@ -134,18 +105,13 @@ final class SharedReads {
     }
 
     @Override
-    public Optional<?> coordinator() {
-      return request.upstream().coordinator();
-    }
-
-    @Override
     public void schedule(Runnable task, long delayNanos) {
       var _ = request.loop().schedule(task, delayNanos, TimeUnit.NANOSECONDS);
     }
 
     @Override
     public void lead(ReadCoalescer.Flight<Waiter> flight) {
-      runOn(
+      EventLoops.runOn(
           request.loop(),
           () -> {
             led = true;
@@ -177,22 +143,11 @@ final class SharedReads {
     }
 
     private void deliver(SharedQuery shared, Frame answer) {
-      if (led) {
-        shared.serve(request.read().progress(), true);
-        request.respond().accept(answer);
-      } else if (answer.opcode() == Opcode.RESULT
-          || SHARED_ERRORS.contains(answer.errorCode())
-          || (resubmitted && isLasting(answer.errorCode()))) {
+      if (!led) {
         countJoined();
-        shared.serve(request.read().progress(), false);
-        request.respond().accept(answer);
-      } else if (resubmitted) {
-        // If every leader fails, sharing again would answer only one read per query.
-        query(request.read(), request.respond());
-      } else {
-        resubmitted = true;
-        coalescer.submit(request.key(), this);
       }
+      shared.serve(request.read().progress(), led);
+      request.respond().accept(answer);
     }
 
     private void countJoined() {

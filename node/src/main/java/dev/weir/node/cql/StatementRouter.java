@@ -19,7 +19,6 @@ import dev.weir.node.cql.statements.Statement;
 import dev.weir.node.cql.upstream.Upstream;
 import dev.weir.node.foundation.requests.RequestSpan;
 import io.netty.channel.EventLoop;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -55,10 +54,10 @@ final class StatementRouter {
             turnedReads::read,
             // Tells a copy of ALTER, DROP and TRUNCATE, which run on its source only.
             mirror::administer,
+            // Dates a write without a timestamp, so both databases of a copy get the same one.
+            clock::stamp,
             // Repeats a write on a copy's target, once the source has given its last answer.
-            mirror::write,
-            // Prepares a statement that the database node has forgotten, and sends it again.
-            preparation::prepareAgain));
+            mirror::write));
   }
 
   /** A longer read is not shared, because its key would hold a second copy of it. */
@@ -95,6 +94,7 @@ final class StatementRouter {
   private final SystemTables systemTables;
   private final MirroredWrites mirror;
   private final TurnedReads turnedReads;
+  private final WriteClock clock;
   private final CqlHandler steps;
   private boolean servesApplication;
 
@@ -106,8 +106,9 @@ final class StatementRouter {
     this.loop = loop;
     this.preparation = new Preparation(context.prepared(), upstream);
     this.systemTables = new SystemTables(context.topology(), context.database(), upstream, loop);
-    this.mirror = new MirroredWrites(context.mirror(), loop);
+    this.mirror = new MirroredWrites(context.mirror());
     this.turnedReads = new TurnedReads(context.mirror(), loop, session::hasLogin);
+    this.clock = new WriteClock(context.wall(), context.ticker());
     this.steps = buildSteps();
   }
 
@@ -128,8 +129,8 @@ final class StatementRouter {
               .orElseGet(() -> unprepared(request, id));
         }
         case Opcode.BATCH ->
-            mirror
-                .unknownStatement(frame)
+            preparation
+                .unknownIn(frame)
                 .map(id -> unprepared(request, id))
                 .orElseGet(() -> other(request, frame, RequestKind.WRITE));
         case Opcode.PREPARE -> {
@@ -171,7 +172,7 @@ final class StatementRouter {
   }
 
   private String keyspace() {
-    return session.scope().keyspace();
+    return session.keyspace();
   }
 
   private void answerHeartbeat(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
@@ -179,12 +180,13 @@ final class StatementRouter {
       next.handle(request, respond);
       return;
     }
-    CompletableFuture<Frame> supported =
+    Frame options = request.frame();
+    respondDecoded(
+        request,
         upstream
-            .heartbeat()
-            .map(CompletableFuture::completedFuture)
-            .orElseGet(() -> upstream.read(request.frame()));
-    respondDecoded(request, supported.thenApply(DriverSession::supported), respond);
+            .supported(options)
+            .thenApply(answer -> DriverSession.supported(options.version(), answer)),
+        respond);
   }
 
   private void updateSession(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
@@ -216,7 +218,7 @@ final class StatementRouter {
     StatementFrame parameters = request.parameters().orElseThrow();
     CompletableFuture<Frame> rewritten =
         upstream
-            .read(parameters.withMetadata().frame())
+            .read(parameters.withMetadata().frame(), request.keyspace())
             .thenCompose(answer ->
                 answer.resultKind() == ResultKind.ROWS
                     ? systemTables
@@ -240,10 +242,8 @@ final class StatementRouter {
         request.prepared().map(PreparedStatements.Entry::partitionKey).orElse(List.of());
     PartitionKey partition = PartitionKey.of(statement, variables, parameters.values());
     HotPartitions.Counts counts = context.hotPartitions().countRead(partition, session.caller());
-    var key = new ReadKey(session.scope(), parameters);
-    context
-        .sharedReads()
-        .share(new SharedReads.Request(request, key, counts, loop, upstream, next, respond));
+    var key = new ReadKey(new ReadKey.Scope(upstream.loginKey(), request.keyspace()), parameters);
+    context.sharedReads().share(new SharedReads.Request(request, key, counts, loop, next, respond));
   }
 
   private boolean mayShare(CqlRequest request) {
@@ -254,10 +254,7 @@ final class StatementRouter {
 
   private void send(CqlRequest request, Consumer<Frame> respond) {
     RequestSpan parent = request.progress().span();
-    upstream.send(
-        request.frame(),
-        request.kind(),
-        parent == null ? respond : traced(parent, request, respond));
+    upstream.send(request, parent == null ? respond : traced(parent, request, respond));
   }
 
   /** Starts the statement's span, and returns the callback that ends it. */
@@ -267,8 +264,7 @@ final class StatementRouter {
             request.summary().orElse("CQL"), RequestStatements.consistencyName(request.frame()));
     return answer -> {
       span.endStatement(
-          upstream.coordinator().map(InetSocketAddress::getHostString).orElse(""),
-          CqlFailures.of(answer.errorCode(), request.kind()));
+          upstream.latestCoordinator(), CqlFailures.of(answer.errorCode(), request.kind()));
       respond.accept(answer);
     };
   }

@@ -5,11 +5,10 @@
  *
  * <pre>
  *   driver ─► DriverConnection ─► StatementRouter ─► SharedReads ─► Upstream ─► database
- *             limits, ordering    the steps          ReadCoalescer   reconnects
+ *             limits, ordering    the steps          ReadCoalescer   pools
  * </pre>
  *
- * <p>A driver connection and its database connection live on one event loop. Only shared reads
- * cross loops.
+ * <p>A driver connection lives on one event loop. Shared reads and pooled connections cross loops.
  */
 @NullMarked
 package dev.weir.node.cql;

@@ -2,8 +2,6 @@ package dev.weir.node.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.channel.Channel;
-import io.netty.channel.embedded.EmbeddedChannel;
 import org.junit.jupiter.api.Test;
 
 class BufferBudgetTest {
@@ -14,12 +12,18 @@ class BufferBudgetTest {
     byte[] shared = new byte[400_000];
     for (int i = 0; i < 10; i++) {
       budget.holdAnswer(shared, 1);
-      assertThat(budget.setBacklog(new EmbeddedChannel(), shared.length)).isEmpty();
     }
-    Channel greedy = new EmbeddedChannel();
-    budget.holdAnswer(new byte[700_000], 1);
+    assertThat(budget.usedBytes()).isEqualTo(400_000);
+  }
 
-    assertThat(budget.setBacklog(greedy, 700_000)).containsSame(greedy);
+  @Test
+  void laggingConnections_andLargeAnswers_leaveRoomForTheOthers() {
+    budget.holdAnswer(new byte[500_000], 1);
+    assertThat(budget.hasRoom(100_000, 500_000)).isFalse();
+    assertThat(budget.hasRoom(100_000, 0)).isTrue();
+    budget.holdAnswer(new byte[300_000], 1);
+    assertThat(budget.hasRoom(100_000, 0)).isFalse();
+    assertThat(budget.hasRoom(10_000, 10_000)).isTrue();
   }
 
   @Test

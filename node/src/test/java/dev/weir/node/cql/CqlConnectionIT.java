@@ -120,6 +120,7 @@ class CqlConnectionIT {
     try (var weir = new TestEndpoint(Map.of())) {
       RawDriver driver = weir.connect();
       driver.query("USE link");
+      driver.call(READ);
       weir.listSpare();
       weir.relay.hold();
       driver.send(1, new Query("SELECT v FROM t WHERE k = 1"));
@@ -197,6 +198,8 @@ class CqlConnectionIT {
       weir.listSpare();
       weir.spare.close();
       weir.relay.close();
+      eventually(() -> weir.metric("database.connections") == 0);
+      driver.sync();
 
       driver.awaitClosed();
       assertThat(text(weir.open().call(new Startup()))).contains("no database node is reachable");
@@ -204,21 +207,27 @@ class CqlConnectionIT {
   }
 
   @Test
-  void driverThatDoesNotRead_isClosed_andOthersAreServed() throws IOException {
-    try (var weir = new TestEndpoint(Map.of("cql.buffer", "2"))) {
-      RawDriver slow = weir.connect();
-      RawDriver other = weir.connect();
-      weir.relay.hold();
+  void driverThatLags_getsAllItsAnswers_andOneThatStopsIsClosed() throws IOException {
+    try (var weir = new TestEndpoint(Map.of("cql.buffer", "4"))) {
+      RawDriver lagging = weir.connect();
+      RawDriver stuck = weir.connect();
+      String large = "SELECT v FROM link.t WHERE k = 2 LIMIT ";
       for (int limit = 1; limit <= 40; limit++) {
-        slow.send(limit, new Query("SELECT v FROM link.t WHERE k = 2 LIMIT " + limit));
+        lagging.send(limit, new Query(large + limit));
+        stuck.send(limit, new Query(large + (100 + limit)));
       }
-      slow.sync();
-      other.send(1, new Query("SELECT v FROM link.t WHERE k = 2 LIMIT 40"));
-      weir.relay.release();
+      eventually(() -> weir.metric("buffered.bytes") > 2_000_000);
 
-      assertThat(cell(other.receive())).hasSize(600_000);
-      eventually(() -> weir.metric("connections") == 1);
-      assertThat(weir.metric("refused", "reason", "slow_driver")).isPositive();
+      assertThat(cell(weir.connect().query(large + 200))).hasSize(600_000);
+      for (int i = 0; i < 40; i++) {
+        assertThat(cell(lagging.receive())).hasSize(600_000);
+        assertThat(weir.metric("buffered.bytes")).isLessThan(5 << 20);
+      }
+      assertThat(weir.metric("refused", "reason", "slow_driver")).isZero();
+      lagging.sync();
+      weir.pass(Duration.ofSeconds(11));
+      eventually(() -> weir.metric("connections") == 2);
+      assertThat(cell(lagging.call(READ))).isEqualTo("link");
     }
   }
 

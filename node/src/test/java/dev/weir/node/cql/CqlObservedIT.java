@@ -137,13 +137,13 @@ class CqlObservedIT {
 
   @Test
   void requestBehindALostWrite_failsAsWhatItIs() throws IOException {
-    weir.moveToSpare();
+    weir.listSpare();
     weir.spare.hold();
     weir.relay.hold();
     driver.send(1, READ);
     driver.send(2, WRITE);
     driver.sync();
-    weir.relay.cut();
+    weir.relay.close();
     TestEndpoint.eventually(() -> heard.size() == 1);
 
     driver.call(WRITE);

@@ -1,15 +1,21 @@
 package dev.weir.node.cql;
 
+import com.datastax.oss.protocol.internal.Message;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
 
 /** A TCP relay to a real database. It can hold the answers back and cut its connections. */
 final class DatabaseRelay implements AutoCloseable {
@@ -18,6 +24,8 @@ final class DatabaseRelay implements AutoCloseable {
   private final Set<Socket> accepted = ConcurrentHashMap.newKeySet();
   private final AtomicInteger held = new AtomicInteger();
   private volatile CompletableFuture<Boolean> gate = CompletableFuture.completedFuture(true);
+
+  private volatile UnaryOperator<byte[]> rewrite = bytes -> bytes;
 
   DatabaseRelay(InetSocketAddress database) throws IOException {
     Thread.startVirtualThread(() -> {
@@ -45,7 +53,8 @@ final class DatabaseRelay implements AutoCloseable {
           held.incrementAndGet();
           gate.join();
         }
-        to.getOutputStream().write(buffer, 0, length);
+        byte[] bytes = Arrays.copyOf(buffer, length);
+        to.getOutputStream().write(answers ? rewrite.apply(bytes) : bytes);
       }
     } catch (IOException _) {
       // One side has closed.
@@ -59,6 +68,17 @@ final class DatabaseRelay implements AutoCloseable {
 
   int connections() {
     return accepted.size();
+  }
+
+  /** Replaces answers by their opcode. Only for small answers, one at a time on each connection. */
+  void replace(IntFunction<Optional<Message>> replacement) {
+    rewrite =
+        bytes ->
+            replacement
+                .apply(bytes[4])
+                .map(other ->
+                    RawDriver.bytes(ByteBuffer.wrap(bytes).getShort(2), RawDriver.frame(other)))
+                .orElse(bytes);
   }
 
   void hold() {

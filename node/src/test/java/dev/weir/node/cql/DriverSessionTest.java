@@ -3,10 +3,10 @@ package dev.weir.node.cql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.protocol.internal.request.Startup;
-import com.datastax.oss.protocol.internal.response.Ready;
 import com.datastax.oss.protocol.internal.response.Supported;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
+import dev.weir.node.cql.upstream.Login;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -15,11 +15,12 @@ class DriverSessionTest {
   private static final String MARK = "SCYLLA_LWT_ADD_METADATA_MARK";
   private static final String RATE_LIMIT = "SCYLLA_RATE_LIMIT_ERROR";
 
-  private static ReadKey.Scope scopeAfter(Map<String, String> options) {
-    DriverSession session = new DriverSession("host");
-    session.update(
-        session.admit(RawDriver.frame(new Startup(options))), RawDriver.frame(new Ready()));
-    return session.scope();
+  private static String scopeAfter(Map<String, String> options) {
+    return new Login(
+            4,
+            List.of(new DriverSession("host").admit(RawDriver.frame(new Startup(options)))),
+            true)
+        .key();
   }
 
   @Test
@@ -41,7 +42,7 @@ class DriverSessionTest {
                     none)));
     Frame startup = RawDriver.frame(new Startup(Map.of(MARK, "", "TABLETS_ROUTING_V1", "")));
 
-    assertThat(MessageCodec.decode(DriverSession.supported(supported), Supported.class).options)
+    assertThat(MessageCodec.decode(DriverSession.supported(4, supported), Supported.class).options)
         .containsOnlyKeys(MARK, RATE_LIMIT, "COMPRESSION");
     assertThat(new DriverSession("host").admit(startup).message().readStringMap())
         .containsOnlyKeys(MARK, "CQL_VERSION");

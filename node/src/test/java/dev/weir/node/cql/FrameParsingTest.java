@@ -128,6 +128,7 @@ class FrameParsingTest {
   void scyllaExtensionsAndCompression_areNeitherOfferedNorRequested() {
     Frame offered =
         DriverSession.supported(
+            4,
             RawDriver.frame(
                 new Supported(
                     Map.of(

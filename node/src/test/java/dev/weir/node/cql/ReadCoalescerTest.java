@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -22,16 +21,6 @@ class ReadCoalescerTest {
 
   private final class FakeRead implements ReadCoalescer.Read<FakeRead> {
     private final int arrived = step++;
-    private final String database;
-
-    FakeRead(String database) {
-      this.database = database;
-    }
-
-    @Override
-    public Optional<?> coordinator() {
-      return Optional.of(database).filter(name -> !name.isEmpty());
-    }
 
     @Override
     public void lead(ReadCoalescer.Flight<FakeRead> flight) {
@@ -45,44 +34,21 @@ class ReadCoalescerTest {
   }
 
   @Test
-  void slowQuery_getsASuccessorOnAnotherDatabaseNode_whichServesBoth() {
-    List<FakeRead> reads = List.of(read("frozen"), read("frozen"), read(""), read("healthy"));
+  void slowQuery_getsASuccessor_whichServesBoth() {
+    List<FakeRead> reads = List.of(read(), read(), read(), read());
     pass(19);
     assertThat(running).hasSize(1);
     pass(1);
 
-    assertThat(running.getLast().leader()).isSameAs(reads.getLast());
     assertThat(complete(1, true)).containsExactlyInAnyOrderElementsOf(reads);
     assertThat(complete(0, true)).isEmpty();
   }
 
   @Test
-  void frozenDatabaseNode_leavesASlotForTheOthers() {
-    for (int i = 0; i < 6; i++) {
-      read("frozen");
-      pass(20);
-    }
-    read("healthy");
-
-    assertThat(complete(3, true)).hasSize(7);
-  }
-
-  @Test
-  void readsOfAStuckQuery_getASuccessorWithoutANewRead() {
-    read("healthy");
-    List<FakeRead> stuck = List.of(read("frozen"), read("also frozen"), read("healthy"));
-    complete(0, true);
-    pass(20);
-    pass(20);
-
-    assertThat(complete(2, true)).containsExactlyInAnyOrderElementsOf(stuck);
-  }
-
-  @Test
   void failedSuccessor_leavesTheEarlierQueryItsReads() {
-    FakeRead first = read("a");
+    FakeRead first = read();
     pass(20);
-    FakeRead second = read("b");
+    FakeRead second = read();
 
     assertThat(complete(1, false)).containsExactly(second);
     assertThat(complete(0, true)).containsExactly(first);
@@ -91,12 +57,12 @@ class ReadCoalescerTest {
   @Test
   void afterASlowSpell_oneQueryRunsAtATimeAgain() {
     for (int i = 0; i < 6; i++) {
-      read("db" + i);
+      read();
       pass(20);
     }
-    assertThat(running).hasSize(4);
+    assertThat(running).hasSize(3);
     for (int i = 0; i < 6; i++) {
-      read("a");
+      read();
       complete(0, true);
     }
     assertThat(running).hasSize(1);
@@ -108,7 +74,7 @@ class ReadCoalescerTest {
     Set<FakeRead> open = new HashSet<>();
     for (int i = 0; i < 20_000 || !running.isEmpty(); i++) {
       if (i < 20_000 && random.nextInt(3) > 0) {
-        open.add(read("db" + random.nextInt(3)));
+        open.add(read());
         pass(random.nextInt(20) == 0 ? 500 : 1);
       } else if (!running.isEmpty()) {
         int index = random.nextInt(running.size());
@@ -116,14 +82,14 @@ class ReadCoalescerTest {
         assertThat(complete(index, random.nextInt(5) > 0))
             .allMatch(read -> read.arrived < started && open.remove(read));
       }
-      assertThat(running.size()).isLessThanOrEqualTo(4);
+      assertThat(running.size()).isLessThanOrEqualTo(3);
     }
     assertThat(open).isEmpty();
     assertThat(coalescer.keys()).isZero();
   }
 
-  private FakeRead read(String database) {
-    FakeRead read = new FakeRead(database);
+  private FakeRead read() {
+    FakeRead read = new FakeRead();
     coalescer.submit("key", read);
     return read;
   }

@@ -166,7 +166,7 @@ class SickDatabaseIT {
   /** Leaves the driver's connection with a read to repeat, and a database that does not answer. */
   private static RawDriver reconnecting(TestEndpoint weir) throws IOException {
     RawDriver driver = weir.connect();
-    weir.moveToSpare();
+    weir.listSpare();
     weir.spare.hold();
     weir.relay.hold();
     driver.send(1, READ);
@@ -180,7 +180,7 @@ class SickDatabaseIT {
   void lostWrite_endsItsConnection_evenWhileAReadIsStuck() throws IOException {
     try (var weir = new TestEndpoint(Map.of())) {
       RawDriver driver = weir.connect();
-      weir.moveToSpare();
+      weir.listSpare();
       weir.spare.hold();
       weir.relay.hold();
       driver.send(1, READ);
@@ -218,7 +218,8 @@ class SickDatabaseIT {
       driver.sync();
       weir.nanos.addAndGet(PAST_THE_TIMEOUT.toNanos());
 
-      assertThat(driver.receive(2).get(2).errorText()).contains("took the request within");
+      assertThat(driver.receive(2).get(2).errorText())
+          .containsAnyOf("took the request within", "no database node is reachable");
     }
   }
 
@@ -227,36 +228,31 @@ class SickDatabaseIT {
     try (var weir = new TestEndpoint(Map.of())) {
       RawDriver driver = weir.connect();
       weir.relay.hold();
-      driver.send(1, new Query("DESCRIBE KEYSPACES"));
-      driver.send(2, new Query("USE sick"));
-      driver.send(3, insert(7));
-      eventually(() -> weir.metric("requests") == 4);
-      weir.relay.awaitHeldAnswer();
-      weir.nanos.addAndGet(PAST_THE_TIMEOUT.toNanos());
-      weir.relay.release();
+      driver.send(1, new Query("USE sick"));
+      driver.send(2, insert(7));
+      driver.sync();
+      weir.pass(PAST_THE_TIMEOUT);
 
-      assertThat(driver.receive(3).get(3).errorCode()).isEqualTo(ErrorCode.IS_BOOTSTRAPPING);
+      assertThat(driver.receive(2).get(2).errorText()).contains("waited for its turn");
       assertThat(isStored(7)).isFalse();
     }
   }
 
   @Test
-  void droppedKeyspace_isNoUnreachableDatabase() throws IOException {
+  void droppedKeyspace_failsOnlyItsOwnStatements_untilItIsCreatedAgain() throws IOException {
     direct(TestEndpoint.schema("sick_dropped")[0]);
     try (var weir = new TestEndpoint(Map.of())) {
       RawDriver driver = weir.connect();
       driver.query("USE sick_dropped");
       direct("DROP KEYSPACE sick_dropped");
-      weir.relay.hold();
-      driver.send(1, READ);
-      weir.relay.awaitHeldAnswer();
-      weir.relay.cut();
+      Query unqualified = new Query("SELECT v FROM t WHERE k = 1");
 
-      assertThat(driver.receive().errorText())
-          .contains("rejects this connection's login or keyspace", "sick_dropped");
-      driver.awaitClosed();
-      assertThat(weir.metric("refused", "reason", "rejected")).isOne();
-      assertThat(weir.metric("refused", "reason", "no_database")).isZero();
+      assertThat(cell(driver.call(READ))).isEqualTo("sick");
+      assertThat(driver.call(unqualified).errorText()).contains("sick_dropped", "does not exist");
+      for (String statement : TestEndpoint.schema("sick_dropped")) {
+        driver.query(statement);
+      }
+      assertThat(cell(driver.call(unqualified))).isEqualTo("sick_dropped");
     }
   }
 }

@@ -90,7 +90,8 @@ final class TestEndpoint implements AutoCloseable {
             config.security().load(InstantSource.system()),
             loops,
             new CqlEndpoint.Instruments(registry, observers, Optional.empty()),
-            nanos::get);
+            nanos::get,
+            InstantSource.system());
     address = endpoint.start();
   }
 
@@ -128,9 +129,16 @@ final class TestEndpoint implements AutoCloseable {
     nodes.add(new Database.Node(new UUID(0, 2), spare.address(), "eu", "rack1", false));
   }
 
-  /** Makes the spare the only database node. Open connections stay on the relay. */
-  void moveToSpare() {
-    nodes.set(0, new Database.Node(new UUID(0, 2), spare.address(), "eu", "rack1", true));
+  /** Returns when the endpoint knows the spare as a healthy database node in another rack. */
+  void listHealthySpare() {
+    listSpare();
+    eventually(() -> metric("database.nodes.left") == 1);
+    nodes.set(1, new Database.Node(new UUID(0, 2), spare.address(), "eu", "far", true));
+    eventually(() -> metric("database.nodes.left") == 0);
+  }
+
+  void pass(Duration time) {
+    nanos.addAndGet(time.toNanos());
   }
 
   /** Lists a database node of another data centre. */

@@ -66,7 +66,7 @@ record CopiedWrite(List<Change> changes, boolean understood, boolean repeatable,
         } else {
           StatementKeys statement = StatementKeys.of(access, table, part.values());
           copied.add(new Change(statement, statement.reach(arrival)));
-          // A link has one keyspace for the names without one.
+          // A request has one keyspace for the names without one.
           repeatable &=
               statement.isRepeatable()
                   && keyspaceOf(access.table()).equals(keyspaceOf(copied.getFirst().table()));

@@ -6,33 +6,30 @@ import dev.weir.messages.Ticker;
 import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.cql.statements.RowAccess;
-import dev.weir.node.cql.upstream.DatabaseConnector;
-import dev.weir.node.foundation.eventloops.Transport;
-import dev.weir.topology.NodeId;
+import dev.weir.node.cql.upstream.DatabasePools;
+import dev.weir.node.foundation.eventloops.EventLoops;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Switches the mirroring of a node's writes and the turning of its reads. Thread-safe. */
 public final class Mirror {
-  private static final DatabaseConnector.Limits TARGET_LIMITS =
-      new DatabaseConnector.Limits(Duration.ofSeconds(5), 16 << 20);
+  private static final DatabasePools.Limits TARGET_LIMITS =
+      new DatabasePools.Limits(Duration.ofSeconds(5), 16 << 20, 2_048, true);
+  private static final DatabasePools.Counts UNCOUNTED =
+      new DatabasePools.Counts(() -> {}, () -> {});
 
   /** The event loops get this long to fail the writes of a closed connection. */
   private static final Duration CLOSING = Duration.ofSeconds(2);
 
   private static final int MAX_PARSED = 4_096;
 
-  /** A plan in force. Its links are empty if the plan has no target. */
-  record Active(MirrorPlan plan, Optional<TargetLinks> links) {}
+  /** A plan in force. */
+  record Active(MirrorPlan plan, Optional<CopyTarget> target) {}
 
-  final PreparedStatements prepared;
+  private final PreparedStatements prepared;
   final Ticker ticker;
   final UnfinishedWrites unfinished;
   final LongAdder mirrored = new LongAdder();
@@ -47,34 +44,30 @@ public final class Mirror {
   /** The other writes that await it. The next plan may cover their tables. */
   final AtomicInteger underWayElsewhere = new AtomicInteger();
 
-  private final Transport transport;
-  private final NodeId self;
-  private final AtomicLong lastMicros = new AtomicLong();
+  private final EventLoops loops;
   private final Cache<PreparedStatements.Entry, Optional<List<RowAccess>>> parsed =
       Caffeine.newBuilder().executor(Runnable::run).weakKeys().maximumSize(MAX_PARSED).build();
   private volatile Optional<Active> active = Optional.empty();
   private volatile int turnedPercent;
 
   /** Creates a mirror that does nothing until it is started. */
-  public Mirror(PreparedStatements prepared, Transport transport, Ticker ticker, NodeId self) {
+  public Mirror(PreparedStatements prepared, EventLoops loops, Ticker ticker) {
     this.prepared = prepared;
-    this.transport = transport;
+    this.loops = loops;
     this.ticker = ticker;
-    this.self = self;
+
     this.unfinished = new UnfinishedWrites(ticker);
   }
 
   /** Mirrors every write that the source answers from now on. Replaces an earlier plan. */
   public void start(MirrorPlan plan) {
-    Optional<TargetLinks> links =
-        plan.target()
-            .map(target ->
-                new TargetLinks(
-                    new DatabaseConnector(
-                        target.database(), TARGET_LIMITS, transport, ticker, self),
-                    target.saslToken(),
-                    ticker));
-    replace(Optional.of(new Active(plan, links)));
+    replace(Optional.of(new Active(plan, plan.target().map(this::open))));
+  }
+
+  private CopyTarget open(MirrorPlan.Target target) {
+    return new CopyTarget(
+        new DatabasePools(target.database(), TARGET_LIMITS, prepared, UNCOUNTED, loops, ticker),
+        target.saslToken());
   }
 
   /** Ends mirroring, and turns the reads back. Queued writes are reported as missed. */
@@ -84,9 +77,9 @@ public final class Mirror {
   }
 
   private synchronized void replace(Optional<Active> next) {
-    Optional<TargetLinks> before = active.flatMap(Active::links);
+    Optional<CopyTarget> before = active.flatMap(Active::target);
     active = next;
-    before.ifPresent(TargetLinks::close);
+    before.ifPresent(CopyTarget::close);
   }
 
   /** Lets the target answer the reads of this share of the partitions, 0 to 100. */
@@ -106,7 +99,7 @@ public final class Mirror {
     if (unfinished.awaitEmptyQueue(limit)) {
       return answered;
     }
-    active.flatMap(Active::links).ifPresent(TargetLinks::close);
+    active.flatMap(Active::target).ifPresent(CopyTarget::close);
     return unfinished.awaitEmptyQueue(CLOSING) && answered;
   }
 
@@ -127,12 +120,6 @@ public final class Mirror {
 
   int turnedPercent() {
     return turnedPercent;
-  }
-
-  /** Returns a write timestamp above all earlier ones of this node. */
-  long nextMicros(InstantSource wall) {
-    long now = ChronoUnit.MICROS.between(Instant.EPOCH, wall.instant());
-    return lastMicros.updateAndGet(last -> Math.max(last + 1, now));
   }
 
   /** Returns what a statement names; empty if its text is unknown or not understood. */

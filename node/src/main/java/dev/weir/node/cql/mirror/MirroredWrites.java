@@ -11,8 +11,6 @@ import dev.weir.node.cql.statements.CqlHandler;
 import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.statements.CqlTokenizer;
 import dev.weir.node.cql.statements.Statement;
-import io.netty.channel.EventLoop;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -50,23 +48,9 @@ public final class MirroredWrites {
   private static final int LEADING_TOKENS = 8;
 
   private final Mirror mirror;
-  private final EventLoop loop;
 
-  public MirroredWrites(Mirror mirror, EventLoop loop) {
+  public MirroredWrites(Mirror mirror) {
     this.mirror = mirror;
-    this.loop = loop;
-  }
-
-  /** During a copy, returns the id of a batch's statement whose text this node has yet to learn. */
-  public Optional<ByteBuffer> unknownStatement(Frame batch) {
-    return mirror
-        .active()
-        .flatMap(_ ->
-            new RequestStatements(batch)
-                .parts().stream()
-                    .flatMap(part -> part.id().stream())
-                    .filter(id -> mirror.prepared.find(id).isEmpty())
-                    .findFirst());
   }
 
   /** Runs a request on the source, and repeats it on the target if it writes a copied table. */
@@ -104,22 +88,19 @@ public final class MirroredWrites {
       respond.accept(ErrorFrames.malformed(request.frame(), String.valueOf(e.getMessage())));
       return;
     }
-    RequestStatements dated =
-        write.filter(CopiedWrite::repeatable).isPresent() && !sent.hasTimestamp()
-            ? sent.withTimestamp(mirror.nextMicros(plan.wall()))
-            : sent;
+
     runCounted(
         write.isPresent() ? mirror.underWay : mirror.underWayElsewhere,
         source,
-        request.withFrame(dated.frame()),
+        request,
         answer -> {
           if (mirror.active().orElse(null) != active) {
-            afterUnplanned(dated.frame(), request.keyspace(), arrivalNanos, answer);
+            afterUnplanned(sent.frame(), request.keyspace(), arrivalNanos, answer);
             respond.accept(answer);
           } else if (write.isEmpty() || WITHOUT_EFFECT.contains(answer.errorCode())) {
             respond.accept(answer);
           } else {
-            repeat(active, write.orElseThrow(), dated, answer, respond);
+            repeat(active, write.orElseThrow(), request, sent, answer, respond);
           }
         });
   }
@@ -168,42 +149,40 @@ public final class MirroredWrites {
   private void repeat(
       Mirror.Active active,
       CopiedWrite write,
+      CqlRequest original,
       RequestStatements request,
       Frame answer,
       Consumer<Frame> respond) {
     boolean admitted = announce(active.plan(), write, request);
-    Optional<TargetLink> link =
+    Optional<CopyTarget> target =
         active
-            .links()
-            .filter(_ -> admitted && write.repeatable() && answer.opcode() == Opcode.RESULT)
-            .map(links -> links.get(loop, request.frame().version(), write.keyspace()))
-            .filter(TargetLink::tryAcquire);
+            .target()
+            .filter(_ -> admitted && write.repeatable() && answer.opcode() == Opcode.RESULT);
     int[] slots = write.slots();
     int bytes = request.frame().body().length;
     // The write is on record before the driver hears of it, so that its next read finds it.
-    if (link.isEmpty() || !mirror.unfinished.tryEnqueue(slots, bytes)) {
-      link.ifPresent(unused -> unused.breaker().release());
+    if (target.isEmpty() || !mirror.unfinished.tryEnqueue(slots, bytes)) {
+
       miss(active.plan(), write, request, answer, false);
       respond.accept(answer);
       return;
     }
     respond.accept(answer);
-    TargetLink target = link.orElseThrow();
+
     long sentNanos = mirror.ticker.nanos();
-    target.send(
-        request,
-        RequestKind.WRITE,
-        mirror.prepared,
-        repeated -> {
+    target
+        .orElseThrow()
+        .call(original, request, write.keyspace())
+        .start(repeated -> {
           if (repeated.opcode() == Opcode.RESULT) {
-            target.breaker().onSuccess();
+
             mirror.mirrored.increment();
             if (write.mayEmptyRow() || mirror.ticker.nanos() - sentNanos > LATE.toNanos()) {
               mirror.unfinished.miss(write.knownSlots());
               write.reportKnownRowsTo(active.plan().missed(), request, answer, false);
             }
           } else {
-            target.breaker().onFailure();
+
             int code = repeated.errorCode();
             boolean refused = WITHOUT_EFFECT.contains(code) || code == ErrorCode.UNAVAILABLE;
             miss(active.plan(), write, request, answer, !refused);

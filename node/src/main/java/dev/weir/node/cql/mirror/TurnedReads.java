@@ -2,11 +2,11 @@ package dev.weir.node.cql.mirror;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import dev.weir.node.cql.protocol.Frame;
-import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.statements.CqlHandler;
 import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.statements.RowAccess;
+import dev.weir.node.cql.upstream.Call;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.HashMap;
@@ -54,23 +54,29 @@ public final class TurnedReads {
     }
     RequestStatements read = new RequestStatements(request.frame());
     String table = request.statement().table();
-    Optional<TargetLink> link =
+    Optional<CopyTarget> target =
         mirror
             .accesses(read.parts().getFirst(), request.keyspace())
             .map(List::getFirst)
-            .flatMap(access -> mirror.active().flatMap(active -> linkFor(active, access, read)));
-    if (link.isEmpty()) {
+            .flatMap(access -> mirror.active().flatMap(active -> targetFor(active, access, read)));
+    if (target.isEmpty()) {
       source.handle(request, respond);
     } else if (isPermitted(table)) {
-      readTarget(link.orElseThrow(), request, read, source, respond);
+      readTarget(
+          target.orElseThrow().call(request, read, CopiedWrite.keyspaceOf(table)),
+          request,
+          source,
+          respond);
     } else {
       source.handle(
           request, onResult(() -> permittedAtNanos.put(table, mirror.ticker.nanos()), respond));
     }
   }
 
-  /** Returns a link if the read names one partition, which is turned and has no write under way. */
-  private Optional<TargetLink> linkFor(
+  /**
+   * Returns the target if the read names one partition, which is turned and has no write under way.
+   */
+  private Optional<CopyTarget> targetFor(
       Mirror.Active active, RowAccess access, RequestStatements read) {
     return Optional.ofNullable(active.plan().tables().get(access.table()))
         .filter(table -> !access.isVagueIn(table.ambiguous()))
@@ -80,9 +86,7 @@ public final class TurnedReads {
         .map(keys -> StatementKeys.hashOf(keys.getFirst()))
         .filter(hash -> Math.floorMod(hash, PERCENT) < mirror.turnedPercent())
         .filter(hash -> !mirror.unfinished.holdsBack(UnfinishedWrites.slotOf(hash)))
-        .flatMap(_ -> active.links())
-        .map(links ->
-            links.get(loop, read.frame().version(), CopiedWrite.keyspaceOf(access.table())));
+        .flatMap(_ -> active.target());
   }
 
   private boolean isPermitted(String table) {
@@ -92,15 +96,8 @@ public final class TurnedReads {
   }
 
   private void readTarget(
-      TargetLink link,
-      CqlRequest request,
-      RequestStatements read,
-      CqlHandler source,
-      Consumer<Frame> respond) {
-    if (!link.tryAcquire()) {
-      source.handle(request, onResult(mirror.fallbackReads::increment, respond));
-      return;
-    }
+      Call call, CqlRequest request, CqlHandler source, Consumer<Frame> respond) {
+
     // A read that fails on both databases says nothing about the target.
     Runnable fallBack =
         () ->
@@ -108,34 +105,28 @@ public final class TurnedReads {
                 request,
                 answer -> {
                   if (answer.opcode() == Opcode.RESULT) {
-                    link.breaker().onFailure();
+                    call.blame();
                     mirror.fallbackReads.increment();
-                  } else {
-                    link.breaker().release();
                   }
                   respond.accept(answer);
                 });
     Future<?> patience = loop.schedule(fallBack, PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
-    link.send(
-        read,
-        RequestKind.READ,
-        mirror.prepared,
-        answer -> {
-          if (!patience.cancel(false)) {
-            return;
-          }
-          if (answer.isLastPage()) {
-            link.breaker().onSuccess();
-            mirror.targetReads.increment();
-            respond.accept(answer);
-          } else if (answer.opcode() == Opcode.RESULT) {
-            link.breaker().onSuccess();
-            // The source could not continue at the target's paging state.
-            source.handle(request, respond);
-          } else {
-            fallBack.run();
-          }
-        });
+    call.start(answer -> {
+      if (!patience.cancel(false)) {
+        return;
+      }
+      if (answer.isLastPage()) {
+
+        mirror.targetReads.increment();
+        respond.accept(answer);
+      } else if (answer.opcode() == Opcode.RESULT) {
+
+        // The source could not continue at the target's paging state.
+        source.handle(request, respond);
+      } else {
+        fallBack.run();
+      }
+    });
   }
 
   private static Consumer<Frame> onResult(Runnable action, Consumer<Frame> respond) {

@@ -3,8 +3,7 @@
  * it. Start at {@link dev.weir.node.cql.mirror.MirroredWrites}. {@code docs/design/copy.md} states
  * the rules.
  *
- * <p>A request stays on the event loop of its driver connection. Each loop has its own connections
- * to the target.
+ * <p>A request stays on the event loop of its driver connection.
  */
 @NullMarked
 package dev.weir.node.cql.mirror;

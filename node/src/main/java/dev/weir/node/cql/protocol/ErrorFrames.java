@@ -49,8 +49,8 @@ public final class ErrorFrames {
   }
 
   /**
-   * The request may have had an effect. No driver gets this frame, because some repeat any request
-   * after an error. All of them know what a lost connection means.
+   * The request may have had an effect. Only known drivers get this frame, because some repeat any
+   * request after an error. All of them know what a lost connection means.
    */
   public static Frame outcomeUnknown(Frame request, String reason) {
     Frame error = error(request.version(), ErrorCode.SERVER_ERROR, PREFIX + reason);

@@ -3,6 +3,7 @@ package dev.weir.node.cql.protocol;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FrameWriter {
   private static final int CHUNK_BYTES = 64 * 1024;
+
+  /** After these, the event loop serves its other connections. */
+  private static final int CHUNKS_PER_TURN = 16;
 
   /** The memory of one queue entry and its frame, without the body. */
   private static final int ENTRY_BYTES = 64;
@@ -32,11 +36,16 @@ public final class FrameWriter {
 
   private long unsentBytes;
   private long backlogBytes;
+  private long sentBytes;
+
+  /** The size of the one chunk that the socket has yet to take. */
+  private int pendingBytes;
+
   private boolean flushScheduled;
   private boolean closing;
 
   /**
-   * Creates a writer. Call {@link #flushSoon} when the channel becomes writable or closes.
+   * Creates a writer. Call {@link #flushSoon} when the channel closes.
    *
    * @param holdListener gets +1 when the queue starts to hold a body, and -1 when it lets go
    * @param backlogListener gets the memory that the queue still holds after each flush
@@ -54,6 +63,21 @@ public final class FrameWriter {
     unsentBytes += Frame.HEADER_BYTES + frame.body().length;
     queue.add(new Entry(stream, frame));
     flushSoon();
+  }
+
+  /** The memory of the queued frames. */
+  public long backlogBytes() {
+    return backlogBytes;
+  }
+
+  /** The memory beside the bodies: the queue's entries, and the chunk that Netty holds. */
+  public long overheadBytes() {
+    return (long) queue.size() * ENTRY_BYTES + pendingBytes;
+  }
+
+  /** The bytes that the socket has taken so far. */
+  public long sentBytes() {
+    return sentBytes;
   }
 
   /** Closes the channel after the queued frames. */
@@ -74,13 +98,42 @@ public final class FrameWriter {
     while (!channel.isOpen() && !queue.isEmpty()) {
       account(queue.remove().frame(), queue.peek(), -1);
     }
-    while (!queue.isEmpty() && channel.isWritable()) {
-      var _ = channel.writeAndFlush(nextChunk(), channel.voidPromise());
+    for (int left = CHUNKS_PER_TURN; left > 0 && mayWrite(); left--) {
+      writeChunk();
+    }
+    if (mayWrite()) {
+      flushSoon();
     }
     backlogListener.accept(backlogBytes);
     if (closing && queue.isEmpty()) {
       channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
     }
+  }
+
+  private boolean mayWrite() {
+    return !queue.isEmpty() && pendingBytes == 0;
+  }
+
+  private void writeChunk() {
+    ByteBuf chunk = nextChunk();
+    pendingBytes = chunk.readableBytes();
+    ChannelFuture written = channel.writeAndFlush(chunk);
+    if (written.isSuccess()) {
+      onWritten();
+      return;
+    }
+    written.addListener(done -> {
+      onWritten();
+      if (!done.isSuccess() && channel.isOpen()) {
+        channel.pipeline().fireExceptionCaught(done.cause());
+      }
+      flushSoon();
+    });
+  }
+
+  private void onWritten() {
+    sentBytes += pendingBytes;
+    pendingBytes = 0;
   }
 
   private ByteBuf nextChunk() {

@@ -19,7 +19,7 @@ public enum RequestKind {
     return this == READ || this == SESSION;
   }
 
-  /** Whether no other request of the connection may run at the same time. */
+  /** Whether it may change the state of a connection, and so the requests behind it. */
   public boolean isExclusive() {
     return this == SESSION || this == UNKNOWN;
   }

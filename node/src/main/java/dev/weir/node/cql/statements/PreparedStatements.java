@@ -17,12 +17,17 @@ import java.util.Optional;
  */
 public final class PreparedStatements {
   private static final int MAX_BYTES = 16 << 20;
+
+  /** The longest PREPARE. Its text stays in memory, for the other database nodes. */
+  public static final int MAX_PREPARE_BYTES = MAX_BYTES / 4;
+
   private static final int ENTRY_BYTES = 512;
   private static final int COLUMN_BYTES = 128;
 
   /**
    * A prepared statement.
    *
+   * @param text whole, unlike that of a long {@code statement}
    * @param keyspace the connection's keyspace at PREPARE, on which the id can depend
    * @param partitionKey the variables that make up the partition key; empty if unknown
    * @param alterable whether ALTER can change the result's columns or their types
@@ -31,6 +36,7 @@ public final class PreparedStatements {
    */
   public record Entry(
       Statement statement,
+      String text,
       String keyspace,
       List<ColumnSpec> partitionKey,
       List<ColumnSpec> variables,
@@ -60,7 +66,13 @@ public final class PreparedStatements {
   }
 
   /** Records the database's answer to a PREPARE. */
-  public Entry add(Statement statement, String keyspace, Prepared answer) {
+  public Entry add(String text, String keyspace, Prepared answer) {
+    return add(ByteBuffer.wrap(answer.preparedQueryId), text, keyspace, answer);
+  }
+
+  /** Records an answer under the id that drivers know, which may be another. */
+  public Entry add(ByteBuffer id, String text, String keyspace, Prepared answer) {
+    Statement statement = Statement.of(text, keyspace);
     List<ColumnSpec> columns = answer.resultMetadata.columnSpecs;
     RowsMetadata variables = answer.variablesMetadata;
     List<ColumnSpec> partitionKey =
@@ -72,7 +84,7 @@ public final class PreparedStatements {
     return entries
         .asMap()
         .compute(
-            ByteBuffer.wrap(answer.preparedQueryId),
+            id,
             (_, before) -> {
               Optional<Alteration> alteration =
                   Optional.ofNullable(before)
@@ -82,6 +94,7 @@ public final class PreparedStatements {
                               : Optional.of(new Alteration()));
               return new Entry(
                   statement,
+                  text,
                   keyspace,
                   partitionKey,
                   variables.columnSpecs,
@@ -105,7 +118,7 @@ public final class PreparedStatements {
 
   private static int weightOf(Entry entry) {
     return ENTRY_BYTES
-        + entry.statement().text().length()
+        + entry.text().length()
         + COLUMN_BYTES * (entry.variables().size() + entry.columns().size());
   }
 }

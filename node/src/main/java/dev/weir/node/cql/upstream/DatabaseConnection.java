@@ -1,178 +1,169 @@
 package dev.weir.node.cql.upstream;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
-import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.request.Options;
-import dev.weir.messages.Ticker;
 import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.FrameDecoder;
 import dev.weir.node.cql.protocol.FrameWriter;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestKind;
-import dev.weir.node.cql.protocol.TimeoutTerms;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import java.net.InetSocketAddress;
+import io.netty.channel.EventLoop;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One socket to one database node. It has its own stream ids, because a driver may use all 32,768.
- * It reads answers even while its driver does not, because other drivers may be waiting for them.
+ * One socket to one database node: its streams and its heartbeats. It always reads, because its
+ * answers are for many drivers. Runs on its event loop.
  *
  * <p>No request gets stream 0. Databases send errors there that belong to the connection, or to a
  * request on another stream.
  */
 final class DatabaseConnection extends ChannelInboundHandlerAdapter
     implements FrameDecoder.Listener {
-  private static final int STREAMS = 32_768;
+
+  /** Leaves streams for heartbeats. */
+  private static final int MAX_IN_FLIGHT = 32_000;
 
   /** Smaller answers need no reservation, because the number of connections bounds them. */
   private static final int LARGE_ANSWER_BYTES = 16 * 1024;
 
-  /** The longest wait for a statement with USING TIMEOUT. The database enforces the clause. */
-  private static final Duration CLAUSE_TIMEOUT = Duration.ofDays(1);
-
   /** Requests that see no byte from the database for this long trigger a heartbeat. */
   private static final Duration SUSPICIOUS_SILENCE = Duration.ofMillis(500);
 
+  /** A node that ignores a heartbeat for this long is left. */
+  private static final Duration FROZEN = Duration.ofMillis(750);
+
+  private static final Duration IDLE_HEARTBEAT = Duration.ofSeconds(30);
+
   /** Receives what belongs to no single request. */
   interface Listener {
-    void onEvent(Frame event);
+    /** Sees each frame before its request's sender does. */
+    void onFrame(Frame frame);
 
-    TimeoutTerms termsOf(Frame request);
+    /** Further requests may fit. */
+    void onRoom();
 
-    /** Called once. The listener takes over the unanswered requests. */
-    void onClosed(DatabaseConnection connection, List<UpstreamRequest> unanswered, String reason);
+    /** Called once, before the requests in flight end. */
+    void onClosed(String reason);
   }
 
-  /**
-   * A request that waits for its answer.
-   *
-   * @param extended whether its deadline already allows for USING TIMEOUT
-   */
-  private record Sent(UpstreamRequest request, boolean extended) {}
-
-  private final InetSocketAddress address;
-  private final DatabaseConnector.Limits limits;
-  private final Semaphore arrivingBytes;
-  private final Ticker ticker;
+  private final DatabasePools pools;
+  private final Coordinator node;
+  private final EventLoop loop;
+  private final int version;
   private final Listener listener;
   private final FrameDecoder decoder = new FrameDecoder(this);
-  private final Map<Integer, Sent> inFlight = new LinkedHashMap<>();
 
-  /** Includes the streams of timed-out requests, whose answers may still come. */
+  /** Includes dropped exchanges, whose answers may still come. */
+  private final Map<Integer, Exchange> inFlight = new HashMap<>();
+
   private final BitSet usedStreams = new BitSet();
-
   private @Nullable Channel channel;
   private @Nullable FrameWriter writer;
   private int reservedBytes;
   private long unsentBytes;
   private long silentSinceNanos;
-  private boolean awaitsHeartbeat;
+  private @Nullable Exchange heartbeat;
+  private boolean heard;
+  private boolean frozen;
   private boolean closed;
 
   /** The latest protocol error on stream 0, which says why the database closes the connection. */
   private String complaint = "";
 
   DatabaseConnection(
-      InetSocketAddress address,
-      DatabaseConnector.Limits limits,
-      Semaphore arrivingBytes,
-      Ticker ticker,
-      Listener listener) {
-    this.address = address;
-    this.limits = limits;
-    this.arrivingBytes = arrivingBytes;
-    this.ticker = ticker;
+      DatabasePools pools, Coordinator node, EventLoop loop, int version, Listener listener) {
+    this.pools = pools;
+    this.node = node;
+    this.loop = loop;
+    this.version = version;
     this.listener = listener;
   }
 
-  InetSocketAddress address() {
-    return address;
+  /** Starts the clock for the node's first byte. */
+  void onConnecting() {
+    silentSinceNanos = pools.nanos();
   }
 
-  void send(UpstreamRequest request) {
+  /** A request that finds no room stays unsent, so that another node can still take it. */
+  boolean hasRoom() {
+    return writer != null
+        && !closed
+        && !frozen
+        && unsentBytes == 0
+        && inFlight.size() < MAX_IN_FLIGHT;
+  }
+
+  int inFlight() {
+    return inFlight.size();
+  }
+
+  /** Counts the requests in flight whose senders have given up. */
+  long orphans() {
+    return inFlight.values().stream().filter(Exchange::isDropped).count();
+  }
+
+  void send(Frame frame, Exchange exchange) {
+    if (inFlight.isEmpty()) {
+      silentSinceNanos = pools.nanos();
+    }
     int stream = usedStreams.nextClearBit(1);
-    if (closed || stream >= STREAMS) {
-      close("too many requests are unanswered");
-      request.refuse("the database connection is closed");
-      return;
-    }
-    if (usedStreams.isEmpty()) {
-      silentSinceNanos = ticker.nanos();
-    }
     usedStreams.set(stream);
-    inFlight.put(stream, new Sent(request, false));
-    if (writer != null) {
-      writer.write(stream, request.frame());
-    }
+    inFlight.put(stream, exchange);
+    Objects.requireNonNull(writer).write(stream, frame);
   }
 
-  /** Sends OPTIONS, unless one is under way. Databases reject it during a login. */
-  void heartbeat(int version) {
-    if (!awaitsHeartbeat
-        && inFlight.values().stream()
-            .noneMatch(sent -> sent.request().frame().opcode() == Opcode.AUTH_RESPONSE)) {
-      awaitsHeartbeat = true;
-      silentSinceNanos = ticker.nanos();
-      send(
-          new UpstreamRequest(
-              MessageCodec.encode(version, Options.INSTANCE),
-              RequestKind.READ,
-              _ -> awaitsHeartbeat = false,
-              silentSinceNanos + limits.timeoutNanos(RequestKind.READ),
-              true));
-    }
+  /** Sends a request of the connection's own. The callback runs only if the database answers. */
+  Exchange ask(Frame frame, Consumer<Frame> callback) {
+    var exchange =
+        new Exchange(
+            UpstreamRequest.atHome(frame, RequestKind.SESSION, ""),
+            loop,
+            outcome -> {
+              if (outcome instanceof Exchange.Answered(Frame answer)) {
+                callback.accept(answer);
+              }
+            });
+    send(frame, exchange);
+    return exchange;
   }
 
   /**
-   * Times requests out, and closes the connection if the node ignores a heartbeat for half the
-   * request timeout.
+   * Closes the connection if the node ignores a heartbeat for half the request timeout. The kernel
+   * accepts connections for a frozen process, so the first request counts as a heartbeat.
+   *
+   * @param loggedIn false during a login, in which databases reject heartbeats
    */
-  void tick(int version) {
-    long now = ticker.nanos();
-    if (awaitsHeartbeat && now - silentSinceNanos > limits.requestTimeout().toNanos() / 2) {
-      close("it does not answer a heartbeat");
-    } else if (!inFlight.isEmpty() && now - silentSinceNanos > SUSPICIOUS_SILENCE.toNanos()) {
-      heartbeat(version);
-    }
-    inFlight.replaceAll((_, sent) -> extendedIfAsked(sent, now));
-    List<UpstreamRequest> expired = new ArrayList<>();
-    inFlight
-        .values()
-        .removeIf(sent -> sent.request().isOverdue(now) && expired.add(sent.request()));
-    if (expired.stream().anyMatch(request -> request.kind().isExclusive())) {
-      close("its keyspace or login is unknown after a timeout");
-    } else if (!expired.isEmpty() && unsentBytes > 0) {
-      // A timed-out request must not stay queued, outside every limit.
-      close("it reads requests too slowly");
-    }
-    for (UpstreamRequest request : expired) {
-      Frame frame = request.frame();
-      request
-          .callback()
-          .accept(ErrorFrames.timeout(frame, request.kind(), listener.termsOf(frame)));
+  void tick(boolean loggedIn) {
+    long silence = pools.nanos() - silentSinceNanos;
+    if (heartbeat != null || !heard) {
+      frozen = heard && silence > FROZEN.toNanos();
+      if (silence > pools.limits().requestTimeout().toNanos() / 2) {
+        close("it does not answer a heartbeat");
+      } else if (silence > FROZEN.toNanos()) {
+        node.onSilence(FROZEN);
+      }
+    } else if (loggedIn
+        && silence > (inFlight.isEmpty() ? IDLE_HEARTBEAT : SUSPICIOUS_SILENCE).toNanos()) {
+      silentSinceNanos = pools.nanos();
+      heartbeat = ask(MessageCodec.encode(version, Options.INSTANCE), _ -> heartbeat = null);
     }
   }
 
-  private Sent extendedIfAsked(Sent sent, long now) {
-    UpstreamRequest request = sent.request();
-    return request.isOverdue(now)
-            && !sent.extended()
-            && listener.termsOf(request.frame()).setByStatement()
-        ? new Sent(request.withDeadline(now + CLAUSE_TIMEOUT.toNanos()), true)
-        : sent;
+  boolean isClosed() {
+    return closed;
   }
 
   void close(String reason) {
@@ -184,28 +175,34 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
     if (channel != null) {
       var _ = channel.close();
     }
-    List<UpstreamRequest> unanswered = inFlight.values().stream().map(Sent::request).toList();
+    List<Exchange> unanswered = List.copyOf(inFlight.values());
     inFlight.clear();
-    listener.onClosed(this, unanswered, reason);
+    listener.onClosed(reason);
+    unanswered.forEach(exchange -> exchange.end(new Exchange.Lost(node + ": " + reason)));
   }
 
+  /** The channel is connected already. */
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
     channel = context.channel();
-  }
-
-  @Override
-  public void channelActive(ChannelHandlerContext context) {
-    FrameWriter connected =
-        new FrameWriter(context.channel(), (_, _) -> {}, bytes -> unsentBytes = bytes);
-    inFlight.forEach((stream, sent) -> connected.write(stream, sent.request().frame()));
-    writer = connected;
+    writer =
+        new FrameWriter(
+            channel,
+            (_, _) -> {},
+            bytes -> {
+              unsentBytes = bytes;
+              listener.onRoom();
+            });
   }
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object bytes) {
-    silentSinceNanos = ticker.nanos();
+    silentSinceNanos = pools.nanos();
+    heard = true;
+    frozen = false;
+    node.onBytes(silentSinceNanos);
     decoder.decode((ByteBuf) bytes);
+    listener.onRoom();
   }
 
   @Override
@@ -213,64 +210,62 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
     if (closed || length <= LARGE_ANSWER_BYTES) {
       return !closed;
     }
-    if (length > limits.answerBytes()) {
-      finish(header.stream()).ifPresent(request -> refuseOversized(request, length));
+    if (length > pools.limits().answerBytes()) {
+      finish(header.stream()).ifPresent(exchange -> refuseOversized(exchange, header, length));
       return false;
     }
-    if (!arrivingBytes.tryAcquire((int) length)) {
+    if (!pools.arrivingBytes().tryAcquire((int) length)) {
       finish(header.stream())
-          .ifPresent(request -> request.fail("too many large answers are arriving (cql.buffer)"));
+          .ifPresent(exchange ->
+              exchange.end(new Exchange.Lost("too many large answers are arriving (cql.buffer)")));
       return false;
     }
     reservedBytes = (int) length;
     return true;
   }
 
-  private void refuseOversized(UpstreamRequest request, long length) {
+  private void refuseOversized(Exchange exchange, Frame header, long length) {
     String reason =
         "the answer has %d bytes, the limit is %d: use a smaller page size, or raise cql.buffer and the heap"
-            .formatted(length, limits.answerBytes());
-    if (request.kind() == RequestKind.WRITE) {
-      // INVALID would claim that the write had no effect.
-      request.fail(reason);
-    } else {
-      request.callback().accept(ErrorFrames.invalid(request.frame(), reason));
-    }
+            .formatted(length, pools.limits().answerBytes());
+    // INVALID would claim that a write had no effect.
+    exchange.end(
+        exchange.kind() == RequestKind.WRITE
+            ? new Exchange.Lost(reason)
+            : new Exchange.Answered(ErrorFrames.invalid(header, reason)));
   }
 
   @Override
   public void onFrame(Frame frame) {
     releaseReservation();
-    if (frame.opcode() == Opcode.EVENT) {
-      listener.onEvent(frame);
-    } else if (frame.stream() == 0) {
-      // The database may have shed the heartbeat, and is alive in any case.
-      awaitsHeartbeat = false;
-      if (frame.errorCode() == ErrorCode.PROTOCOL_ERROR) {
-        complaint = ": " + frame.errorText();
-      }
-    } else {
-      finish(frame.stream()).ifPresent(request -> request.callback().accept(frame));
+    listener.onFrame(frame);
+    if (frame.stream() != 0) {
+      finish(frame.stream()).ifPresent(exchange -> exchange.end(new Exchange.Answered(frame)));
+      return;
+    }
+    // The database may have shed the heartbeat, and is alive in any case.
+    if (heartbeat != null) {
+      heartbeat.drop();
+      heartbeat = null;
+    }
+    if (frame.errorCode() == ErrorCode.PROTOCOL_ERROR) {
+      complaint = ": " + frame.errorText();
     }
   }
 
-  /** Frees a stream, and returns its request unless that has timed out. */
-  private Optional<UpstreamRequest> finish(int stream) {
-    usedStreams.clear(stream);
-    return Optional.ofNullable(inFlight.remove(stream)).map(Sent::request);
+  /** Frees a stream. An event has none. */
+  private Optional<Exchange> finish(int stream) {
+    Exchange exchange = inFlight.remove(stream);
+    if (exchange != null) {
+      usedStreams.clear(stream);
+    }
+    return Optional.ofNullable(exchange);
   }
 
   private void releaseReservation() {
     if (reservedBytes > 0) {
-      arrivingBytes.release(reservedBytes);
+      pools.arrivingBytes().release(reservedBytes);
       reservedBytes = 0;
-    }
-  }
-
-  @Override
-  public void channelWritabilityChanged(ChannelHandlerContext context) {
-    if (writer != null) {
-      writer.flushSoon();
     }
   }
 

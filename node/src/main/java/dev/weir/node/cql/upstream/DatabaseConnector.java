@@ -1,150 +1,183 @@
 package dev.weir.node.cql.upstream;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.weir.messages.Ticker;
-import dev.weir.node.cql.protocol.RequestKind;
+import dev.weir.node.cql.routing.Sharding;
+import dev.weir.node.foundation.eventloops.EventLoops;
+import dev.weir.node.foundation.eventloops.TlsHandshakePool;
 import dev.weir.node.foundation.eventloops.Transport;
-import dev.weir.node.foundation.requests.RetryBudget;
-import dev.weir.topology.NodeId;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslHandler;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Opens connections to the local data centre's healthy node with the fewest of them. Thread-safe.
+ * Opens sockets to database nodes. ScyllaDB's shard-aware port gives a connection the shard that
+ * equals its source port modulo the number of shards. Thread-safe.
  */
-public final class DatabaseConnector {
-  /** A node whose connection failed is the last choice for this long. */
-  private static final Duration AVOID = Duration.ofSeconds(5);
+final class DatabaseConnector implements AutoCloseable {
 
-  /**
-   * The limits of the connections.
-   *
-   * @param answerBytes the limit for one answer, and for all large answers that are arriving
-   */
-  public record Limits(Duration requestTimeout, int answerBytes) {
-    /** Above the database's own timeout for TRUNCATE. */
-    private static final Duration ADMIN_TIMEOUT = Duration.ofMinutes(2);
+  private static final Logger log = LoggerFactory.getLogger(DatabaseConnector.class);
+  private static final int FIRST_PORT = 49_152;
+  private static final int PORTS = 16_384;
+  private static final int MAX_BINDS = 32;
 
-    long timeoutNanos(RequestKind kind) {
-      return Math.max(
-          requestTimeout.toNanos(), kind == RequestKind.ADMIN ? ADMIN_TIMEOUT.toNanos() : 0);
-    }
-  }
+  /** A firewall may drop the packets for the shard-aware port. */
+  private static final Duration SHARD_PORT_TIMEOUT = Duration.ofMillis(500);
+
+  private static final Duration SHARD_PORT_REST = Duration.ofMinutes(10);
 
   private final Database database;
-  private final Limits limits;
-  private final Semaphore arrivingBytes;
   private final Transport transport;
-  private final Ticker ticker;
+  private final Duration timeout;
+  private final Cache<Coordinator, String> avoidedShardPorts;
+  private final AtomicInteger nextPort;
+  private final TlsHandshakePool handshakes =
+      new TlsHandshakePool(Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
 
-  /** Orders equal candidates differently on each Weir node. */
-  private final int salt;
-
-  /** Guarded by this, as is {@code failedAtNanos}. */
-  private final Map<InetSocketAddress, Integer> connections = new HashMap<>();
-
-  private final Map<InetSocketAddress, Long> failedAtNanos = new HashMap<>();
-
-  public DatabaseConnector(
-      Database database, Limits limits, Transport transport, Ticker ticker, NodeId self) {
+  DatabaseConnector(Database database, Transport transport, Duration timeout, Ticker ticker) {
     this.database = database;
-    this.limits = limits;
-    this.arrivingBytes = new Semaphore(limits.answerBytes());
     this.transport = transport;
-    this.ticker = ticker;
-    this.salt = self.name().hashCode();
+    this.timeout = timeout;
+    this.nextPort = new AtomicInteger(Long.hashCode(ticker.nanos()));
+    this.avoidedShardPorts =
+        Caffeine.newBuilder()
+            .executor(Runnable::run)
+            .ticker(ticker::nanos)
+            .expireAfterWrite(SHARD_PORT_REST)
+            .build();
   }
 
-  RetryBudget retries() {
-    return database.retries();
+  /**
+   * Connects {@code connection}, or closes it. Call this on {@code loop}.
+   *
+   * @param connected learns whether the socket uses the shard-aware port
+   */
+  void connect(
+      Coordinator node,
+      int shard,
+      EventLoop loop,
+      DatabaseConnection connection,
+      Consumer<Boolean> connected) {
+    var dial = new Dial(node, loop, connection, connected);
+    node.sharding()
+        .filter(sharding -> sharding.port(database.tls().isPresent()).isPresent())
+        .filter(_ -> avoidedShardPorts.getIfPresent(node) == null)
+        .ifPresentOrElse(
+            sharding -> dial.shardPort(sharding, shard, MAX_BINDS), () -> dial.usualPort(() -> {}));
   }
 
-  long nanos() {
-    return ticker.nanos();
-  }
-
-  /** Returns the deadline of a request that arrives now. */
-  long deadlineNanos(RequestKind kind) {
-    return ticker.nanos() + limits.timeoutNanos(kind);
-  }
-
-  /** Returns the local nodes that have not been tried. */
-  List<Database.Node> candidates(Set<InetSocketAddress> tried) {
-    return database.nodes().get().stream()
-        .filter(node ->
-            node.datacenter().equals(database.datacenter()) && !tried.contains(node.address()))
-        .toList();
-  }
-
-  /** Starts connecting to the best candidate. The connection accepts requests at once. */
-  DatabaseConnection connect(
-      List<Database.Node> candidates, EventLoop loop, DatabaseConnection.Listener listener) {
-    InetSocketAddress address = acquire(candidates);
-    DatabaseConnection connection =
-        new DatabaseConnection(address, limits, arrivingBytes, ticker, listener);
-    ChannelFuture connected =
-        new Bootstrap()
-            .group(loop)
-            .channel(transport.caller())
-            .option(ChannelOption.TCP_NODELAY, true)
-            .option(ChannelOption.SO_KEEPALIVE, true)
-            .handler(
-                new ChannelInitializer<Channel>() {
-                  @Override
-                  protected void initChannel(Channel channel) {
-                    database
-                        .tls()
-                        .ifPresent(engines ->
-                            channel.pipeline().addLast(new SslHandler(engines.apply(address))));
-                    channel.pipeline().addLast(connection);
-                  }
-                })
-            .connect(address);
-    // A socket that cannot be created reports on another thread.
-    connected.addListener(done -> {
-      if (!done.isSuccess()) {
-        loop.execute(() -> connection.close(String.valueOf(done.cause().getMessage())));
-      }
-    });
-    return connection;
-  }
-
-  /** Records the end of a connection. */
-  synchronized void release(InetSocketAddress address, boolean failed) {
-    connections.computeIfPresent(address, (_, count) -> count == 1 ? null : count - 1);
-    if (failed) {
-      failedAtNanos.put(address, ticker.nanos());
+  void avoidShardPort(Coordinator node, String reason) {
+    if (avoidedShardPorts.asMap().putIfAbsent(node, reason) == null) {
+      log.info("avoiding the shard-aware port of {}: {}", node, reason);
     }
   }
 
-  private synchronized InetSocketAddress acquire(List<Database.Node> candidates) {
-    long now = ticker.nanos();
-    failedAtNanos.values().removeIf(at -> now - at > AVOID.toNanos());
-    List<Database.Node> nodes = new ArrayList<>(candidates);
-    nodes.sort(Comparator.comparing(Database.Node::hostId));
-    Collections.rotate(nodes, salt);
-    InetSocketAddress best =
-        Collections.min(
-                nodes,
-                Comparator.comparing((Database.Node node) -> !node.up())
-                    .thenComparing(node -> failedAtNanos.containsKey(node.address()))
-                    .thenComparing(node -> connections.getOrDefault(node.address(), 0)))
-            .address();
-    connections.merge(best, 1, Integer::sum);
-    return best;
+  @Override
+  public void close() {
+    handshakes.close();
+  }
+
+  /** The tries for one connection. */
+  private final class Dial {
+    private final Coordinator node;
+    private final EventLoop loop;
+    private final DatabaseConnection connection;
+    private final Consumer<Boolean> connected;
+
+    Dial(
+        Coordinator node,
+        EventLoop loop,
+        DatabaseConnection connection,
+        Consumer<Boolean> connected) {
+      this.node = node;
+      this.loop = loop;
+      this.connection = connection;
+      this.connected = connected;
+    }
+
+    void shardPort(Sharding sharding, int shard, int bindsLeft) {
+      int shards = sharding.shards();
+      int round = Math.floorMod(nextPort.incrementAndGet(), Math.max(1, PORTS / shards - 1));
+      var source =
+          new InetSocketAddress(
+              (Math.ceilDiv(FIRST_PORT, shards) + round) * shards + shard % shards);
+      var target =
+          new InetSocketAddress(
+              node.node().address().getAddress(),
+              sharding.port(database.tls().isPresent()).orElseThrow());
+      whenDone(
+          bootstrap(SHARD_PORT_TIMEOUT).connect(target, source),
+          done -> {
+            if (done.isSuccess()) {
+              attach(done.channel(), true);
+            } else if (!(done.cause() instanceof ConnectException) && bindsLeft > 0) {
+              shardPort(sharding, shard, bindsLeft - 1);
+            } else {
+              usualPort(() -> avoidShardPort(node, String.valueOf(done.cause().getMessage())));
+            }
+          });
+    }
+
+    void usualPort(Runnable onSuccess) {
+      whenDone(
+          bootstrap(timeout).connect(node.node().address()),
+          done -> {
+            if (done.isSuccess()) {
+              onSuccess.run();
+              attach(done.channel(), false);
+            } else {
+              connection.close(String.valueOf(done.cause().getMessage()));
+            }
+          });
+    }
+
+    /** A socket that cannot be created reports on another thread. */
+    private void whenDone(ChannelFuture future, Consumer<ChannelFuture> action) {
+      future.addListener(_ ->
+          EventLoops.runOn(
+              loop,
+              () -> {
+                if (connection.isClosed()) {
+                  var _ = future.channel().close();
+                } else {
+                  action.accept(future);
+                }
+              }));
+    }
+
+    private Bootstrap bootstrap(Duration limit) {
+      return new Bootstrap()
+          .group(loop)
+          .channel(transport.caller())
+          .option(ChannelOption.TCP_NODELAY, true)
+          .option(ChannelOption.SO_KEEPALIVE, true)
+          .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(limit.toMillis()))
+          .handler(new ChannelInboundHandlerAdapter());
+    }
+
+    private void attach(Channel channel, boolean shardPort) {
+      channel.pipeline().addLast(connection);
+      database
+          .tls()
+          .ifPresent(engines ->
+              channel
+                  .pipeline()
+                  .addFirst(
+                      new SslHandler(
+                          engines.apply(node.node().address()), handshakes.of(channel))));
+      connected.accept(shardPort);
+    }
   }
 }

@@ -1,333 +1,277 @@
 package dev.weir.node.cql.upstream;
 
-import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
+import com.datastax.oss.protocol.internal.ProtocolConstants.EventType;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
-import com.datastax.oss.protocol.internal.request.Options;
+import com.datastax.oss.protocol.internal.request.Register;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestKind;
-import dev.weir.node.cql.protocol.TimeoutTerms;
+import dev.weir.node.cql.routing.Partition;
+import dev.weir.node.cql.statements.CqlRequest;
+import dev.weir.node.cql.statements.Statement;
+import dev.weir.node.foundation.eventloops.EventLoops;
 import io.netty.channel.EventLoop;
-import java.net.InetSocketAddress;
-import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A driver connection's own way to the database. When its database node fails, it connects to
- * another one, replays the driver's handshake, and repeats each lost read once. Every request gets
- * exactly one answer.
+ * A driver connection's way to the database. The database judges the driver's login on a connection
+ * of its own. The driver then joins that login's pool. Runs on the driver connection's event loop.
  */
 public final class Upstream {
+
   private static final Logger log = LoggerFactory.getLogger(Upstream.class);
-  private static final int MAX_ATTEMPTS = 3;
-  private static final String ABANDONED = "the driver has disconnected";
-
-  /** These errors of a handshake say nothing about the database node's health. */
-  private static final Set<Integer> REJECTIONS =
-      Set.of(
-          ErrorCode.AUTH_ERROR,
-          ErrorCode.UNAUTHORIZED,
-          ErrorCode.INVALID,
-          ErrorCode.PROTOCOL_ERROR);
-
-  /** After this time without an answer, the next node is tried. Drivers give up after 5 s. */
-  private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(1_500);
-
-  /** A request that set up the driver's connection, and the opcode of the answer that it got. */
-  public record HandshakeStep(Frame request, int answerOpcode) {}
 
   /** The driver's side of an upstream. */
   public interface Owner {
-    /** Returns the steps that give a new connection the driver's login, keyspace and events. */
-    List<HandshakeStep> handshake();
-
-    /** Whether the handshake's login is left out on a database node that asks for none. */
-    default boolean isLoginOptional() {
-      return false;
-    }
-
     void onDatabaseEvent(Frame event);
 
-    /** Reports that the connection is being replaced, with the number of repeated reads. */
-    void onReconnect(int retries);
+    /** Reports that events may have been lost. Later ones arrive again. */
+    void onEventGap();
 
     /**
-     * Reports that no database node took the connection. The upstream is closed.
+     * Reports that no database node gives the login a connection.
      *
-     * @param rejected whether a database node answered, and refused the login or the keyspace
+     * @param rejected whether a database node answered, and refused the login
      */
     void onNoDatabaseNode(boolean rejected);
-
-    /** Reads the statements of an overdue request. */
-    TimeoutTerms termsOf(Frame request);
   }
 
-  private final DatabaseConnector connector;
-  private final EventLoop loop;
+  private final DatabasePools pools;
   private final Owner owner;
-  private final Queue<UpstreamRequest> queued = new ArrayDeque<>();
-  private final Set<InetSocketAddress> tried = new HashSet<>();
-  private int version;
-  private @Nullable DatabaseConnection connection;
+  private final Consumer<Frame> subscriber;
+  private final List<Frame> steps = new ArrayList<>();
+  private final AtomicBoolean abandoned = new AtomicBoolean();
 
-  /** Empty until the connection has finished its handshake. */
-  private volatile Optional<InetSocketAddress> coordinator = Optional.empty();
+  /** Null until the login has a connection to keep. */
+  private @Nullable LoginPool pool;
 
+  /** The connection that brings the driver's events, and the home node at its REGISTER. */
+  private @Nullable PooledConnection events;
+
+  private @Nullable Coordinator eventsHome;
+  private boolean registering;
   private Optional<Frame> supported = Optional.empty();
-  private Optional<String> closedBecause = Optional.empty();
+  private Optional<PooledConnection> latest = Optional.empty();
+  private boolean stranded;
+  private boolean rejected;
+  private boolean closed;
 
-  /** What each of the {@code tried} nodes has said against the handshake, if anything. */
-  private final Map<InetSocketAddress, String> rejections = new HashMap<>();
-
-  private boolean abandoned;
-
-  /** Creates an upstream, which connects at its first request. */
-  public Upstream(DatabaseConnector connector, EventLoop loop, Owner owner) {
-    this.connector = connector;
-    this.loop = loop;
+  public Upstream(DatabasePools pools, EventLoop loop, Owner owner) {
+    this.pools = pools;
     this.owner = owner;
+    this.subscriber = event -> EventLoops.runOn(loop, () -> owner.onDatabaseEvent(event));
   }
 
-  /** Sends a request. The callback may run before this method returns. */
-  public void send(Frame frame, RequestKind kind, Consumer<Frame> callback) {
-    version = frame.version();
-    connector.retries().deposit();
-    dispatch(new UpstreamRequest(frame, kind, callback, connector.deadlineNanos(kind), false));
+  /** Sends a request. The callback gets exactly one answer, possibly before this method returns. */
+  public void send(CqlRequest request, Consumer<Frame> callback) {
+    Frame frame = request.frame();
+    switch (frame.opcode()) {
+      case Opcode.STARTUP, Opcode.AUTH_RESPONSE -> logIn(frame, callback);
+      case Opcode.REGISTER -> register(frame, callback);
+      default -> {
+        boolean onData =
+            request.kind() == RequestKind.WRITE
+                || (request.kind() == RequestKind.READ
+                    && frame.hasStatements()
+                    && !Statement.isSystemTable(request.statement().table()));
+        Optional<Partition> partition = onData ? pools.partitionOf(request) : Optional.empty();
+        call(
+            joined(),
+            new UpstreamRequest(
+                frame, request.kind(), request.keyspace(), partition, !onData, abandoned::get),
+            callback);
+      }
+    }
   }
 
-  /** Sends a read. */
+  /** Sends a read that names its keyspace to the home node. */
   public CompletableFuture<Frame> read(Frame frame) {
-    CompletableFuture<Frame> answer = new CompletableFuture<>();
-    send(frame, RequestKind.READ, answer::complete);
+    return read(frame, "");
+  }
+
+  /** Sends a read or a PREPARE to the home node. */
+  public CompletableFuture<Frame> read(Frame frame, String keyspace) {
+    var answer = new CompletableFuture<Frame>();
+    call(joined(), UpstreamRequest.atHome(frame, RequestKind.READ, keyspace), answer::complete);
     return answer;
   }
 
-  /** The database node in use; empty while connecting. Any thread may call. */
-  public Optional<InetSocketAddress> coordinator() {
-    return coordinator;
+  /** Answers OPTIONS, from memory if it can. The answer may have another version. */
+  public CompletableFuture<Frame> supported(Frame options) {
+    if (pool != null && pool.isEmpty()) {
+      // A heartbeat must not hide that the database is gone.
+      var _ = read(options);
+    }
+    var answer = new CompletableFuture<Frame>();
+    supported
+        .or(pools::supported)
+        .ifPresentOrElse(
+            answer::complete,
+            () -> callAlone(List.of(), options, (_, frame) -> answer.complete(frame)));
+    return answer;
   }
 
   /**
-   * Starts a check of the connection, and returns the database's last SUPPORTED frame without
-   * waiting.
+   * A driver holds no connection between STARTUP and its credentials, so a slow one delays no
+   * other.
    */
-  public Optional<Frame> heartbeat() {
-    if (connection != null && coordinator.isPresent()) {
-      connection.heartbeat(version);
-    }
-    return supported;
-  }
-
-  /** Whether the upstream answers every request with an error. */
-  public boolean isClosed() {
-    return closedBecause.isPresent();
-  }
-
-  /** Whether it has closed because the database refuses the connection's login or keyspace. */
-  public boolean isRejected() {
-    return isClosed() && !rejections.isEmpty();
-  }
-
-  /** Checks timeouts. */
-  public void tick() {
-    long now = connector.nanos();
-    refuseQueued(
-        request -> request.isOverdue(now),
-        "no database node took the request within cql.request-timeout");
-    if (connection != null) {
-      connection.tick(version);
-    }
-  }
-
-  /**
-   * Sends no further write, because the driver has disconnected. It may have repeated the write, or
-   * sent a newer one. Reads go on, because other drivers may share them.
-   */
-  public void abandon() {
-    abandoned = true;
-    refuseQueued(request -> !request.kind().isRepeatable(), ABANDONED);
-  }
-
-  private void refuseQueued(Predicate<UpstreamRequest> condition, String reason) {
-    List<UpstreamRequest> refused = new ArrayList<>();
-    queued.removeIf(request -> condition.test(request) && refused.add(request));
-    refused.forEach(request -> request.refuse(reason));
-  }
-
-  /** Closes the connection and fails its requests. */
-  public void close(String reason) {
-    closedBecause = Optional.of(reason);
-    if (connection != null) {
-      connection.close(reason);
-    }
-    dispatchQueued();
-  }
-
-  private void dispatch(UpstreamRequest request) {
-    if (closedBecause.isPresent()) {
-      request.refuse(closedBecause.get());
-    } else if (abandoned && !request.kind().isRepeatable()) {
-      request.refuse(ABANDONED);
-    } else if (connection != null && coordinator.isPresent()) {
-      connection.send(request);
+  private void logIn(Frame step, Consumer<Frame> callback) {
+    Frame challenge = steps.isEmpty() ? pools.challenges().get(step.version()) : null;
+    if (pool != null) {
+      call(pool, UpstreamRequest.atHome(step, RequestKind.SESSION, ""), callback);
+    } else if (challenge != null) {
+      steps.add(step);
+      callback.accept(challenge);
     } else {
-      queued.add(request);
-      if (connection == null) {
-        connect("none is known");
-      }
+      callAlone(
+          List.copyOf(steps),
+          step,
+          (alone, answer) -> {
+            if (answer.opcode() != Opcode.ERROR) {
+              steps.add(step);
+              onAccepted(alone, latest.orElseThrow(), answer);
+            }
+            callback.accept(answer);
+          });
     }
   }
 
-  private void dispatchQueued() {
-    List<UpstreamRequest> requests = List.copyOf(queued);
-    queued.clear();
-    requests.forEach(this::dispatch);
-  }
-
-  private void connect(String lastFailure) {
-    List<Database.Node> candidates = connector.candidates(tried);
-    if (candidates.isEmpty() || tried.size() == MAX_ATTEMPTS) {
-      giveUp(lastFailure);
+  private void onAccepted(LoginPool alone, PooledConnection connection, Frame answer) {
+    supported = connection.supported();
+    if (answer.opcode() == Opcode.AUTHENTICATE) {
+      pools.challenges().put(answer.version(), answer);
       return;
     }
-    DatabaseConnection attempt = connector.connect(candidates, loop, new ConnectionListener());
-    connection = attempt;
-    tried.add(attempt.address());
-    boolean last = candidates.size() == 1 || tried.size() == MAX_ATTEMPTS;
-    Future<?> timeout =
-        last
-            ? CompletableFuture.completedFuture(null)
-            : loop.schedule(
-                () -> attempt.close("connecting timed out"),
-                CONNECT_TIMEOUT.toNanos(),
-                TimeUnit.NANOSECONDS);
-    // The kernel accepts connections for a frozen process, so only an answer shows that the node is
-    // alive.
-    run(
-        attempt,
-        new HandshakeStep(MessageCodec.encode(version, Options.INSTANCE), Opcode.SUPPORTED),
+    var login = new Login(answer.version(), List.copyOf(steps), true);
+    if (answer.opcode() != Opcode.AUTH_CHALLENGE && login.isReplayable()) {
+      pool = pools.join(login);
+      if (!pool.adopt(connection)) {
+        return;
+      }
+    } else {
+      pool = pools.privatePool(login);
+      pool.seal(connection);
+    }
+    alone.remove(connection);
+    connection.node.handshakes.remove(connection);
+  }
+
+  /**
+   * Runs a step of the handshake on a new connection, which closes unless the callback takes it.
+   */
+  private void callAlone(List<Frame> before, Frame step, BiConsumer<LoginPool, Frame> callback) {
+    LoginPool alone = pools.privatePool(new Login(step.version(), before, false));
+    call(
+        alone,
+        UpstreamRequest.atHome(step, RequestKind.SESSION, ""),
         answer -> {
-          timeout.cancel(false);
-          supported = Optional.of(answer);
-          replay(attempt, owner.handshake().iterator());
+          callback.accept(alone, answer);
+          alone.close();
         });
   }
 
-  private void giveUp(String lastFailure) {
-    Optional<String> rejection =
-        rejections.values().stream()
-            .findAny()
-            .map(text -> "the database rejects this connection's login or keyspace: " + text);
-    rejection.ifPresent(reason -> log.info("closing a CQL connection: {}", reason));
-    close(rejection.orElse("no database node is reachable: " + lastFailure));
-    owner.onNoDatabaseNode(rejection.isPresent());
-  }
-
-  private void replay(DatabaseConnection attempt, Iterator<HandshakeStep> steps) {
-    if (steps.hasNext()) {
-      HandshakeStep step = steps.next();
-      run(
-          attempt,
-          step,
-          answer -> {
-            if (skipsLogin(step, answer)) {
-              steps.next();
-            }
-            replay(attempt, steps);
-          });
-    } else {
-      tried.clear();
-      rejections.clear();
-      coordinator = Optional.of(attempt.address());
-      dispatchQueued();
-    }
-  }
-
-  private void run(DatabaseConnection attempt, HandshakeStep step, Consumer<Frame> next) {
-    Consumer<Frame> callback =
+  private void register(Frame register, Consumer<Frame> callback) {
+    registering = true;
+    call(
+        joined(),
+        UpstreamRequest.atHome(register, RequestKind.SESSION, ""),
         answer -> {
-          if (answer.opcode() == step.answerOpcode() || skipsLogin(step, answer)) {
-            next.accept(answer);
-          } else {
-            onHandshakeFailed(attempt, answer);
+          registering = false;
+          if (answer.opcode() == Opcode.READY && !closed) {
+            unsubscribe();
+            eventsHome = joined().home();
+            events = latest.orElseThrow();
+            events.subscribers.add(subscriber);
           }
-        };
-    long deadline = connector.deadlineNanos(RequestKind.SESSION);
-    attempt.send(
-        new UpstreamRequest(step.request(), RequestKind.SESSION, callback, deadline, true));
+          callback.accept(answer);
+        });
   }
 
-  private boolean skipsLogin(HandshakeStep step, Frame answer) {
-    return step.answerOpcode() == Opcode.AUTHENTICATE
-        && answer.opcode() == Opcode.READY
-        && owner.isLoginOptional();
+  private void unsubscribe() {
+    if (events != null) {
+      events.subscribers.remove(subscriber);
+    }
   }
 
-  private void onHandshakeFailed(DatabaseConnection attempt, Frame answer) {
-    if (answer.opcode() != Opcode.ERROR) {
-      rejections.put(attempt.address(), "it asks for another kind of login");
-    } else if (REJECTIONS.contains(answer.errorCode())) {
-      rejections.put(attempt.address(), answer.errorText());
+  /** Keeps the events coming from the home node, where the driver reads the changed schema. */
+  public void tick() {
+    if (events == null || registering || stranded) {
+      return;
     }
-    attempt.close("the handshake failed: " + answer.errorText());
+    PooledConnection before = events;
+    Coordinator home = joined().home();
+    if (before.isRetired() || home == null || !home.equals(eventsHome)) {
+      var again = new Register(List.of(EventType.SCHEMA_CHANGE));
+      register(
+          MessageCodec.encode(steps.getFirst().version(), again),
+          _ -> {
+            if (!before.equals(events)) {
+              owner.onEventGap();
+            }
+          });
+    }
   }
 
-  private final class ConnectionListener implements DatabaseConnection.Listener {
-    @Override
-    public void onEvent(Frame event) {
-      owner.onDatabaseEvent(event);
-    }
+  private void call(LoginPool through, UpstreamRequest request, Consumer<Frame> callback) {
+    var call = new Call(through, request);
+    call.start(answer -> {
+      latest = call.connection();
+      if (call.isStranded() && !stranded) {
+        stranded = true;
+        rejected = call.rejection().isPresent();
+        call.rejection()
+            .ifPresent(_ -> log.info("closing a CQL connection: {}", answer.errorText()));
+        owner.onNoDatabaseNode(rejected);
+      }
+      callback.accept(answer);
+    });
+  }
 
-    @Override
-    public TimeoutTerms termsOf(Frame request) {
-      return owner.termsOf(request);
-    }
+  private LoginPool joined() {
+    return Objects.requireNonNull(pool, "the login comes first");
+  }
 
-    @Override
-    public void onClosed(
-        DatabaseConnection closed, List<UpstreamRequest> unanswered, String reason) {
-      String failure = "database node %s: %s".formatted(closed.address().getHostString(), reason);
-      boolean unexpected = closedBecause.isEmpty();
-      connector.release(closed.address(), unexpected && !rejections.containsKey(closed.address()));
-      List<UpstreamRequest> failed = new ArrayList<>();
-      for (UpstreamRequest request : unanswered) {
-        if (unexpected
-            && request.kind().isRepeatable()
-            && !request.retry()
-            && connector.retries().tryWithdraw()) {
-          queued.add(request.asRetry());
-        } else {
-          failed.add(request);
-        }
-      }
-      if (unexpected && coordinator.isPresent()) {
-        log.info("replacing a CQL connection to {}", failure);
-        owner.onReconnect(unanswered.size() - failed.size());
-      }
-      connection = null;
-      coordinator = Optional.empty();
-      if (unexpected) {
-        connect(failure);
-      }
-      // Callbacks come last, because they may send further requests.
-      failed.forEach(request -> request.fail(failure));
+  /** Equal for two drivers exactly if they use one pool. */
+  public String loginKey() {
+    return joined().key;
+  }
+
+  /** The host that gave the latest answer; empty if the endpoint itself gave it. */
+  public String latestCoordinator() {
+    return latest.map(connection -> connection.node.node().address().getHostString()).orElse("");
+  }
+
+  /** Whether {@link Owner#onNoDatabaseNode} has been called. */
+  public boolean isStranded() {
+    return stranded;
+  }
+
+  /** Whether it is stranded because the database refuses the login. */
+  public boolean isRejected() {
+    return rejected;
+  }
+
+  /** Sends no further write, because the driver has disconnected. */
+  public void abandon() {
+    abandoned.set(true);
+  }
+
+  /** Leaves the pool. Call it once, after the driver's last answer. */
+  public void close() {
+    closed = true;
+    unsubscribe();
+    if (pool != null) {
+      pools.leave(pool);
     }
   }
 }

@@ -1,43 +1,63 @@
 package dev.weir.node.cql.upstream;
 
-import dev.weir.node.cql.protocol.ErrorFrames;
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.RequestKind;
-import java.util.function.Consumer;
+import dev.weir.node.cql.protocol.RequestStatements;
+import dev.weir.node.cql.routing.Partition;
+import dev.weir.node.cql.statements.RowAccess;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * A request on its way to the database.
  *
- * @param callback gets exactly one answer
- * @param deadlineNanos includes the wait for a connection
- * @param retry whether the request has already been lost with one connection
+ * @param keyspace the one in which it has to run; may be empty
+ * @param home whether it needs the database node that has seen the login's latest schema change
+ * @param abandoned whether its sender is gone. Any thread may call
  */
-record UpstreamRequest(
-    Frame frame, RequestKind kind, Consumer<Frame> callback, long deadlineNanos, boolean retry) {
+public record UpstreamRequest(
+    Frame frame,
+    RequestKind kind,
+    String keyspace,
+    Optional<Partition> partition,
+    boolean home,
+    BooleanSupplier abandoned) {
 
-  boolean isOverdue(long nowNanos) {
-    return nowNanos - deadlineNanos > 0;
+  /** Returns a request that concerns no user's data. */
+  static UpstreamRequest atHome(Frame frame, RequestKind kind, String keyspace) {
+    return new UpstreamRequest(frame, kind, keyspace, Optional.empty(), true, () -> false);
   }
 
-  UpstreamRequest withDeadline(long nanos) {
-    return new UpstreamRequest(frame, kind, callback, nanos, retry);
+  UpstreamRequest withFrame(Frame other) {
+    return new UpstreamRequest(other, kind, keyspace, partition, home, abandoned);
   }
 
-  UpstreamRequest asRetry() {
-    return new UpstreamRequest(frame, kind, callback, deadlineNanos, true);
+  boolean isConditional() {
+    return partition.isPresent() && partition.orElseThrow().conditional();
   }
 
-  /** Answers a request that has had no effect. */
-  void refuse(String reason) {
-    callback.accept(ErrorFrames.notRun(frame, reason));
+  /** Whether its duration tells the speed of its coordinator. */
+  boolean isTimed() {
+    return partition.isPresent() && !isConditional();
   }
 
-  /** Answers a request that was sent, and whose own answer will never arrive. */
-  void fail(String reason) {
-    if (kind.isRepeatable()) {
-      refuse(reason);
-    } else {
-      callback.accept(ErrorFrames.outcomeUnknown(frame, reason));
+  /** A driver that is gone may have sent a newer write. Other drivers may share its read. */
+  boolean mayBeSent() {
+    return kind.isRepeatable() || !abandoned.getAsBoolean();
+  }
+
+  /** Whether it surely means the same in every keyspace. Parses its texts. */
+  boolean isQualified() {
+    if (frame.opcode() == Opcode.PREPARE) {
+      return isQualified(frame.message().readLongString());
     }
+    return !frame.hasStatements()
+        || new RequestStatements(frame)
+            .parts().stream().allMatch(part -> part.id().isPresent() || isQualified(part.text()));
+  }
+
+  private static boolean isQualified(String text) {
+    return RowAccess.of(text, "").isPresent();
   }
 }

@@ -1,8 +1,14 @@
 /**
- * The CQL endpoint's connections to the database. Start at {@link
- * dev.weir.node.cql.upstream.Upstream}.
+ * The CQL endpoint's pooled connections to the database. Start at {@link
+ * dev.weir.node.cql.upstream.Call}.
  *
- * <p>An upstream runs on the event loop of its driver connection.
+ * <pre>
+ *   Upstream ─► Call ─► Coordinators ─► LoginPool ─► PooledConnection ─► DatabaseConnection
+ *   a driver    tries   which node      which socket login, keyspace     streams
+ * </pre>
+ *
+ * <p>A call runs on its driver's event loop, and a connection on its own. An {@code Exchange}
+ * crosses between them.
  */
 @NullMarked
 package dev.weir.node.cql.upstream;

@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Opens after a number of failures in a row. It then admits one call after each rest, until one
- * succeeds. Each failed call doubles the rest.
+ * Opens after too many failures. It then admits one call after each rest, until one succeeds. Each
+ * failed call doubles the rest.
  */
 public final class ProbingBreaker {
 
@@ -19,14 +19,24 @@ public final class ProbingBreaker {
 
   private final CircuitBreaker breaker;
 
+  /**
+   * Opens at {@code percent} of failures in the latest {@code window} calls, of at least {@code
+   * minCalls}.
+   */
+  public record Threshold(int percent, int window, int minCalls) {}
+
   public ProbingBreaker(Ticker ticker, int failuresInARow, Duration firstRest, Duration maxRest) {
+    this(ticker, new Threshold(100, failuresInARow, failuresInARow), firstRest, maxRest);
+  }
+
+  public ProbingBreaker(Ticker ticker, Threshold threshold, Duration firstRest, Duration maxRest) {
     var clock = new TickerClock(ticker, 1);
     this.breaker =
         CircuitBreaker.of(
             "probing",
             CircuitBreakers.config(
-                    clock, SlidingWindowType.COUNT_BASED, failuresInARow, failuresInARow)
-                .failureRateThreshold(100)
+                    clock, SlidingWindowType.COUNT_BASED, threshold.window(), threshold.minCalls())
+                .failureRateThreshold(threshold.percent())
                 .permittedNumberOfCallsInHalfOpenState(1)
                 .waitIntervalFunctionInOpenState(
                     IntervalFunction.ofExponentialBackoff(firstRest, 2, maxRest))
@@ -49,6 +59,11 @@ public final class ProbingBreaker {
   /** Ends a call that says nothing about the callee. */
   public void release() {
     breaker.releasePermission();
+  }
+
+  /** Starts a rest without further failures. */
+  public void open() {
+    breaker.transitionToOpenState();
   }
 
   public boolean isClosed() {

@@ -91,6 +91,15 @@ public final class EventLoops implements AutoCloseable {
     return own == null ? NOT_A_LOOP : own;
   }
 
+  /** Runs a task on a loop, at once if the caller is on it. A loop that is stopping takes none. */
+  public static void runOn(EventLoop loop, Runnable task) {
+    if (loop.inEventLoop()) {
+      task.run();
+    } else if (!loop.isShuttingDown()) {
+      loop.execute(task);
+    }
+  }
+
   /** Stops the threads and waits up to five seconds for them. */
   @Override
   public void close() {

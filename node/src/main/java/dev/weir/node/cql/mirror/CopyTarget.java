@@ -1,0 +1,53 @@
+package dev.weir.node.cql.mirror;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.RequestKind;
+import dev.weir.node.cql.protocol.RequestStatements;
+import dev.weir.node.cql.statements.CqlRequest;
+import dev.weir.node.cql.upstream.Call;
+import dev.weir.node.cql.upstream.DatabasePools;
+import dev.weir.node.cql.upstream.Login;
+import dev.weir.node.cql.upstream.LoginPool;
+import dev.weir.node.cql.upstream.UpstreamRequest;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Runs drivers' requests on a copy's target, under the copy's login. Thread-safe. */
+final class CopyTarget {
+
+  private final DatabasePools pools;
+  private final Optional<ByteBuffer> saslToken;
+  private final Map<Integer, LoginPool> byVersion = new ConcurrentHashMap<>();
+
+  CopyTarget(DatabasePools pools, Optional<ByteBuffer> saslToken) {
+    this.pools = pools;
+    this.saslToken = saslToken;
+  }
+
+  /**
+   * Returns a call that is not started. Call this on an event loop.
+   *
+   * @param keyspace that of the copied table; the target may lack the driver's
+   */
+  Call call(CqlRequest request, RequestStatements statements, String keyspace) {
+    // The comparison and the repairs read a local quorum, which has to hold every mirrored write.
+    int consistency =
+        request.kind() == RequestKind.WRITE && statements.isBelowQuorum()
+            ? ConsistencyLevel.LOCAL_QUORUM
+            : statements.consistency();
+    Frame frame = statements.withIds(id -> id, consistency);
+    return new Call(
+        byVersion.computeIfAbsent(
+            frame.version(), version -> pools.join(Login.of(version, saslToken))),
+        new UpstreamRequest(
+            frame, request.kind(), keyspace, pools.partitionOf(request), false, () -> false));
+  }
+
+  /** Fails all requests, also later ones. */
+  void close() {
+    pools.close();
+  }
+}

@@ -1,0 +1,156 @@
+package dev.weir.node.cql.upstream;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
+import com.datastax.oss.protocol.internal.ProtocolConstants.ResultKind;
+import com.datastax.oss.protocol.internal.response.result.Prepared;
+import dev.weir.node.cql.protocol.ErrorFrames;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.MessageCodec;
+import dev.weir.node.cql.statements.PreparedStatements;
+import dev.weir.node.foundation.eventloops.EventLoops;
+import io.netty.channel.EventLoop;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request's try on one database node. If the node has forgotten a statement, the attempt prepares
+ * it and sends the request again. Runs on the event loop of its {@link Call}.
+ */
+final class Attempt {
+
+  final PooledConnection connection;
+
+  private final LoginPool pool;
+  private final UpstreamRequest request;
+  private final EventLoop loop;
+  private final BiConsumer<Attempt, Exchange.Outcome> callback;
+  private final boolean probe;
+  private final long startedNanos;
+  private final List<ByteBuffer> preparedAgain = new ArrayList<>();
+
+  /** Null while a statement is being prepared. */
+  private @Nullable Exchange exchange;
+
+  private boolean running = true;
+  private boolean judged;
+
+  Attempt(
+      LoginPool pool,
+      PooledConnection connection,
+      UpstreamRequest request,
+      boolean probe,
+      EventLoop loop,
+      BiConsumer<Attempt, Exchange.Outcome> callback) {
+    this.pool = pool;
+    this.connection = connection;
+    this.request = request;
+    this.probe = probe;
+    this.loop = loop;
+    this.callback = callback;
+    this.startedNanos = pool.pools.nanos();
+    connection.node.load.incrementAndGet();
+  }
+
+  Coordinator node() {
+    return connection.node;
+  }
+
+  long ageNanos() {
+    return pool.pools.nanos() - startedNanos;
+  }
+
+  boolean isRunning() {
+    return running;
+  }
+
+  void send() {
+    exchange = new Exchange(node().ids.translate(request), loop, this::onOutcome);
+    connection.send(exchange);
+  }
+
+  /** Stops the attempt if the node has not got the request. */
+  boolean withdraw() {
+    boolean unsent = running && (exchange == null || exchange.claim());
+    if (unsent) {
+      stop();
+    }
+    return unsent;
+  }
+
+  void stop() {
+    if (running) {
+      running = false;
+      node().load.decrementAndGet();
+      if (exchange != null) {
+        exchange.drop();
+      }
+    }
+  }
+
+  /** Tells the node's breaker. Only the first verdict counts. */
+  void judge(BiConsumer<Coordinator, Boolean> verdict) {
+    if (!judged) {
+      judged = true;
+      verdict.accept(node(), probe);
+    }
+  }
+
+  private void onOutcome(Exchange.Outcome outcome) {
+    if (outcome instanceof Exchange.Answered(Frame answer)
+        && answer.errorCode() == ErrorCode.UNPREPARED
+        && request.frame().hasStatements()) {
+      prepare(node().ids.missing(request.frame(), answer));
+    } else {
+      end(outcome);
+    }
+  }
+
+  private void prepare(ByteBuffer id) {
+    exchange = null;
+    PreparedStatements.Entry entry = pool.pools.prepared().find(id).orElse(null);
+    if (entry == null || preparedAgain.contains(id)) {
+      leaveToDriver(id);
+      return;
+    }
+    preparedAgain.add(id);
+    var _ =
+        pool.prepare(node(), id, entry)
+            .thenAccept(answer -> EventLoops.runOn(loop, () -> onPrepared(id, entry, answer)));
+  }
+
+  private void onPrepared(ByteBuffer id, PreparedStatements.Entry entry, Frame answer) {
+    if (!running) {
+      return;
+    }
+    if (answer.errorCode() == ErrorCode.IS_BOOTSTRAPPING) {
+      end(new Exchange.Unsent(answer.errorText()));
+    } else if (answer.resultKind() == ResultKind.PREPARED
+        && isUnchanged(id, entry, MessageCodec.decode(answer, Prepared.class))) {
+      send();
+    } else {
+      leaveToDriver(id);
+    }
+  }
+
+  /** A copy's target may have further columns, which are no change of the driver's statement. */
+  private boolean isUnchanged(ByteBuffer id, PreparedStatements.Entry entry, Prepared answer) {
+    node().ids.record(id, ByteBuffer.wrap(answer.preparedQueryId));
+    if (entry.hasShapeOf(answer) || pool.pools.limits().dispensable()) {
+      return true;
+    }
+    pool.pools.prepared().add(id, entry.text(), entry.keyspace(), answer);
+    return false;
+  }
+
+  private void leaveToDriver(ByteBuffer id) {
+    end(new Exchange.Answered(ErrorFrames.unprepared(request.frame(), id)));
+  }
+
+  private void end(Exchange.Outcome outcome) {
+    stop();
+    callback.accept(this, outcome);
+  }
+}

@@ -1,0 +1,347 @@
+package dev.weir.node.cql.upstream;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import dev.weir.node.cql.protocol.ErrorFrames;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.RequestKind;
+import dev.weir.node.cql.protocol.TimeoutTerms;
+import dev.weir.node.cql.routing.Sharding;
+import dev.weir.node.cql.statements.TimeoutParser;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One request, from the choice of its database node to its one answer.
+ *
+ * <p><b>A write that may have run is never sent again.</b> It moves to another node only while it
+ * is unsent. A read is also repeated once: after a loss, after an error that may be its
+ * coordinator's, or beside a late attempt.
+ *
+ * <p>A read counts against a node only if another node then serves it, because the statement may be
+ * at fault. Runs on the event loop that creates it.
+ */
+public final class Call {
+
+  static final String ABANDONED = "the driver has disconnected";
+
+  private static final int MAX_ATTEMPTS = 5;
+
+  /** Leaves a second attempt most of the drivers' shortest default timeout, 2 s. */
+  private static final Duration LATE = Duration.ofMillis(500);
+
+  /** The longest wait for a statement with USING TIMEOUT. The database enforces the clause. */
+  private static final Duration CLAUSE_TIMEOUT = Duration.ofDays(1);
+
+  /**
+   * After these errors, another coordinator may succeed. A write times out on healthy ones too, if
+   * conditions compete or the leader of a counter is frozen.
+   */
+  private static final Set<Integer> NODE_ERRORS =
+      Set.of(
+          ErrorCode.UNAVAILABLE,
+          ErrorCode.OVERLOADED,
+          ErrorCode.IS_BOOTSTRAPPING,
+          ErrorCode.SERVER_ERROR,
+          ErrorCode.READ_TIMEOUT);
+
+  private final LoginPool pool;
+  private final DatabasePools pools;
+  private final DatabasePools.Local local;
+  private final UpstreamRequest request;
+  private final List<Coordinator> candidates;
+  private final List<Attempt> attempts = new ArrayList<>(1);
+  private Consumer<Frame> callback = _ -> {};
+  private long deadlineNanos;
+  private boolean extended;
+  private boolean repeated;
+  private boolean pinned;
+  private boolean stranded;
+  private boolean done;
+  private @Nullable Attempt answered;
+
+  /** The database's latest error, which is the answer unless another attempt brings one. */
+  private @Nullable Frame error;
+
+  public Call(LoginPool pool, UpstreamRequest request) {
+    this.pool = pool;
+    this.pools = pool.pools;
+    this.local = pools.local();
+    this.request = request;
+    this.candidates = pools.coordinators().candidates(request);
+    this.deadlineNanos = pools.nanos() + pools.limits().timeoutNanos(request.kind());
+  }
+
+  /**
+   * Sends the request. The callback gets exactly one answer, possibly before this method returns.
+   */
+  public void start(Consumer<Frame> respond) {
+    open(respond);
+    for (Coordinator node : request.home() ? List.<Coordinator>of() : candidates) {
+      if (node.tryProbe(request.kind().isRepeatable())) {
+        sendOrFail(node, true, "");
+        return;
+      }
+    }
+    Coordinator home = request.home() ? pool.home() : null;
+    Coordinator node = home == null ? choose() : home;
+    if (pools.limits().dispensable()
+        && pools.coordinators().all().stream().allMatch(Coordinator::isLeft)) {
+      refuse("all database nodes are failing");
+    } else {
+      sendOrFail(node, false, "none is known");
+    }
+  }
+
+  /** Sends the request to one node, once. */
+  void startAt(Coordinator node, Consumer<Frame> respond) {
+    pinned = true;
+    open(respond);
+    sendOrFail(node, false, "");
+  }
+
+  private void open(Consumer<Frame> respond) {
+    callback = respond;
+    local.calls().add(this);
+    pools.retries().deposit();
+  }
+
+  /** Counts the request against its node, because another database had to answer it. */
+  public void blame() {
+    if (!done) {
+      attempts.getFirst().judge(Coordinator::onFailure);
+    } else if (answered != null) {
+      answered.node().onFailure(false);
+    }
+  }
+
+  /** The connection that brought the answer. */
+  Optional<PooledConnection> connection() {
+    return Optional.ofNullable(answered).map(attempt -> attempt.connection);
+  }
+
+  /** Whether the call has ended because no database node gives its login a connection. */
+  boolean isStranded() {
+    return stranded;
+  }
+
+  /** What a database node has said against the login. */
+  Optional<String> rejection() {
+    return attempts.stream().flatMap(attempt -> attempt.connection.rejection().stream()).findAny();
+  }
+
+  private List<Coordinator> tried() {
+    return attempts.isEmpty() ? List.of() : attempts.stream().map(Attempt::node).toList();
+  }
+
+  private @Nullable Coordinator choose() {
+    return pools.coordinators().choose(request, candidates, tried(), local.random());
+  }
+
+  /** Returns a reachable node that has not been tried. */
+  private @Nullable Coordinator another() {
+    Coordinator node = pinned || attempts.size() >= MAX_ATTEMPTS ? null : choose();
+    return node != null && node.isReachable() && !tried().contains(node) ? node : null;
+  }
+
+  private void sendOrFail(@Nullable Coordinator node, boolean probe, String lastFailure) {
+    PooledConnection connection =
+        node == null ? null : pool.connection(node, request, laneAt(node), local.loop());
+    if (connection == null && attempts.size() <= MAX_ATTEMPTS) {
+      connection = pool.any(request, each -> !pinned || each.equals(node));
+    }
+    boolean probes = probe && connection != null && connection.node.equals(node);
+    if (node != null && !probes) {
+      node.onNoVerdict(probe);
+    }
+    if (pools.isClosed() || pool.isClosed()) {
+      refuse("the database connections are closed");
+    } else if (connection != null) {
+      var attempt = new Attempt(pool, connection, request, probes, local.loop(), this::onOutcome);
+      attempts.add(attempt);
+      attempt.send();
+    } else if (!isWaiting()) {
+      giveUp(node != null && pools.isFull(), lastFailure);
+    }
+  }
+
+  private void giveUp(boolean atLimit, String lastFailure) {
+    stranded = pool.isSealed() || !atLimit;
+    if (pool.isSealed()) {
+      refuse("the database connection is lost, and this kind of login cannot be repeated");
+    } else if (atLimit) {
+      refuse("other logins use all database connections (cql.database-connections)");
+    } else {
+      refuse(
+          rejection()
+              .map(text -> "the database rejects this connection's login: " + text)
+              .orElse("no database node is reachable: " + lastFailure));
+    }
+  }
+
+  private int laneAt(Coordinator node) {
+    Sharding sharding = node.sharding().orElse(null);
+    if (sharding == null) {
+      return local.lane();
+    }
+    if (request.partition().isPresent()) {
+      return pools.coordinators().shardOf(request.partition().orElseThrow(), node, sharding);
+    }
+    return request.home() && !request.kind().isExclusive()
+        ? local.lane() % sharding.shards()
+        : local.random().nextInt(sharding.shards());
+  }
+
+  private boolean isWaiting() {
+    return attempts.stream().anyMatch(Attempt::isRunning);
+  }
+
+  private void onOutcome(Attempt attempt, Exchange.Outcome outcome) {
+    switch (outcome) {
+      case Exchange.Answered(Frame frame) -> onAnswer(attempt, frame);
+      case Exchange.Lost(String reason) -> onLost(attempt, reason);
+      case Exchange.Unsent(String reason) -> onUnsent(attempt, reason);
+    }
+  }
+
+  private void onAnswer(Attempt attempt, Frame frame) {
+    answered = attempt;
+    Frame answer = pools.coordinators().tablets().learn(request.partition(), frame);
+    if (answer.opcode() != Opcode.ERROR) {
+      onServed(attempt);
+      finish(answer);
+      return;
+    }
+    boolean nodeError = NODE_ERRORS.contains(answer.errorCode());
+
+    if (request.kind() == RequestKind.WRITE && (nodeError || pools.limits().dispensable())) {
+      attempt.judge(Coordinator::onFailure);
+    }
+    if (!nodeError || !request.kind().isRepeatable()) {
+      finish(answer);
+      return;
+    }
+    error = answer;
+    if (!isWaiting() && !tryRepeat(another(), !attempt.node().isHealthy())) {
+      finish(answer);
+    }
+  }
+
+  private void onServed(Attempt attempt) {
+    attempts
+        .subList(0, attempts.indexOf(attempt))
+        .forEach(earlier -> earlier.judge(Coordinator::onFailure));
+    attempt.judge(Coordinator::onSuccess);
+    if (request.isTimed()) {
+      attempt.node().time(attempt.ageNanos());
+    } else if (request.home()) {
+      pool.offerHome(attempt.node());
+    }
+  }
+
+  private void onLost(Attempt attempt, String reason) {
+    if (!request.kind().isRepeatable()) {
+      attempt.judge(Coordinator::onFailure);
+      finish(ErrorFrames.outcomeUnknown(request.frame(), reason));
+    } else if (!isWaiting() && !tryRepeat(another(), true) && !tryRepeat(choose(), false)) {
+      refuse(reason);
+    }
+  }
+
+  private void onUnsent(Attempt attempt, String reason) {
+    attempt.judge(attempt.node().isReachable() ? Coordinator::onNoVerdict : Coordinator::onFailure);
+    attempt.connection.rejection().ifPresent(_ -> pool.onRejected());
+    if (pinned || !request.mayBeSent()) {
+      refuse(reason);
+      return;
+    }
+    Coordinator next = choose();
+    boolean refused =
+        attempts.stream().anyMatch(each -> each.node().equals(next) && !each.connection.isReady());
+    sendOrFail(refused || attempts.size() >= MAX_ATTEMPTS ? null : next, false, reason);
+  }
+
+  /**
+   * Sends a read a second time.
+   *
+   * @param moved whether it leaves a failed node for a healthy one, which adds no load and so needs
+   *     no budget
+   */
+  private boolean tryRepeat(@Nullable Coordinator node, boolean moved) {
+    if (node == null
+        || repeated
+        || pinned
+        || !((moved && node.isHealthy()) || pools.retries().tryWithdraw())) {
+      return false;
+    }
+    repeated = true;
+    pools.counts().onRepeatedRead().run();
+    sendOrFail(node, false, "");
+    return true;
+  }
+
+  void tick() {
+    if (done) {
+      return;
+    }
+    Attempt latest = attempts.getLast();
+    if (!request.mayBeSent() && latest.withdraw()) {
+      refuse(ABANDONED);
+    } else if (pools.isClosed() || pools.nanos() - deadlineNanos > 0) {
+      timeOut(latest);
+    } else if (latest.isRunning() && latest.ageNanos() > LATE.toNanos()) {
+      onLate(latest);
+    }
+  }
+
+  /** A scan takes long on any node, and a node without the data would wait for the same replica. */
+  private void onLate(Attempt late) {
+    boolean failing = !late.node().isHealthy();
+    Coordinator other = (failing || request.isTimed()) && !pool.isSealed() ? another() : null;
+    if (other == null || (late.node().isReachable() && !candidates.contains(other))) {
+      return;
+    }
+    if (failing && (other.isHealthy() || !late.node().isReachable()) && late.withdraw()) {
+      late.judge(late.node().isReachable() ? Coordinator::onNoVerdict : Coordinator::onFailure);
+      sendOrFail(other, false, "");
+    } else if (request.kind().isRepeatable()) {
+      tryRepeat(other, failing);
+    }
+  }
+
+  private void timeOut(Attempt latest) {
+    if (latest.withdraw() && !isWaiting()) {
+      refuse("no database node took the request within cql.request-timeout");
+      return;
+    }
+    TimeoutTerms terms = TimeoutParser.termsOf(request.frame(), pools.prepared());
+    if (terms.setByStatement() && !extended && !pools.limits().dispensable() && !pools.isClosed()) {
+      extended = true;
+      deadlineNanos += CLAUSE_TIMEOUT.toNanos();
+      return;
+    }
+    if (request.kind() == RequestKind.WRITE) {
+      latest.judge(Coordinator::onFailure);
+    }
+    finish(ErrorFrames.timeout(request.frame(), request.kind(), terms));
+  }
+
+  private void refuse(String reason) {
+    finish(error == null ? ErrorFrames.notRun(request.frame(), reason) : error);
+  }
+
+  private void finish(Frame answer) {
+    done = true;
+    local.calls().remove(this);
+    for (Attempt attempt : attempts) {
+      attempt.stop();
+      attempt.judge(Coordinator::onNoVerdict);
+    }
+    callback.accept(answer);
+  }
+}

@@ -1,0 +1,210 @@
+package dev.weir.node.cql.upstream;
+
+import dev.weir.messages.Ticker;
+import dev.weir.node.cql.routing.Sharding;
+import dev.weir.node.foundation.breaker.ProbingBreaker;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A local database node, with its breaker and its load. While the breaker is open the node is
+ * <i>left</i>: it gets probes, and the requests that no other node serves as well. Thread-safe.
+ */
+final class Coordinator {
+
+  private static final Logger log = LoggerFactory.getLogger(Coordinator.class);
+
+  /** The breaker opens at the share of failures that the retry budget can just hide. */
+  private static final ProbingBreaker.Threshold THRESHOLD =
+      new ProbingBreaker.Threshold(10, 50, 16);
+
+  private static final Duration FIRST_REST = Duration.ofSeconds(1);
+  private static final Duration MAX_REST = Duration.ofSeconds(4);
+
+  /** A node that is taken back gets an eighth of its requests, and twice as many each second. */
+  private static final int RAMP_STEPS = 3;
+
+  /** A node is slow above this average, if the others' median is at most a fifth of its own. */
+  private static final Duration SLOW = Duration.ofMillis(50);
+
+  private static final int SLOW_FACTOR = 5;
+  private static final int SLOW_SECONDS = 3;
+
+  final HandshakeQueue handshakes = new HandshakeQueue();
+  final PreparedIds ids = new PreparedIds();
+
+  /** The requests that wait for this node. */
+  final AtomicInteger load = new AtomicInteger();
+
+  private final Ticker ticker;
+  private final ProbingBreaker breaker;
+  private final LongAdder timedNanos = new LongAdder();
+  private final LongAdder timedCalls = new LongAdder();
+  private final AtomicBoolean lacksSample = new AtomicBoolean(true);
+  private final AtomicInteger stepsLeft = new AtomicInteger();
+  private volatile Database.Node node;
+  private volatile Optional<Sharding> sharding = Optional.empty();
+  private volatile boolean answers = true;
+  private volatile long heardNanos;
+  private volatile long readNanos;
+  private volatile long averageNanos;
+  private int slowSeconds;
+
+  Coordinator(Database.Node node, Ticker ticker) {
+    this.node = node;
+    this.ticker = ticker;
+    breaker = new ProbingBreaker(ticker, THRESHOLD, FIRST_REST, MAX_REST);
+    heardNanos = ticker.nanos();
+    readNanos = ticker.nanos();
+  }
+
+  Database.Node node() {
+    return node;
+  }
+
+  void update(Database.Node latest) {
+    if (node.up() && !latest.up()) {
+      leave("it is down");
+    }
+    node = latest;
+  }
+
+  /** Empty on Cassandra, and before the first connection. */
+  Optional<Sharding> sharding() {
+    return sharding;
+  }
+
+  void setSharding(Optional<Sharding> latest) {
+    sharding = latest;
+  }
+
+  boolean isReachable() {
+    return answers && node.up();
+  }
+
+  boolean isLeft() {
+    return !breaker.isClosed();
+  }
+
+  boolean isHealthy() {
+    return isReachable() && !isLeft();
+  }
+
+  /** Whether a node that is being taken back should go without this request. */
+  boolean isSpared(RandomGenerator random) {
+    int steps = stepsLeft.get();
+    return steps > 0 && random.nextInt(1 << steps) > 0;
+  }
+
+  /** A write probes only where no read comes by, because no other node can take it over. */
+  boolean tryProbe(boolean read) {
+    if (!isLeft() || !node.up()) {
+      return false;
+    }
+    if (read) {
+      readNanos = ticker.nanos();
+    }
+    return (read || ticker.nanos() - readNanos > FIRST_REST.toNanos()) && breaker.tryAcquire();
+  }
+
+  void onSuccess(boolean probe) {
+    if (probe) {
+      stepsLeft.set(RAMP_STEPS);
+      log.info("taking {} back", this);
+    }
+    if (probe || !isLeft()) {
+      breaker.onSuccess();
+    }
+  }
+
+  void onFailure(boolean probe) {
+    if (probe || !isLeft()) {
+      breaker.onFailure();
+      if (!probe && isLeft()) {
+        log.warn("leaving {}: its requests fail", this);
+      }
+    }
+  }
+
+  /** Ends a request that says nothing about this node. */
+  void onNoVerdict(boolean probe) {
+    if (probe) {
+      breaker.release();
+    }
+  }
+
+  void onBytes(long nowNanos) {
+    heardNanos = nowNanos;
+    answers = true;
+  }
+
+  /** One silent connection says little while others are answered. */
+  void onSilence(Duration length) {
+    if (ticker.nanos() - heardNanos > length.toNanos()) {
+      onUnreachable("it does not answer");
+    }
+  }
+
+  void onUnreachable(String reason) {
+    answers = false;
+    leave(reason);
+  }
+
+  private void leave(String reason) {
+    if (!isLeft()) {
+      log.warn("leaving {}: {}", this, reason);
+      breaker.open();
+    }
+  }
+
+  void time(long nanos) {
+    timedNanos.add(nanos);
+    timedCalls.increment();
+  }
+
+  /** The average of the latest second with timed requests; 0 before the first. */
+  long averageNanos() {
+    return averageNanos;
+  }
+
+  boolean mayBeSlow() {
+    return averageNanos > SLOW.toNanos();
+  }
+
+  /** Returns true once after each second without a timed request. */
+  boolean trySample() {
+    return lacksSample.compareAndSet(true, false);
+  }
+
+  /** Call this once a second, with the other nodes' median; 0 if that is unknown. */
+  void endSecond(long othersNanos) {
+    stepsLeft.updateAndGet(steps -> Math.max(0, steps - 1));
+    long calls = timedCalls.sumThenReset();
+    lacksSample.set(calls == 0);
+    if (calls == 0) {
+      return;
+    }
+    averageNanos = timedNanos.sumThenReset() / calls;
+    boolean slow = mayBeSlow() && othersNanos > 0 && averageNanos > SLOW_FACTOR * othersNanos;
+    slowSeconds = slow ? slowSeconds + 1 : 0;
+    if (slowSeconds >= SLOW_SECONDS) {
+      leave(
+          "it takes %d ms, the others %d ms"
+              .formatted(
+                  TimeUnit.NANOSECONDS.toMillis(averageNanos),
+                  TimeUnit.NANOSECONDS.toMillis(othersNanos)));
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "database node " + node.address().getHostString();
+  }
+}

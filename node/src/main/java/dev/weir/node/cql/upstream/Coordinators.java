@@ -1,0 +1,177 @@
+package dev.weir.node.cql.upstream;
+
+import dev.weir.messages.Ticker;
+import dev.weir.node.cql.routing.Partition;
+import dev.weir.node.cql.routing.Replica;
+import dev.weir.node.cql.routing.Sharding;
+import dev.weir.node.cql.routing.Tablets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** The local database nodes, and the choice among them. Thread-safe. */
+final class Coordinators {
+
+  // What speaks against a node. Each outweighs all below it.
+  private static final int UNREACHABLE = 16;
+  private static final int TRIED = 8;
+  private static final int LEFT = 4;
+  private static final int SPARED = 2;
+  private static final int OTHER_RACK = 1;
+
+  private final Database database;
+  private final Ticker ticker;
+  private final Tablets tablets = new Tablets();
+  private volatile Map<UUID, Coordinator> byId = Map.of();
+  private volatile List<Coordinator> all = List.of();
+  private long secondNanos;
+
+  Coordinators(Database database, Ticker ticker) {
+    this.database = database;
+    this.ticker = ticker;
+    this.secondNanos = ticker.nanos();
+    refresh();
+  }
+
+  Tablets tablets() {
+    return tablets;
+  }
+
+  List<Coordinator> all() {
+    return all;
+  }
+
+  boolean contains(Coordinator node) {
+    return node.equals(byId.get(node.node().hostId()));
+  }
+
+  /** Follows the database's list of nodes, and compares their speed once a second. */
+  synchronized void refresh() {
+    Map<UUID, Coordinator> latest = new TreeMap<>();
+    for (Database.Node node : database.nodes().get()) {
+      if (node.datacenter().equals(database.datacenter())) {
+        Coordinator known = byId.get(node.hostId());
+        if (known == null || !known.node().address().equals(node.address())) {
+          known = new Coordinator(node, ticker);
+        }
+        known.update(node);
+        latest.put(node.hostId(), known);
+      }
+    }
+    byId = Map.copyOf(latest);
+    all = List.copyOf(latest.values());
+    if (ticker.nanos() - secondNanos >= TimeUnit.SECONDS.toNanos(1)) {
+      secondNanos = ticker.nanos();
+      all.forEach(node -> node.endSecond(node.mayBeSlow() ? medianBesides(node) : 0));
+    }
+  }
+
+  private long medianBesides(Coordinator node) {
+    long[] others =
+        all.stream()
+            .filter(other -> !other.equals(node) && other.isHealthy())
+            .mapToLong(Coordinator::averageNanos)
+            .filter(nanos -> nanos > 0)
+            .sorted()
+            .toArray();
+    return others.length == 0 ? 0 : others[others.length / 2];
+  }
+
+  /** Returns a request's replicas, or all nodes if those are unknown. */
+  List<Coordinator> candidates(UpstreamRequest request) {
+    Partition partition = request.partition().orElse(null);
+    if (partition == null) {
+      return all;
+    }
+    List<Replica> tablet = tablets.replicas(partition);
+    List<UUID> ids =
+        tablet.isEmpty()
+            ? database.ring().replicas(partition.keyspace(), partition.token())
+            : tablet.stream().map(Replica::hostId).toList();
+    List<Coordinator> replicas = new ArrayList<>(ids.size());
+    for (UUID id : ids) {
+      Coordinator replica = byId.get(id);
+      if (replica != null) {
+        replicas.add(replica);
+      }
+    }
+    return replicas.isEmpty() ? all : replicas;
+  }
+
+  /**
+   * Returns the best candidate, or another node if each candidate is tried or unreachable. A
+   * replica that is left comes before a node without the data, which would have to ask it.
+   */
+  @Nullable Coordinator choose(
+      UpstreamRequest request,
+      List<Coordinator> candidates,
+      List<Coordinator> tried,
+      RandomGenerator random) {
+    Coordinator best = best(candidates, request.isConditional(), tried, random);
+    if (best == null || faults(best, tried) >= TRIED) {
+      return best(all, request.isConditional(), tried, random);
+    }
+    if (best.mayBeSlow() && request.isTimed()) {
+      // The other racks get no requests otherwise, so their speed would be unknown.
+      for (Coordinator other : candidates) {
+        if (faults(other, tried) == 0 && other.trySample()) {
+          return other;
+        }
+      }
+    }
+    return best;
+  }
+
+  /**
+   * Draws two of the nodes with the fewest faults, and returns the less busy one.
+   *
+   * @param fixed asks for the first of them, on which all Weir nodes agree
+   */
+  private @Nullable Coordinator best(
+      List<Coordinator> nodes, boolean fixed, List<Coordinator> tried, RandomGenerator random) {
+    List<Coordinator> equal = new ArrayList<>(nodes.size());
+    int fewest = Integer.MAX_VALUE;
+    for (Coordinator node : nodes) {
+      int faults = faults(node, tried) + (fixed ? 0 : drawbacks(node, random));
+      if (faults < fewest) {
+        fewest = faults;
+        equal.clear();
+      }
+      if (faults == fewest) {
+        equal.add(node);
+      }
+    }
+    if (fixed || equal.size() < 2) {
+      return equal.isEmpty() ? null : equal.getFirst();
+    }
+    Coordinator one = equal.remove(random.nextInt(equal.size()));
+    Coordinator other = equal.get(random.nextInt(equal.size()));
+    return other.load.get() < one.load.get() ? other : one;
+  }
+
+  private static int faults(Coordinator node, List<Coordinator> tried) {
+    return (node.isReachable() ? 0 : UNREACHABLE)
+        + (tried.contains(node) ? TRIED : 0)
+        + (node.isLeft() ? LEFT : 0);
+  }
+
+  private int drawbacks(Coordinator node, RandomGenerator random) {
+    return (node.isSpared(random) ? SPARED : 0)
+        + (node.node().rack().equals(database.rack().orElse(null)) ? 0 : OTHER_RACK);
+  }
+
+  /** Returns the shard of a ScyllaDB node that owns a partition. */
+  int shardOf(Partition partition, Coordinator node, Sharding sharding) {
+    for (Replica replica : tablets.replicas(partition)) {
+      if (replica.hostId().equals(node.node().hostId()) && replica.shard() < sharding.shards()) {
+        return replica.shard();
+      }
+    }
+    return sharding.shardOf(partition.token());
+  }
+}

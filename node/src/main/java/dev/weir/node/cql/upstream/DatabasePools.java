@@ -1,0 +1,253 @@
+package dev.weir.node.cql.upstream;
+
+import dev.weir.messages.Ticker;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.RequestKind;
+import dev.weir.node.cql.routing.Partition;
+import dev.weir.node.cql.routing.Partitions;
+import dev.weir.node.cql.statements.CqlRequest;
+import dev.weir.node.cql.statements.PreparedStatements;
+import dev.weir.node.foundation.eventloops.EventLoops;
+import dev.weir.node.foundation.eventloops.PeriodicTask;
+import dev.weir.node.foundation.requests.RetryBudget;
+import io.netty.channel.EventLoop;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
+
+/** All of an endpoint's connections to one database, in a pool for each login. Thread-safe. */
+public final class DatabasePools implements AutoCloseable {
+
+  /** The most connections of one login and keyspace to a Cassandra node. Event loops share them. */
+  static final int MAX_LANES = 8;
+
+  private static final Duration TICK = Duration.ofMillis(100);
+  private static final Duration SWEEP = Duration.ofSeconds(1);
+
+  /** At the limit, a connection that has been idle for this long makes room. */
+  private static final Duration UNUSED = Duration.ofMinutes(1);
+
+  /**
+   * The limits of the connections.
+   *
+   * @param answerBytes the limit for one answer, and for all large answers that are arriving
+   * @param dispensable true for a copy's target, whose requests should fail instead of waiting
+   */
+  public record Limits(
+      Duration requestTimeout, int answerBytes, int connections, boolean dispensable) {
+
+    /** Above the database's own timeout for TRUNCATE. */
+    private static final Duration ADMIN_TIMEOUT = Duration.ofMinutes(2);
+
+    long timeoutNanos(RequestKind kind) {
+      return Math.max(
+          requestTimeout.toNanos(), kind == RequestKind.ADMIN ? ADMIN_TIMEOUT.toNanos() : 0);
+    }
+  }
+
+  /** What the pools report. */
+  public record Counts(Runnable onRepeatedRead, Runnable onLostConnection) {}
+
+  /** The state of one event loop, which only that loop uses. */
+  record Local(EventLoop loop, int lane, Set<Call> calls, RandomGenerator random) {
+    private void tick() {
+      List.copyOf(calls).forEach(Call::tick);
+    }
+  }
+
+  private final Database database;
+  private final Limits limits;
+  private final PreparedStatements prepared;
+  private final Counts counts;
+  private final EventLoops loops;
+  private final Ticker ticker;
+  private final Semaphore arrivingBytes;
+  private final Coordinators coordinators;
+  private final DatabaseConnector connector;
+  private final Partitions partitions;
+  private final List<Local> locals = new ArrayList<>();
+  private final List<PeriodicTask> timers = new ArrayList<>();
+  private final AtomicLong privatePools = new AtomicLong();
+
+  /** Changes are guarded by this. No pool is called under that lock. */
+  private final Map<String, LoginPool> pools = new ConcurrentHashMap<>();
+
+  private final Set<PooledConnection> admitted = ConcurrentHashMap.newKeySet();
+
+  /** The database's latest AUTHENTICATE, by version. */
+  private final Map<Integer, Frame> challenges = new ConcurrentHashMap<>();
+
+  private volatile boolean closed;
+
+  public DatabasePools(
+      Database database,
+      Limits limits,
+      PreparedStatements prepared,
+      Counts counts,
+      EventLoops loops,
+      Ticker ticker) {
+    this.database = database;
+    this.limits = limits;
+    this.prepared = prepared;
+    this.counts = counts;
+    this.loops = loops;
+    this.ticker = ticker;
+    arrivingBytes = new Semaphore(limits.answerBytes());
+    coordinators = new Coordinators(database, ticker);
+    connector = new DatabaseConnector(database, loops.transport(), limits.requestTimeout(), ticker);
+    partitions = new Partitions(database.ring(), prepared);
+    var seeds = new SplittableRandom(ticker.nanos());
+    for (int index = 0; index < loops.count(); index++) {
+      var local =
+          new Local(loops.loop(index), index % MAX_LANES, new LinkedHashSet<>(), seeds.split());
+      locals.add(local);
+      timers.add(PeriodicTask.schedule(local.loop(), TICK, TICK, local::tick));
+    }
+    timers.add(PeriodicTask.schedule(loops.loop(0), TICK, TICK, coordinators::refresh));
+    timers.add(PeriodicTask.schedule(loops.loop(0), SWEEP, SWEEP, this::sweep));
+  }
+
+  /** Returns a login's pool, which stays open until each user has left. */
+  public synchronized LoginPool join(Login login) {
+    LoginPool pool = pools.computeIfAbsent(login.key(), key -> new LoginPool(this, key, login));
+    pool.users++;
+    return pool;
+  }
+
+  /** Returns a pool for one driver. */
+  LoginPool privatePool(Login login) {
+    return new LoginPool(this, "private " + privatePools.incrementAndGet(), login);
+  }
+
+  void leave(LoginPool pool) {
+    synchronized (this) {
+      if (--pool.users > 0) {
+        return;
+      }
+      pools.remove(pool.key);
+    }
+    pool.close();
+  }
+
+  /** Counts a connection against the limit. One that is {@code needed} displaces an idle one. */
+  boolean tryAdmit(PooledConnection connection, BooleanSupplier needed) {
+    if (isFull() && needed.getAsBoolean()) {
+      admitted.stream()
+          .filter(each -> each.idleNanos() > 0)
+          .max(Comparator.comparingLong(PooledConnection::idleNanos))
+          .ifPresent(PooledConnection::retire);
+    }
+    synchronized (this) {
+      return !closed && !isFull() && admitted.add(connection);
+    }
+  }
+
+  boolean isFull() {
+    return admitted.size() >= limits.connections();
+  }
+
+  void forget(PooledConnection connection) {
+    admitted.remove(connection);
+    if (connection.rejection().isPresent()) {
+      challenges.clear();
+    }
+  }
+
+  private void sweep() {
+    admitted.removeIf(PooledConnection::isRetired);
+    if (isFull()) {
+      admitted.stream()
+          .filter(each -> each.idleNanos() > UNUSED.toNanos())
+          .forEach(PooledConnection::retire);
+    }
+    pools.values().forEach(LoginPool::sweep);
+  }
+
+  /** Returns the SUPPORTED frame of an open connection. */
+  Optional<Frame> supported() {
+    return admitted.stream().flatMap(each -> each.supported().stream()).findAny();
+  }
+
+  Map<Integer, Frame> challenges() {
+    return challenges;
+  }
+
+  /** Finds a request's partition in this database. */
+  public Optional<Partition> partitionOf(CqlRequest request) {
+    return partitions.of(request);
+  }
+
+  /** The number of pooled connections. */
+  public int connections() {
+    return admitted.size();
+  }
+
+  /** The number of local database nodes that are down or left. */
+  public long nodesLeft() {
+    return coordinators.all().stream().filter(node -> !node.isHealthy()).count();
+  }
+
+  /** Call this on an event loop. */
+  Local local() {
+    return locals.get(loops.currentIndex());
+  }
+
+  Limits limits() {
+    return limits;
+  }
+
+  PreparedStatements prepared() {
+    return prepared;
+  }
+
+  Counts counts() {
+    return counts;
+  }
+
+  RetryBudget retries() {
+    return database.retries();
+  }
+
+  Semaphore arrivingBytes() {
+    return arrivingBytes;
+  }
+
+  Coordinators coordinators() {
+    return coordinators;
+  }
+
+  DatabaseConnector connector() {
+    return connector;
+  }
+
+  long nanos() {
+    return ticker.nanos();
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  /** Fails all requests, also later ones. */
+  @Override
+  public void close() {
+    synchronized (this) {
+      closed = true;
+    }
+    locals.forEach(local -> EventLoops.runOn(local.loop(), local::tick));
+    pools.values().forEach(LoginPool::close);
+    timers.forEach(PeriodicTask::close);
+    connector.close();
+  }
+}

@@ -1,0 +1,68 @@
+package dev.weir.node.cql.upstream;
+
+import com.datastax.oss.protocol.internal.request.AuthResponse;
+import com.datastax.oss.protocol.internal.request.Startup;
+import dev.weir.node.cql.protocol.BodyReader;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.MalformedFrameException;
+import dev.weir.node.cql.protocol.MessageCodec;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The frames that log a new database connection in. The credentials stay in memory for that.
+ *
+ * @param steps STARTUP, then any AUTH_RESPONSE
+ * @param complete false while the driver has yet to send a further step
+ */
+public record Login(int version, List<Frame> steps, boolean complete) {
+
+  /** These name no host. ScyllaDB's Go driver recognises its database by them. */
+  public static final List<String> PASSED_EXTENSIONS =
+      List.of("SCYLLA_LWT_ADD_METADATA_MARK", "SCYLLA_RATE_LIMIT_ERROR");
+
+  /** Returns a login of Weir's own, with a SASL token if it has one. */
+  public static Login of(int version, Optional<ByteBuffer> token) {
+    List<Frame> steps = new ArrayList<>(List.of(MessageCodec.encode(version, new Startup())));
+    // Encoding overwrites the token with zeros.
+    token
+        .map(some -> new AuthResponse(ByteBuffer.wrap(BodyReader.bytesOf(some))))
+        .ifPresent(response -> steps.add(MessageCodec.encode(version, response)));
+    return new Login(version, steps, true);
+  }
+
+  /** Only SASL PLAIN, with its two separators, surely means the same on a second connection. */
+  boolean isReplayable() {
+    return steps.size() == 1 || (steps.size() == 2 && isPlain(steps.getLast()));
+  }
+
+  private static boolean isPlain(Frame response) {
+    try {
+      return response.message().readLongString().chars().filter(each -> each == 0).count() == 2;
+    } catch (MalformedFrameException _) {
+      return false;
+    }
+  }
+
+  /** Equal for two logins with the same version, credentials and options that change answers. */
+  public String key() {
+    try {
+      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      steps.stream().skip(1).forEach(step -> digest.update(step.body()));
+      Map<String, String> options = steps.getFirst().message().readStringMap();
+      return HexFormat.of().formatHex(digest.digest())
+          + version
+          + Boolean.parseBoolean(options.get("NO_COMPACT"))
+          + "1".equals(options.get("THROW_ON_OVERLOAD"))
+          + PASSED_EXTENSIONS.stream().filter(options::containsKey).toList();
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has SHA-256", e);
+    }
+  }
+}

@@ -1,0 +1,244 @@
+package dev.weir.node.cql.upstream;
+
+import com.datastax.oss.protocol.internal.request.Prepare;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.MessageCodec;
+import dev.weir.node.cql.protocol.RequestKind;
+import dev.weir.node.cql.routing.Sharding;
+import dev.weir.node.cql.statements.PreparedStatements;
+import io.netty.channel.EventLoop;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connections of one login, by database node, keyspace and lane. It opens each when a request
+ * needs it. While it may open none, it makes do with those that it has. Thread-safe.
+ */
+public final class LoginPool {
+
+  /** After a rejected login, a pool with connections opens no further one for this long. */
+  private static final Duration AFTER_REJECTION = Duration.ofSeconds(5);
+
+  /** ScyllaDB's usual port picks the shard, so it can take several connections to reach one. */
+  private static final int TRIES_PER_SHARD = 3;
+
+  private static final Duration SURPLUS_TIME = Duration.ofMinutes(1);
+
+  /** USE and REGISTER run alone on a connection, so they get a {@code control} group. */
+  private record Group(Coordinator node, String keyspace, boolean control) {}
+
+  private record Preparing(Coordinator node, ByteBuffer id) {}
+
+  final DatabasePools pools;
+  final String key;
+
+  /** Guarded by {@link #pools}. */
+  int users;
+
+  private final Login login;
+
+  /** Changes are guarded by this, as are the next three fields. */
+  private final Map<Group, List<PooledConnection>> groups = new ConcurrentHashMap<>();
+
+  private OptionalLong rejectedNanos = OptionalLong.empty();
+  private boolean sealed;
+  private volatile boolean closed;
+
+  private final Map<Preparing, CompletableFuture<Frame>> preparing = new ConcurrentHashMap<>();
+  private volatile @Nullable Coordinator home;
+
+  LoginPool(DatabasePools pools, String key, Login login) {
+    this.pools = pools;
+    this.key = key;
+    this.login = login;
+  }
+
+  /** The node for schema changes and for reading them; null if the next request picks one. */
+  @Nullable Coordinator home() {
+    Coordinator node = home;
+    return node != null && node.isHealthy() && pools.coordinators().contains(node) ? node : null;
+  }
+
+  void offerHome(Coordinator node) {
+    if (home() == null) {
+      home = node;
+    }
+  }
+
+  /** Returns the best connection to a node in the request's keyspace; null if none may open. */
+  @Nullable PooledConnection connection(
+      Coordinator node, UpstreamRequest request, int lane, EventLoop loop) {
+    boolean control = request.kind().isExclusive();
+    var group = new Group(node, control ? "" : request.keyspace(), control);
+    for (PooledConnection each : groups.getOrDefault(group, List.of())) {
+      if ((control || each.lane() == lane) && each.isReady() && suits(each, group)) {
+        return each;
+      }
+    }
+    return open(group, lane, loop);
+  }
+
+  /** A connection that {@link #any} has lent to a keyspace cannot return to none. */
+  private static boolean suits(PooledConnection connection, Group group) {
+    return !connection.isRetired()
+        && (group.control() || !group.keyspace().isEmpty() || connection.keyspace().isEmpty());
+  }
+
+  /** Another lane serves while the right one connects. */
+  private synchronized @Nullable PooledConnection open(Group group, int lane, EventLoop loop) {
+    List<PooledConnection> usable = new ArrayList<>(groups.getOrDefault(group, List.of()));
+    usable.removeIf(each -> !suits(each, group));
+    int shards = group.node().sharding().map(Sharding::shards).orElse(DatabasePools.MAX_LANES);
+    if (usable.size() < (group.control() ? 1 : TRIES_PER_SHARD * shards)
+        && usable.stream().noneMatch(each -> each.lane() == lane)
+        && mayLogIn()) {
+      var opened = new PooledConnection(pools, login, group.node(), lane, loop);
+      if (!login.complete()
+          || pools.tryAdmit(opened, () -> !has(group.keyspace(), group.control()))) {
+        add(group, opened);
+        usable.add(opened);
+        group.node().handshakes.add(opened, login.complete());
+      }
+    }
+    return usable.stream().min(Comparator.comparing(each -> !each.isReady())).orElse(null);
+  }
+
+  private boolean has(String keyspace, boolean control) {
+    return groups.entrySet().stream()
+        .filter(entry ->
+            entry.getKey().keyspace().equals(keyspace) && entry.getKey().control() == control)
+        .flatMap(entry -> entry.getValue().stream())
+        .anyMatch(each -> !each.isRetired() && each.node.isHealthy());
+  }
+
+  private boolean mayLogIn() {
+    boolean resting =
+        rejectedNanos.isPresent()
+            && pools.nanos() - rejectedNanos.getAsLong() < AFTER_REJECTION.toNanos();
+    return !closed && !sealed && !(resting && connections().anyMatch(PooledConnection::isReady));
+  }
+
+  /** Returns any open connection to an accepted node, even if it has to change its keyspace. */
+  @Nullable PooledConnection any(UpstreamRequest request, Predicate<Coordinator> accepted) {
+    return connections()
+        .filter(each -> accepted.test(each.node))
+        .min(
+            Comparator.comparing((PooledConnection each) -> !each.isReady())
+                .thenComparing(each -> !each.node.isHealthy())
+                .thenComparing(each -> !each.keyspace().equals(request.keyspace()))
+                .thenComparing(each -> each.keyspace().isEmpty())
+                .thenComparingInt(each -> each.node.load.get()))
+        .orElse(null);
+  }
+
+  private Stream<PooledConnection> connections() {
+    return groups.values().stream().flatMap(List::stream).filter(each -> !each.isRetired());
+  }
+
+  boolean isEmpty() {
+    return connections().findAny().isEmpty();
+  }
+
+  private void add(Group group, PooledConnection connection) {
+    groups.computeIfAbsent(group, _ -> new CopyOnWriteArrayList<>()).add(connection);
+  }
+
+  synchronized void onRejected() {
+    rejectedNanos = OptionalLong.of(pools.nanos());
+  }
+
+  /**
+   * Takes over the connection on which the database has just accepted this login, if it lacks one.
+   */
+  synchronized boolean adopt(PooledConnection connection) {
+    rejectedNanos = OptionalLong.empty();
+    offerHome(connection.node);
+    var group = new Group(connection.node, "", false);
+    boolean wanted =
+        !closed
+            && groups.getOrDefault(group, List.of()).stream()
+                .noneMatch(each -> each.lane() == connection.lane() && suits(each, group))
+            && pools.tryAdmit(connection, this::isEmpty);
+    if (wanted) {
+      add(group, connection);
+    }
+    return wanted;
+  }
+
+  /** Makes this the pool of a login that cannot be replayed, with its one connection. */
+  synchronized void seal(PooledConnection only) {
+    sealed = true;
+    add(new Group(only.node, "", true), only);
+  }
+
+  synchronized boolean isSealed() {
+    return sealed;
+  }
+
+  /** Gives a connection up without closing it. */
+  synchronized void remove(PooledConnection connection) {
+    groups.values().forEach(group -> group.remove(connection));
+  }
+
+  /** Prepares a statement on one node. All requests that miss it meanwhile share the answer. */
+  CompletableFuture<Frame> prepare(
+      Coordinator node, ByteBuffer id, PreparedStatements.Entry entry) {
+    var wanted = new Preparing(node, id);
+    var answer = new CompletableFuture<Frame>();
+    CompletableFuture<Frame> running = preparing.putIfAbsent(wanted, answer);
+    if (running != null) {
+      return running;
+    }
+    Frame prepare = MessageCodec.encode(login.version(), new Prepare(entry.text()));
+    new Call(this, UpstreamRequest.atHome(prepare, RequestKind.READ, entry.keyspace()))
+        .startAt(
+            node,
+            frame -> {
+              preparing.remove(wanted);
+              answer.complete(frame);
+            });
+    return answer;
+  }
+
+  /** Forgets closed connections, and retires unused ones whose lane has another. */
+  synchronized void sweep() {
+    groups.forEach((group, connections) -> {
+      connections.removeIf(PooledConnection::isRetired);
+      Set<Integer> lanes = new HashSet<>();
+      for (PooledConnection each : connections) {
+        if (suits(each, group)
+            && !lanes.add(each.lane())
+            && each.idleNanos() > SURPLUS_TIME.toNanos()) {
+          each.retire();
+        }
+      }
+    });
+    groups.values().removeIf(List::isEmpty);
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  void close() {
+    List<PooledConnection> open;
+    synchronized (this) {
+      closed = true;
+      open = connections().toList();
+    }
+    open.forEach(connection -> connection.close("its pool is closed"));
+  }
+}

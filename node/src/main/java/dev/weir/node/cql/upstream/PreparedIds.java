@@ -1,0 +1,57 @@
+package dev.weir.node.cql.upstream;
+
+import com.datastax.oss.protocol.internal.response.error.Unprepared;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.weir.node.cql.protocol.BodyReader;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.MessageCodec;
+import dev.weir.node.cql.protocol.RequestStatements;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+
+/**
+ * The ids that one database node gives statements, where they differ from the drivers' ids. They
+ * differ between versions of Cassandra, and on a copy's target. Thread-safe.
+ */
+final class PreparedIds {
+
+  private static final int MAX_IDS = 4_096;
+
+  private final Cache<ByteBuffer, ByteBuffer> differing =
+      Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_IDS).build();
+
+  void record(ByteBuffer driversId, ByteBuffer own) {
+    if (driversId.equals(own)) {
+      differing.invalidate(driversId);
+    } else {
+      differing.put(driversId, own);
+    }
+  }
+
+  /** Returns the request with this node's ids. */
+  UpstreamRequest translate(UpstreamRequest request) {
+    if (differing.estimatedSize() == 0 || !request.frame().hasStatements()) {
+      return request;
+    }
+    var statements = new RequestStatements(request.frame());
+    byte[] body = statements.withIds(this::own, statements.consistency()).body();
+    return request.withFrame(request.frame().withBody(body));
+  }
+
+  /** Returns the driver's id of the statement that an UNPREPARED error names. */
+  ByteBuffer missing(Frame request, Frame unprepared) {
+    ByteBuffer named = ByteBuffer.wrap(MessageCodec.decode(unprepared, Unprepared.class).id);
+    return new RequestStatements(request)
+        .parts().stream()
+            .flatMap(part -> part.id().stream())
+            .filter(id -> own(id).equals(named))
+            .findFirst()
+            .map(id -> ByteBuffer.wrap(BodyReader.bytesOf(id)))
+            .orElse(named);
+  }
+
+  private ByteBuffer own(ByteBuffer driversId) {
+    return Objects.requireNonNullElse(differing.getIfPresent(driversId), driversId);
+  }
+}
