@@ -110,6 +110,7 @@
     <version.lincheck>3.7</version.lincheck>
     <version.logback>1.6.6</version.logback>
     <version.logstash-encoder>9.0</version.logstash-encoder>
+    <version.lz4>1.14.1</version.lz4>
     <version.micrometer>1.17.2</version.micrometer>
     <version.netty>4.2.18.Final</version.netty>
     <version.nullaway>0.14.3</version.nullaway>
@@ -123,11 +124,22 @@
     <version.smallrye-common>2.17.1</version.smallrye-common>
     <version.slf4j>2.0.20</version.slf4j>
     <version.smallrye-config>3.17.2</version.smallrye-config>
+    <version.snappy>1.1.10.4</version.snappy>
     <version.uplot>1.6.30</version.uplot>
   </properties>
 
   <dependencyManagement>
     <dependencies>
+      <dependency>
+        <groupId>at.yawk.lz4</groupId>
+        <artifactId>lz4-java</artifactId>
+        <version>${version.lz4}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.xerial.snappy</groupId>
+        <artifactId>snappy-java</artifactId>
+        <version>${version.snappy}</version>
+      </dependency>
       <dependency>
         <groupId>com.github.ben-manes.caffeine</groupId>
         <artifactId>caffeine</artifactId>

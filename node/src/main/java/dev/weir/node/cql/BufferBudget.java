@@ -15,7 +15,11 @@ final class BufferBudget {
   /** A connection lags while its unread answers exceed this part of the limit. */
   private static final int LAG_PARTS = 64;
 
+  /** A connection can always hold this much of a segment. */
+  private static final int SMALL_SEGMENT_BYTES = 4 * 1024;
+
   private final long limit;
+  private final AtomicLong segmentBytes = new AtomicLong();
   private final AtomicLong requestBytes = new AtomicLong();
   private final LongAdder answerBytes = new LongAdder();
   private final LongAdder writerBytes = new LongAdder();
@@ -43,6 +47,24 @@ final class BufferBudget {
 
   void release(long bodyBytes) {
     requestBytes.addAndGet(-bodyBytes - REQUEST_OVERHEAD);
+  }
+
+  /** Returns a part of a request's reservation. */
+  void shrink(long bytes) {
+    if (bytes > 0) {
+      requestBytes.addAndGet(-bytes);
+    }
+  }
+
+  /**
+   * Counts the undecoded segments of a connection, and returns whether they fit. They have a limit
+   * of their own, so waiting requests close no connection.
+   *
+   * @param admitted false before the login, which leaves half of the limit to the others
+   */
+  boolean holdSegments(int before, int now, boolean admitted) {
+    long total = segmentBytes.addAndGet(now - before);
+    return now <= Math.max(before, SMALL_SEGMENT_BYTES) || total <= (admitted ? limit : limit / 2);
   }
 
   /** Counts one holder of an answer more (+1) or less (-1). */
@@ -89,6 +111,6 @@ final class BufferBudget {
   }
 
   long usedBytes() {
-    return requestBytes.get() + answerBytes.sum() + writerBytes.sum();
+    return segmentBytes.get() + requestBytes.get() + answerBytes.sum() + writerBytes.sum();
   }
 }

@@ -7,14 +7,17 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.cql.CqlMetrics.Refusal;
 import dev.weir.node.cql.discovery.DriverKind;
+import dev.weir.node.cql.protocol.DecodedRequest;
+import dev.weir.node.cql.protocol.DriverCodec;
 import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
-import dev.weir.node.cql.protocol.FrameDecoder;
 import dev.weir.node.cql.protocol.FrameWriter;
+import dev.weir.node.cql.protocol.MalformedFrameException;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.upstream.Upstream;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -35,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * loop.
  */
 final class DriverConnection extends ChannelInboundHandlerAdapter
-    implements FrameDecoder.Listener, Upstream.Owner {
+    implements DriverCodec.Listener, Upstream.Owner {
   private static final Logger log = LoggerFactory.getLogger(DriverConnection.class);
   private static final Logger audit = LoggerFactory.getLogger("dev.weir.audit");
   private static final Duration TICK = Duration.ofMillis(500);
@@ -64,7 +67,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   private final EndpointContext context;
   private final Channel channel;
   private final Consumer<DriverConnection> ended;
-  private final FrameDecoder decoder = new FrameDecoder(this);
+  private final DriverCodec codec;
   private final FrameWriter writer;
   private final DriverSession session;
   private final DriverEvents events;
@@ -73,11 +76,10 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   private final RequestQueue requests;
   private final PeriodicTask timer;
 
-  /** Set by the first frame. */
-  private int version;
-
   private boolean admitted;
   private long requestBytes;
+  private int segmentBytes;
+  private boolean decodeScheduled;
   private long backlogBytes;
   private long writerBytes;
   private long sentBytes;
@@ -108,8 +110,9 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     this.channel = channel;
     this.ended = ended;
     writer = new FrameWriter(channel, context.buffers()::holdAnswer, this::onBacklog);
+    codec = new DriverCodec(writer, this);
     session = new DriverSession(((InetSocketAddress) channel.remoteAddress()).getHostString());
-    events = new DriverEvents(session, writer, channel.eventLoop());
+    events = new DriverEvents(session, codec, channel.eventLoop());
     upstream = new Upstream(context.pools(), channel.eventLoop(), this);
     router = new StatementRouter(context, session, upstream, channel.eventLoop());
     requests = new RequestQueue(context, writer, this::route, this::respond);
@@ -122,34 +125,65 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void channelRead(ChannelHandlerContext handler, Object bytes) {
-    decoder.decode((ByteBuf) bytes);
+    decode((ByteBuf) bytes);
+  }
+
+  private void decode(ByteBuf bytes) {
+    try {
+      codec.decode(bytes);
+      if (!countSegments()) {
+        closeUndecodable(Refusal.MEMORY, "incomplete segments fill cql.buffer");
+      }
+    } catch (MalformedFrameException e) {
+      closeUndecodable(Refusal.MALFORMED, String.valueOf(e.getMessage()));
+    }
     updateReading();
   }
 
+  /** Returns false if the codec holds more than fits. */
+  private boolean countSegments() {
+    int before = segmentBytes;
+    segmentBytes = codec.heldBytes();
+    return before == segmentBytes || context.buffers().holdSegments(before, segmentBytes, admitted);
+  }
+
+  /** The streams of a dropped segment are unknown, so no error can reach its requests. */
+  private void closeUndecodable(Refusal refusal, String reason) {
+    log.info("closing the CQL connection of {}: {}", channel.remoteAddress(), reason);
+    context.metrics().refused(refusal);
+    stopDecoding();
+    closeWhenIdle();
+  }
+
+  private void stopDecoding() {
+    codec.stopDecoding();
+    countSegments();
+    releaseArriving();
+  }
+
+  private void releaseArriving() {
+    if (arrivingBytes >= 0) {
+      context.buffers().release(arrivingBytes);
+      arrivingBytes = -1;
+    }
+  }
+
   @Override
-  public boolean onHeader(Frame header, long length) {
+  public void onOtherVersion() {
     context.metrics().requests.increment();
-    int wanted = header.versionByte();
-    if (wanted < Frame.LOWEST_VERSION || wanted > Frame.GREATEST_VERSION) {
-      if (!closing) {
-        writer.write(header.stream(), ErrorFrames.unsupportedVersion(wanted));
-      }
-      closeWhenIdle();
-      return false;
-    }
-    version = version == 0 ? wanted : version;
+    closeWhenIdle();
+  }
+
+  @Override
+  public void onBadRequest(Frame header, Frame error) {
+    releaseArriving();
+    refuse(header, Refusal.MALFORMED, CqlFailures.MALFORMED, error);
+  }
+
+  @Override
+  public boolean reserve(Frame header, long length) {
+    releaseArriving();
     int limit = admitted ? context.config().requestBytes() : MAX_HANDSHAKE_BYTES;
-    int knownFlags = Frame.TRACING | (version > Frame.LOWEST_VERSION ? Frame.CUSTOM_PAYLOAD : 0);
-    if (wanted != version || header.stream() < 0 || (header.flags() & ~knownFlags) != 0) {
-      return refuse(
-          header,
-          Refusal.MALFORMED,
-          CqlFailures.MALFORMED,
-          ErrorFrames.malformed(
-              header,
-              "a frame has version %d, stream %d and flags 0x%02x: use one version, no negative stream, no compression and no beta flag"
-                  .formatted(wanted, header.stream(), header.flags())));
-    }
     if (length > limit) {
       return refuse(
           header,
@@ -177,21 +211,26 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   private boolean refuse(Frame header, Refusal reason, WeirException failure, Frame error) {
     if (admitted && channel.isOpen()) {
       long now = context.ticker().nanos();
-      new DriverRequest(header, session.identity(), now).end(failure, now, context.observers());
+      new DriverRequest(DecodedRequest.of(header), session.identity(), now)
+          .end(failure, now, context.observers());
     }
     context.metrics().refused(reason);
-    writer.write(header.stream(), error);
+    context.metrics().requests.increment();
+    codec.send(header.stream(), error);
     return false;
   }
 
   @Override
-  public void onFrame(Frame request) {
+  public void onRequest(DecodedRequest decoded) {
+    Frame request = decoded.frame();
+    context.metrics().requests.increment();
+    context.buffers().shrink(arrivingBytes - request.body().length);
     arrivingBytes = -1;
     requestBytes += request.body().length;
     if (admitted && !closing) {
       stalledTicks = 0;
     }
-    var arrived = new DriverRequest(request, session.identity(), context.ticker().nanos());
+    var arrived = new DriverRequest(decoded, session.identity(), context.ticker().nanos());
     if (admitted && request.hasStatements()) {
       arrived.startSpan(context.observers());
     }
@@ -237,9 +276,10 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     if (ErrorFrames.isOutcomeUnknown(answer) && !session.driver().takesServerErrorAsLoss()) {
       onLostWrite(answer.errorText());
     } else {
-      writer.write(
-          request.stream(),
-          denial.isPresent() ? ErrorFrames.unauthenticated(request, denial.get()) : answer);
+      codec.answer(
+          answered.decoded(),
+          denial.isPresent() ? ErrorFrames.unauthenticated(request, denial.get()) : answer,
+          answered.hasAlterableColumns());
     }
     updateReading();
     endIfIdle();
@@ -286,8 +326,23 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
         && requestBytes < context.config().bufferBytes() / BUFFER_PARTS;
   }
 
+  private boolean takesRequests() {
+    return hasRoom() && backlogBytes == 0;
+  }
+
+  private void resumeDecoding() {
+    decodeScheduled = false;
+    if (takesRequests()) {
+      decode(Unpooled.EMPTY_BUFFER);
+    }
+  }
+
   private void updateReading() {
-    boolean read = hasRoom() && backlogBytes == 0;
+    if (codec.isPaused() && takesRequests() && !decodeScheduled) {
+      decodeScheduled = true;
+      channel.eventLoop().execute(this::resumeDecoding);
+    }
+    boolean read = takesRequests() && !codec.isPaused();
     if (read != channel.config().isAutoRead()) {
       channel.config().setAutoRead(read);
     }
@@ -334,7 +389,8 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     boolean waitsForDriver =
         closing
             ? requests.size() == 0
-            : !admitted || (arrivingBytes >= 0 && channel.config().isAutoRead());
+            : !admitted
+                || ((arrivingBytes >= 0 || segmentBytes > 0) && channel.config().isAutoRead());
     if (waitsForDriver
         && TICK.multipliedBy(stalledTicks++).compareTo(context.config().requestTimeout()) > 0) {
       closeSlow("its handshake or a frame took longer than cql.request-timeout");
@@ -349,7 +405,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   /** Sends an event about a Weir node, if the driver has registered for its type. */
   void announce(Message event) {
     if (admitted) {
-      events.aboutWeirNode(MessageCodec.encode(version, event));
+      events.aboutWeirNode(MessageCodec.encode(codec.innerVersion(), event));
     }
   }
 
@@ -394,9 +450,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void channelUnregistered(ChannelHandlerContext handler) {
-    if (arrivingBytes >= 0) {
-      context.buffers().release(arrivingBytes);
-    }
+    stopDecoding();
     writer.flushSoon();
     upstream.abandon();
     closeWhenIdle();

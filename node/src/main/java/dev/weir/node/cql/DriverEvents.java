@@ -2,14 +2,14 @@ package dev.weir.node.cql;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.EventType;
 import dev.weir.node.cql.discovery.DriverKind;
+import dev.weir.node.cql.protocol.DriverCodec;
 import dev.weir.node.cql.protocol.Frame;
-import dev.weir.node.cql.protocol.FrameWriter;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /** Sends a driver the events that it has registered for. Runs on its connection's event loop. */
-record DriverEvents(DriverSession session, FrameWriter writer, EventLoop loop) {
+record DriverEvents(DriverSession session, DriverCodec codec, EventLoop loop) {
   /** The Python driver's running writes get this long to end before it hears of a removal. */
   private static final Duration PYTHON_DELAY = Duration.ofSeconds(1);
 
@@ -30,7 +30,7 @@ record DriverEvents(DriverSession session, FrameWriter writer, EventLoop loop) {
 
   private void send(Frame event) {
     if (session.wants(event.message().readString())) {
-      writer.write(Frame.EVENT_STREAM, event);
+      codec.send(Frame.EVENT_STREAM, event);
     }
   }
 }

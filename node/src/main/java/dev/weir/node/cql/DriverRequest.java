@@ -3,9 +3,11 @@ package dev.weir.node.cql;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.cql.protocol.DecodedRequest;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.statements.CqlRequest;
+import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.cql.statements.Statement;
 import dev.weir.node.foundation.requests.AnsweredRequest;
 import dev.weir.node.foundation.requests.CallerIdentity;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A driver's request from arrival to answer, as the node's observers see it. Event loop only. */
 final class DriverRequest extends RequestProgress implements AnsweredRequest {
-  private final Frame frame;
+  private final DecodedRequest decoded;
   private final CallerIdentity caller;
 
   /** Null until the request's turn, which comes at {@link #startedNanos}. */
@@ -37,15 +39,26 @@ final class DriverRequest extends RequestProgress implements AnsweredRequest {
   private boolean redirected;
   private @Nullable WeirException failure;
 
-  DriverRequest(Frame frame, CallerIdentity caller, long nowNanos) {
+  DriverRequest(DecodedRequest decoded, CallerIdentity caller, long nowNanos) {
     super(nowNanos);
-    this.frame = frame;
+    this.decoded = decoded;
     this.caller = caller;
-    this.fromApplication = frame.hasStatements() || frame.opcode() == Opcode.PREPARE;
+    this.fromApplication = frame().hasStatements() || frame().opcode() == Opcode.PREPARE;
   }
 
   Frame frame() {
-    return frame;
+    return decoded.frame();
+  }
+
+  DecodedRequest decoded() {
+    return decoded;
+  }
+
+  /** Whether the next answer to the same prepared statement may have other columns. */
+  boolean hasAlterableColumns() {
+    return inspected == null
+        || inspected.kind() != RequestKind.READ
+        || inspected.prepared().filter(PreparedStatements.Entry::alterable).isPresent();
   }
 
   RequestKind kind() {
@@ -54,7 +67,7 @@ final class DriverRequest extends RequestProgress implements AnsweredRequest {
 
   /** Starts the span of a sampled request. */
   void startSpan(RequestObservers observers) {
-    frame.trace().ifPresent(parent -> traceAs(observers.startSpan(parent)));
+    frame().trace().ifPresent(parent -> traceAs(observers.startSpan(parent)));
   }
 
   /** Records that the request's turn has come. */

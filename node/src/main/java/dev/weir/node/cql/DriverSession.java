@@ -6,6 +6,7 @@ import com.datastax.oss.protocol.internal.request.Startup;
 import com.datastax.oss.protocol.internal.response.Supported;
 import com.datastax.oss.protocol.internal.response.result.SetKeyspace;
 import dev.weir.node.cql.discovery.DriverKind;
+import dev.weir.node.cql.protocol.DriverCodec;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MalformedFrameException;
 import dev.weir.node.cql.protocol.MessageCodec;
@@ -43,7 +44,7 @@ final class DriverSession {
     this.identity = new CallerIdentity("", "", host);
   }
 
-  /** Removes from the database's SUPPORTED frame what the endpoint does not offer. */
+  /** Turns the database's SUPPORTED frame into the endpoint's. */
   static Frame supported(int version, Frame answer) {
     if (answer.opcode() != Opcode.SUPPORTED) {
       return answer;
@@ -51,9 +52,8 @@ final class DriverSession {
     Map<String, List<String>> options =
         new TreeMap<>(MessageCodec.decode(answer, Supported.class).options);
     options.keySet().removeIf(DriverSession::isHidden);
-    // The Python driver needs the key even if the list is empty.
-    options.put(COMPRESSION, List.of());
-    options.replace("PROTOCOL_VERSIONS", List.of("3/v3", "4/v4"));
+    options.put(COMPRESSION, DriverCodec.COMPRESSIONS);
+    options.replace("PROTOCOL_VERSIONS", DriverCodec.VERSIONS);
     return MessageCodec.encode(version, new Supported(options));
   }
 
@@ -122,11 +122,7 @@ final class DriverSession {
 
   private Frame startup(Frame request) {
     Map<String, String> options = request.message().readStringMap();
-    options.remove(COMPRESSION, "");
-    if (options.keySet().stream().anyMatch(COMPRESSION::equalsIgnoreCase)) {
-      throw new MalformedFrameException(
-          "the CQL endpoint offers no compression: turn it off in the driver");
-    }
+    options.keySet().removeIf(COMPRESSION::equalsIgnoreCase);
     options.keySet().removeIf(DriverSession::isHidden);
     driver = DriverKind.of(options.getOrDefault("DRIVER_NAME", ""));
     String name = options.getOrDefault("APPLICATION_NAME", "");

@@ -119,7 +119,8 @@ final class StatementRouter {
       return switch (frame.opcode()) {
         case Opcode.QUERY -> {
           String text = frame.message().readLongString();
-          yield statement(request, frame, Statement.of(text, keyspace()), Optional.empty());
+          yield statement(
+              request, frame, Statement.of(text, keyspaceOf(request)), Optional.empty());
         }
         case Opcode.EXECUTE -> {
           ByteBuffer id = StatementFrame.preparedId(frame);
@@ -160,19 +161,20 @@ final class StatementRouter {
     var parameters = Optional.of(new StatementFrame(frame));
     servesApplication |= !Statement.isSystemTable(statement.table());
     return new Route(
-        new CqlRequest(frame, statement, keyspace(), parameters, prepared, request), steps);
+        new CqlRequest(frame, statement, keyspaceOf(request), parameters, prepared, request),
+        steps);
   }
 
   private Route other(DriverRequest request, Frame frame, RequestKind kind) {
-    return new Route(CqlRequest.other(frame, kind, keyspace(), request), steps);
+    return new Route(CqlRequest.other(frame, kind, keyspaceOf(request), request), steps);
   }
 
   private static Route unprepared(DriverRequest request, ByteBuffer id) {
     return Route.answering(request, ErrorFrames.unprepared(request.frame(), id));
   }
 
-  private String keyspace() {
-    return session.keyspace();
+  private String keyspaceOf(DriverRequest request) {
+    return request.decoded().keyspace().orElse(session.keyspace());
   }
 
   private void answerHeartbeat(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {

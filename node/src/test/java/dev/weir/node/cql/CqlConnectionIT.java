@@ -44,7 +44,7 @@ class CqlConnectionIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"050000070500000000, 5", "421000070500000000, 66", "0200070500000000, 2"})
+  @CsvSource({"060000070500000000, 6", "421000070500000000, 66", "0200070500000000, 2"})
   void otherVersion_isRefusedInTheWordsThatDriversParse(String options, int version)
       throws IOException {
     try (var weir = new TestEndpoint(Map.of())) {
@@ -58,7 +58,7 @@ class CqlConnectionIT {
           .endsWith(
               "Invalid or unsupported protocol version ("
                   + version
-                  + "); the lowest supported version is 3 and the greatest is 4");
+                  + "); the lowest supported version is 3 and the greatest is 5");
       driver.awaitClosed();
       assertThat(weir.retries.firstTries()).isZero();
     }
@@ -69,7 +69,7 @@ class CqlConnectionIT {
     try (var weir = new TestEndpoint(Map.of("cql.request-size", "1"))) {
       RawDriver driver = weir.open();
       assertThat(text(driver.call(READ))).contains("handshake");
-      assertThat(text(driver.call(new Startup("lz4")))).contains("offers no compression");
+      assertThat(text(driver.call(new Startup("zstd")))).contains("use lz4, snappy or none");
       driver.call(new Startup());
       driver.send(-5, READ);
       assertThat(text(driver.receive())).contains("stream -5");

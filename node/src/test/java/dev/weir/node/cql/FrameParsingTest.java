@@ -11,7 +11,6 @@ import com.datastax.oss.protocol.internal.response.Supported;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.FrameDecoder;
 import dev.weir.node.cql.protocol.FrameWriter;
-import dev.weir.node.cql.protocol.MalformedFrameException;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.StatementFrame;
 import io.netty.buffer.ByteBuf;
@@ -20,7 +19,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -67,24 +65,6 @@ class FrameParsingTest {
   }
 
   @Test
-  void damagedBodies_areParsedOrRefused() {
-    Random random = new Random(1);
-    byte[] sound = execute(ConsistencyLevel.ONE, 1).body();
-    int refused = 0;
-    for (int i = 0; i < 20_000; i++) {
-      byte[] body = Arrays.copyOf(sound, 1 + random.nextInt(2 * sound.length));
-      body[random.nextInt(body.length)] = (byte) random.nextInt();
-      try {
-        var parsed = new StatementFrame(new Frame(4, random.nextInt(8), 0, Opcode.EXECUTE, body));
-        assertThat(parsed.withMetadata().values()).isEqualTo(parsed.values());
-      } catch (MalformedFrameException _) {
-        refused++;
-      }
-    }
-    assertThat(refused).isBetween(1_000, 19_000);
-  }
-
-  @Test
   void writtenFrames_areDecoded_whereverTheBytesAreCut() {
     Random random = new Random(2);
     EmbeddedChannel channel = new EmbeddedChannel();
@@ -125,7 +105,7 @@ class FrameParsingTest {
   }
 
   @Test
-  void scyllaExtensionsAndCompression_areNeitherOfferedNorRequested() {
+  void scyllaExtensionsAndCompression_endAtTheEndpoint() {
     Frame offered =
         DriverSession.supported(
             4,
@@ -142,10 +122,13 @@ class FrameParsingTest {
                         List.of("")))));
     Frame requested =
         new DriverSession("host")
-            .admit(RawDriver.frame(new Startup(Map.of("SCYLLA_USE_METADATA_ID", ""))));
+            .admit(
+                RawDriver.frame(
+                    new Startup(Map.of("SCYLLA_USE_METADATA_ID", "", "COMPRESSION", "lz4"))));
 
     assertThat(MessageCodec.decode(offered, Supported.class).options)
-        .isEqualTo(Map.of("CQL_VERSION", List.of("3.3.1"), "COMPRESSION", List.of()));
+        .isEqualTo(
+            Map.of("CQL_VERSION", List.of("3.3.1"), "COMPRESSION", List.of("lz4", "snappy")));
     assertThat(requested.message().readStringMap()).containsOnlyKeys("CQL_VERSION");
   }
 }

@@ -43,6 +43,17 @@ public final class BodyReader {
     return (readShort() << Short.SIZE) | readShort();
   }
 
+  /** Returns another reader of the same body. */
+  BodyReader at(int offset) {
+    BodyReader other = new BodyReader(body);
+    other.skip(offset);
+    return other;
+  }
+
+  void skip(int length) {
+    advance(length);
+  }
+
   /** Returns a view of the next bytes. */
   ByteBuffer read(int length) {
     return ByteBuffer.wrap(body, advance(length), length);

@@ -2,6 +2,7 @@ package dev.weir.node.cql.protocol;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
+import com.datastax.oss.protocol.internal.ProtocolConstants.Version;
 import com.datastax.oss.protocol.internal.ProtocolConstants.WriteType;
 import com.datastax.oss.protocol.internal.response.error.ReadTimeout;
 import com.datastax.oss.protocol.internal.response.error.Unprepared;
@@ -18,13 +19,22 @@ public final class ErrorFrames {
 
   private ErrorFrames() {}
 
-  /** Drivers parse this text to pick their next version. */
   public static Frame unsupportedVersion(int version) {
+    return otherVersion("(%d)".formatted(version), Frame.GREATEST_VERSION);
+  }
+
+  /** A driver that negotiates goes on with version 4, as it does in front of ScyllaDB. */
+  static Frame snappyNeedsVersion4() {
+    return otherVersion("(5) with snappy", Version.V4);
+  }
+
+  /** Drivers parse this text to pick their next version. All of them read a header of version 4. */
+  private static Frame otherVersion(String refused, int greatest) {
     return error(
-        Frame.GREATEST_VERSION,
+        Version.V4,
         ErrorCode.PROTOCOL_ERROR,
-        "Invalid or unsupported protocol version (%d); the lowest supported version is %d and the greatest is %d"
-            .formatted(version, Frame.LOWEST_VERSION, Frame.GREATEST_VERSION));
+        "Invalid or unsupported protocol version %s; the lowest supported version is %d and the greatest is %d"
+            .formatted(refused, Frame.LOWEST_VERSION, greatest));
   }
 
   public static Frame malformed(Frame request, String reason) {

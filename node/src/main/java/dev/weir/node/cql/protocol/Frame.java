@@ -16,7 +16,10 @@ import java.util.Optional;
 public record Frame(int versionByte, int flags, int stream, int opcode, byte[] body) {
   public static final int HEADER_BYTES = 9;
   public static final int LOWEST_VERSION = 3;
-  public static final int GREATEST_VERSION = 4;
+
+  /** The greatest version of a driver. {@link DriverCodec} turns it into version 4. */
+  public static final int GREATEST_VERSION = 5;
+
   public static final int EVENT_STREAM = -1;
 
   /** The result kind of a frame that is no result, and the error code of one that is no error. */

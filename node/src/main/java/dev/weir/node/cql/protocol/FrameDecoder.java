@@ -50,6 +50,10 @@ public final class FrameDecoder {
     }
   }
 
+  boolean isBetweenFrames() {
+    return missingBytes == 0 && header.position() == 0;
+  }
+
   private void readHeader(ByteBuf bytes) {
     while (header.hasRemaining() && bytes.isReadable()) {
       header.put(bytes.readByte());

@@ -16,25 +16,30 @@ import org.jspecify.annotations.Nullable;
  * the socket is full, so an answer that goes to many waiters is in memory once.
  */
 public final class FrameWriter {
-  private static final int CHUNK_BYTES = 64 * 1024;
+  /** With a segment's header and trailer, a chunk fits into a buffer of 64 KiB. */
+  private static final int CHUNK_BYTES = 63 * 1024;
 
   /** After these, the event loop serves its other connections. */
   private static final int CHUNKS_PER_TURN = 16;
 
   /** The memory of one queue entry and its frame, without the body. */
-  private static final int ENTRY_BYTES = 64;
+  private static final int ENTRY_BYTES = 96;
 
-  private record Entry(int stream, Frame frame) {}
+  private record Entry(int stream, OutgoingFrame frame, Framing framing) {
+    byte[] body() {
+      return frame.frame().body();
+    }
+  }
 
   private final Channel channel;
   private final ObjIntConsumer<byte[]> holdListener;
   private final LongConsumer backlogListener;
   private final Deque<Entry> queue = new ArrayDeque<>();
 
-  /** How much of the first entry's body has been sent; -1 before its header. */
-  private int offset = -1;
+  /** How much of the first entry has been sent. */
+  private int offset;
 
-  private long unsentBytes;
+  private long entryBytes;
   private long backlogBytes;
   private long sentBytes;
 
@@ -59,9 +64,13 @@ public final class FrameWriter {
 
   /** Sends a frame under the given stream id. */
   public void write(int stream, Frame frame) {
-    account(frame, queue.peekLast(), 1);
-    unsentBytes += Frame.HEADER_BYTES + frame.body().length;
-    queue.add(new Entry(stream, frame));
+    write(stream, OutgoingFrame.of(frame.versionByte(), frame), Framing.BARE);
+  }
+
+  void write(int stream, OutgoingFrame frame, Framing framing) {
+    Entry entry = new Entry(stream, frame, framing);
+    account(entry, queue.peekLast(), 1);
+    queue.add(entry);
     flushSoon();
   }
 
@@ -72,7 +81,7 @@ public final class FrameWriter {
 
   /** The memory beside the bodies: the queue's entries, and the chunk that Netty holds. */
   public long overheadBytes() {
-    return (long) queue.size() * ENTRY_BYTES + pendingBytes;
+    return entryBytes + pendingBytes;
   }
 
   /** The bytes that the socket has taken so far. */
@@ -96,7 +105,7 @@ public final class FrameWriter {
   private void flush() {
     flushScheduled = false;
     while (!channel.isOpen() && !queue.isEmpty()) {
-      account(queue.remove().frame(), queue.peek(), -1);
+      account(queue.remove(), queue.peek(), -1);
     }
     for (int left = CHUNKS_PER_TURN; left > 0 && mayWrite(); left--) {
       writeChunk();
@@ -136,36 +145,47 @@ public final class FrameWriter {
     pendingBytes = 0;
   }
 
+  /** Returns whole frames, or a part of one long frame, because a segment cannot hold both. */
   private ByteBuf nextChunk() {
-    ByteBuf chunk =
-        channel.alloc().ioBuffer((int) Math.min(unsentBytes + Frame.HEADER_BYTES, CHUNK_BYTES));
-    while (!queue.isEmpty() && chunk.isWritable(Frame.HEADER_BYTES)) {
+    Entry first = queue.element();
+    Framing framing = first.framing();
+    boolean whole = first.frame().length() <= CHUNK_BYTES;
+    int left =
+        whole ? wholeFramesBytes(framing) : Math.min(first.frame().length() - offset, CHUNK_BYTES);
+    ByteBuf chunk = framing.begin(channel.alloc(), left, whole);
+    while (left > 0) {
       Entry entry = queue.element();
-      Frame frame = entry.frame();
-      if (offset < 0) {
-        chunk.writeByte(frame.versionByte()).writeByte(frame.flags()).writeShort(entry.stream());
-        chunk.writeByte(frame.opcode()).writeInt(frame.body().length);
+      int length = Math.min(entry.frame().length() - offset, left);
+      entry.frame().writeTo(chunk, entry.stream(), offset, offset + length);
+      left -= length;
+      offset += length;
+      if (offset == entry.frame().length()) {
+        account(queue.remove(), queue.peek(), -1);
         offset = 0;
       }
-      int length = Math.min(frame.body().length - offset, chunk.writableBytes());
-      chunk.writeBytes(frame.body(), offset, length);
-      offset += length;
-      if (offset == frame.body().length) {
-        queue.remove();
-        account(frame, queue.peek(), -1);
-        offset = -1;
-      }
     }
-    unsentBytes -= chunk.readableBytes();
-    return chunk;
+    return framing.finish(chunk);
+  }
+
+  private int wholeFramesBytes(Framing framing) {
+    int bytes = 0;
+    for (Entry entry : queue) {
+      if (entry.framing() != framing || entry.frame().length() > CHUNK_BYTES - bytes) {
+        break;
+      }
+      bytes += entry.frame().length();
+    }
+    return bytes;
   }
 
   /** Consecutive entries with the same body count it once. */
-  private void account(Frame frame, @Nullable Entry neighbour, int change) {
-    backlogBytes += (long) change * ENTRY_BYTES;
-    if (neighbour == null || neighbour.frame().body() != frame.body()) {
-      backlogBytes += (long) change * frame.body().length;
-      holdListener.accept(frame.body(), change);
+  private void account(Entry entry, @Nullable Entry neighbour, int change) {
+    long own = (long) change * (ENTRY_BYTES + entry.frame().head().length);
+    entryBytes += own;
+    backlogBytes += own;
+    if (neighbour == null || neighbour.body() != entry.body()) {
+      backlogBytes += (long) change * entry.body().length;
+      holdListener.accept(entry.body(), change);
     }
   }
 }

@@ -21,8 +21,7 @@ import java.util.Map;
  * decodes only the database's frames.
  */
 public final class MessageCodec {
-  private static final ByteBufPrimitiveCodec BUFFERS =
-      new ByteBufPrimitiveCodec(ByteBufAllocator.DEFAULT);
+  static final ByteBufPrimitiveCodec BUFFERS = new ByteBufPrimitiveCodec(ByteBufAllocator.DEFAULT);
   private static final FrameCodec<ByteBuf> CLIENT =
       FrameCodec.defaultClient(BUFFERS, Compressor.none());
   private static final FrameCodec<ByteBuf> SERVER =

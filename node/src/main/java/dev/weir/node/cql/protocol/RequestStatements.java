@@ -5,11 +5,14 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** The statements of a QUERY, EXECUTE or BATCH frame, and the edits that another database needs. */
@@ -21,6 +24,8 @@ public final class RequestStatements {
    * @param id a view of the frame's body
    */
   public record Part(String text, Optional<ByteBuffer> id, List<StatementFrame.Value> values) {}
+
+  static final int BATCH_FLAGS = StatementFrame.SERIAL_CONSISTENCY | StatementFrame.TIMESTAMP;
 
   private final Frame frame;
   private final List<Part> parts = new ArrayList<>(1);
@@ -36,31 +41,31 @@ public final class RequestStatements {
     this.frame = frame;
     BodyReader reader = frame.message();
     if (frame.opcode() == Opcode.BATCH) {
-      reader.readByte();
-      for (int left = reader.readShort(); left > 0; left--) {
-        Part part = readPart(reader, reader.readByte() != 0, new ArrayList<>());
-        for (int values = reader.readShort(); values > 0; values--) {
-          part.values().add(StatementFrame.Value.read("", reader));
-        }
-      }
+      readBatch(reader, parts::add);
       reader.readShort();
       flagsAt = reader.position();
-      reader.read((reader.readByte() & StatementFrame.SERIAL_CONSISTENCY) != 0 ? Short.BYTES : 0);
-      timestampAt = reader.position();
+      timestampAt = StatementFrame.skipParameters(reader, reader.readByte() & BATCH_FLAGS);
     } else {
       StatementFrame statement = new StatementFrame(frame);
-      readPart(reader, frame.opcode() == Opcode.EXECUTE, statement.values());
+      parts.add(readPart(reader, frame.opcode() == Opcode.EXECUTE, statement::values));
       flagsAt = statement.flagsAt();
       timestampAt = statement.timestampAt();
     }
   }
 
-  private Part readPart(BodyReader reader, boolean prepared, List<StatementFrame.Value> values) {
-    parts.add(
-        prepared
-            ? new Part("", Optional.of(reader.read(reader.readShort())), values)
-            : new Part(reader.readLongString(), Optional.empty(), values));
-    return parts.getLast();
+  /** Reads a BATCH up to its consistency level. */
+  static void readBatch(BodyReader reader, Consumer<Part> consumer) {
+    reader.readByte();
+    for (int left = reader.readShort(); left > 0; left--) {
+      consumer.accept(readPart(reader, reader.readByte() != 0, () -> new BatchValues(reader)));
+    }
+  }
+
+  private static Part readPart(
+      BodyReader reader, boolean prepared, Supplier<List<StatementFrame.Value>> values) {
+    return prepared
+        ? new Part("", Optional.of(reader.read(reader.readShort())), values.get())
+        : new Part(reader.readLongString(), Optional.empty(), values.get());
   }
 
   public Frame frame() {
@@ -104,7 +109,7 @@ public final class RequestStatements {
 
   /** The default timestamp, in microseconds. */
   public OptionalLong timestamp() {
-    return hasTimestamp() && frame.body().length - timestampAt >= Long.BYTES
+    return hasTimestamp()
         ? OptionalLong.of(ByteBuffer.wrap(frame.body()).getLong(timestampAt))
         : OptionalLong.empty();
   }
@@ -151,5 +156,32 @@ public final class RequestStatements {
         0,
         frame.opcode(),
         bytes.toByteArray());
+  }
+
+  /**
+   * Keeps only positions, because an object per value can take 20 times the memory of the frame.
+   */
+  private static final class BatchValues extends AbstractList<StatementFrame.Value> {
+    private final BodyReader body;
+    private final int[] positions;
+
+    BatchValues(BodyReader reader) {
+      body = reader;
+      positions = new int[reader.readShort()];
+      for (int i = 0; i < positions.length; i++) {
+        positions[i] = reader.position();
+        reader.skip(Math.max(0, reader.readInt()));
+      }
+    }
+
+    @Override
+    public StatementFrame.Value get(int index) {
+      return StatementFrame.Value.read("", body.at(positions[index]));
+    }
+
+    @Override
+    public int size() {
+      return positions.length;
+    }
   }
 }

@@ -53,14 +53,20 @@ public final class StatementFrame {
     consistency = reader.readShort();
     flagsAt = reader.position();
     flags = reader.readByte();
-    readValues(reader, _ -> {});
-    reader.read(has(PAGE_SIZE) ? Integer.BYTES : 0);
-    if (has(PAGING_STATE)) {
+    timestampAt = skipParameters(reader, flags);
+  }
+
+  /** Skips the parameters of version 4 that follow the flags, and returns the timestamp's place. */
+  static int skipParameters(BodyReader reader, int flags) {
+    readValues(reader, flags, _ -> {});
+    reader.skip((flags & PAGE_SIZE) != 0 ? Integer.BYTES : 0);
+    if ((flags & PAGING_STATE) != 0) {
       reader.readValue();
     }
-    reader.read(has(SERIAL_CONSISTENCY) ? Short.BYTES : 0);
-    timestampAt = reader.position();
-    reader.read(timestampBytes());
+    reader.skip((flags & SERIAL_CONSISTENCY) != 0 ? Short.BYTES : 0);
+    int timestampAt = reader.position();
+    reader.skip((flags & TIMESTAMP) != 0 ? Long.BYTES : 0);
+    return timestampAt;
   }
 
   /** Returns the statement id of an EXECUTE frame. */
@@ -90,7 +96,7 @@ public final class StatementFrame {
     BodyReader reader = new BodyReader(frame.body());
     reader.read(flagsAt + 1);
     List<Value> values = new ArrayList<>();
-    readValues(reader, values::add);
+    readValues(reader, flags, values::add);
     return values;
   }
 
@@ -126,9 +132,9 @@ public final class StatementFrame {
     return new StatementFrame(frame.withBody(bytes));
   }
 
-  private void readValues(BodyReader reader, Consumer<Value> consumer) {
-    for (int left = has(VALUES) ? reader.readShort() : 0; left > 0; left--) {
-      consumer.accept(Value.read(has(NAMED_VALUES) ? reader.readString() : "", reader));
+  private static void readValues(BodyReader reader, int flags, Consumer<Value> consumer) {
+    for (int left = (flags & VALUES) != 0 ? reader.readShort() : 0; left > 0; left--) {
+      consumer.accept(Value.read((flags & NAMED_VALUES) != 0 ? reader.readString() : "", reader));
     }
   }
 

@@ -1,6 +1,6 @@
 /**
- * Frames of the CQL native protocol, versions 3 and 4. Start at {@link
- * dev.weir.node.cql.protocol.Frame}.
+ * Frames of the CQL native protocol, versions 3 to 5. Start at {@link
+ * dev.weir.node.cql.protocol.Frame}, then {@link dev.weir.node.cql.protocol.DriverCodec}.
  *
  * <p>Frames are immutable. A decoder or writer belongs to its channel's event loop.
  */

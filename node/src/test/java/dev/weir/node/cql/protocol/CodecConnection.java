@@ -1,0 +1,76 @@
+package dev.weir.node.cql.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import com.datastax.oss.protocol.internal.response.Ready;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A codec after its handshake, and all that it has told its listener. */
+final class CodecConnection implements DriverCodec.Listener {
+  static final int LIMIT = 1 << 20;
+
+  final List<Long> reservations = new ArrayList<>();
+  final List<DecodedRequest> requests = new ArrayList<>();
+  final List<Frame> errors = new ArrayList<>();
+  final DriverCodec codec;
+  boolean versionRefused;
+  private final EmbeddedChannel channel = new EmbeddedChannel();
+
+  CodecConnection(byte[] startup) {
+    channel.config().setAllocator(new UnpooledByteBufAllocator(false, true));
+    codec = new DriverCodec(new FrameWriter(channel, (_, _) -> {}, _ -> {}), this);
+    receive(startup);
+    if (!requests.isEmpty()) {
+      codec.answer(
+          requests.removeFirst(), MessageCodec.encode(codec.innerVersion(), new Ready()), false);
+      assertThat(sent()).as("READY, outside any segment").endsWith(Opcode.READY, 0, 0, 0, 0);
+    }
+  }
+
+  void receive(byte[] bytes) {
+    codec.decode(Unpooled.wrappedBuffer(bytes));
+    while (codec.isPaused()) {
+      codec.decode(Unpooled.EMPTY_BUFFER);
+    }
+  }
+
+  byte[] sent() {
+    channel.runPendingTasks();
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    for (ByteBuf chunk; (chunk = channel.readOutbound()) != null; ) {
+      all.writeBytes(DriverWire.take(chunk));
+    }
+    return all.toByteArray();
+  }
+
+  @Override
+  public boolean reserve(Frame header, long length) {
+    reservations.add(length);
+    return length <= LIMIT;
+  }
+
+  @Override
+  public void onRequest(DecodedRequest request) {
+    assertThat(reservations.getLast())
+        .isBetween((long) request.frame().body().length, (long) LIMIT);
+    assertThat(request.frame().versionByte()).isBetween(3, 4);
+    requests.add(request);
+  }
+
+  @Override
+  public void onBadRequest(Frame header, Frame error) {
+    errors.add(error);
+  }
+
+  @Override
+  public void onOtherVersion() {
+    versionRefused = true;
+  }
+}
