@@ -2,6 +2,7 @@ package dev.weir.chaos.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.datastax.oss.driver.api.core.Version;
 import dev.weir.chaos.cql.CorpusRunner.Transcript;
 import dev.weir.topology.NodeAddress;
 import java.io.IOException;
@@ -10,26 +11,42 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Runs {@code corpus.cql} directly and through a testbed's endpoints, and compares the answers. */
 final class Corpus {
 
   /**
-   * A driver and a protocol version.
+   * A driver and its settings.
    *
-   * @param name part of the name that the driver reports
-   * @param configured 0 lets the driver negotiate
+   * @param version 0 lets the driver negotiate
    */
-  record Run(CorpusDriver driver, String name, int configured, int negotiated) {}
+  record Run(CorpusDriver driver, int version, String compression) {
+    int expectedVersion(Version release) {
+      return version == 0 ? driver.negotiates(release, compression) : version;
+    }
 
+    Transcript through(Testbed testbed, Path steps, Version release)
+        throws IOException, InterruptedException {
+      Transcript transcript =
+          driver.run(
+              steps, testbed.database(), testbed.endpoints().getFirst(), version, compression);
+      assertThat(transcript.driver()).contains(driver.reportedName);
+      assertThat(transcript.version()).isEqualTo(expectedVersion(release));
+      assertThat(transcript.compression()).isEqualTo(compression);
+      return transcript;
+    }
+  }
+
+  /** Has each driver, each version and each compression at least once. */
   static final List<Run> RUNS =
       List.of(
-          new Run(CorpusDriver.APACHE_JAVA, "org.apache.cassandra", 0, 4),
-          new Run(CorpusDriver.SCYLLA_JAVA, "com.scylladb", 0, 4),
-          new Run(CorpusDriver.NODE_JS, "Node.js", 0, 4),
-          new Run(CorpusDriver.PYTHON, "Python", 0, 4),
-          new Run(CorpusDriver.PYTHON, "Python", 3, 3),
-          new Run(CorpusDriver.GO, "gocql", 0, 4));
+          new Run(CorpusDriver.APACHE_JAVA, 0, "none"),
+          new Run(CorpusDriver.SCYLLA_JAVA, 0, "lz4"),
+          new Run(CorpusDriver.NODE_JS, 0, "none"),
+          new Run(CorpusDriver.PYTHON, 0, "none"),
+          new Run(CorpusDriver.PYTHON, 3, "none"),
+          new Run(CorpusDriver.GO, 0, "snappy"));
 
   private static final String REQUESTS = "weir_cql_requests_total";
 
@@ -43,6 +60,7 @@ final class Corpus {
   private final String keyspace;
   private final Path file;
   private final List<CorpusStep> steps;
+  private @Nullable Transcript direct;
 
   Corpus(Testbed testbed, Path directory) throws IOException {
     this.testbed = testbed;
@@ -62,29 +80,28 @@ final class Corpus {
             .filter(step -> !step.vectors() || database.release().getMajor() >= 5)
             .filter(step -> !step.destructive() || testbed.isEmbedded())
             .toList();
-    file = directory.resolve("steps.json");
+    file = directory.resolve(keyspace + ".json");
     CorpusStep.JSON.writeValue(file, steps);
   }
 
+  /** All runs of one instance need the same driver and version, and share the direct run. */
   void assertEqualAnswers(Run run) throws IOException, InterruptedException {
     DatabaseSession database = testbed.database();
-    Transcript direct =
-        run.driver().run(file, database, database.target().address(), run.configured());
+    if (direct == null) {
+      direct = run.driver().run(file, database, database.target().address(), run.version(), "none");
+    }
     database.createKeyspace(keyspace);
     double requests = testbed.metric(REQUESTS);
-    Transcript proxied =
-        run.driver().run(file, database, testbed.endpoints().getFirst(), run.configured());
+    Transcript proxied = run.through(testbed, file, database.release());
 
-    compare(direct, proxied);
-    assertThat(proxied.driver()).contains(run.name());
-    assertThat(proxied.version()).isEqualTo(run.negotiated());
+    compare(proxied);
     List<String> endpoints = testbed.endpoints().stream().map(NodeAddress::toString).toList();
     assertThat(direct.coordinators()).isNotEmpty().doesNotContainAnyElementsOf(endpoints);
     assertThat(proxied.coordinators()).containsExactlyInAnyOrderElementsOf(endpoints);
     assertThat(testbed.metric(REQUESTS) - requests).isGreaterThan(steps.size());
   }
 
-  private void compare(Transcript direct, Transcript proxied) {
+  private void compare(Transcript proxied) {
     List<String> contradictions = new ArrayList<>();
     List<String> differences = new ArrayList<>();
     for (int i = 0; i < steps.size(); i++) {
@@ -101,8 +118,13 @@ final class Corpus {
       }
     }
     System.out.printf(
-        "%s on release %s: %d steps, %d differences%n",
-        proxied.driver(), testbed.database().release(), steps.size(), differences.size());
+        "%s, version %d, compression %s, on release %s: %d steps, %d differences%n",
+        proxied.driver(),
+        proxied.version(),
+        proxied.compression(),
+        testbed.database().release(),
+        steps.size(),
+        differences.size());
     contradictions.forEach(System.out::println);
     assertThat(differences).isEmpty();
     assertThat(contradictions)

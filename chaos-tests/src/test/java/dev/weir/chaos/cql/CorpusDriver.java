@@ -1,5 +1,6 @@
 package dev.weir.chaos.cql;
 
+import com.datastax.oss.driver.api.core.Version;
 import dev.weir.chaos.cql.CorpusRunner.Transcript;
 import dev.weir.topology.NodeAddress;
 import java.io.File;
@@ -11,14 +12,39 @@ import java.util.stream.Stream;
 
 /** The drivers that run the corpus. */
 enum CorpusDriver {
-  APACHE_JAVA,
-  SCYLLA_JAVA,
-  NODE_JS,
-  PYTHON,
-  GO;
+  APACHE_JAVA("org.apache.cassandra"),
+  SCYLLA_JAVA("com.scylladb"),
+  NODE_JS("Node.js"),
+  PYTHON("Python"),
+  GO("gocql");
+
+  /** Part of the name that the driver reports. */
+  final String reportedName;
+
+  CorpusDriver(String reportedName) {
+    this.reportedName = reportedName;
+  }
+
+  /**
+   * Version 5 has no Snappy. The Node.js driver has neither version 5 nor compression. gocql 1.x
+   * knows only the beta of version 5, without segments.
+   */
+  boolean speaks(int version, String compression) {
+    return switch (this) {
+      case APACHE_JAVA, SCYLLA_JAVA, PYTHON -> version < 5 || !compression.equals("snappy");
+      case NODE_JS -> version < 5 && compression.equals("none");
+      case GO -> version < 5;
+    };
+  }
+
+  /** The Java drivers take a release below 4.0, such as ScyllaDB's, for one without version 5. */
+  int negotiates(Version release, String compression) {
+    return speaks(5, compression) && (this == PYTHON || release.getMajor() >= 4) ? 5 : 4;
+  }
 
   /** Runs the steps in a new process. With version 0, the driver negotiates the protocol. */
-  Transcript run(Path steps, DatabaseSession database, NodeAddress contact, int version)
+  Transcript run(
+      Path steps, DatabaseSession database, NodeAddress contact, int version, String compression)
       throws IOException, InterruptedException {
     ProcessBuilder command =
         command(
@@ -26,7 +52,8 @@ enum CorpusDriver {
             contact.host(),
             String.valueOf(contact.port()),
             database.dataCenter(),
-            String.valueOf(version));
+            String.valueOf(version),
+            compression);
     Map<String, String> environment = command.environment();
     environment.remove("CQL_USERNAME");
     database

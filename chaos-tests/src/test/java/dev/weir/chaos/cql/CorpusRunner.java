@@ -15,12 +15,14 @@ import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import com.datastax.oss.driver.api.core.session.Session;
+import com.datastax.oss.driver.internal.core.context.InternalDriverContext;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -34,20 +36,25 @@ import java.util.stream.IntStream;
  * Runs the corpus with the Java driver on its class path. {@code corpus.js}, {@code corpus.py} and
  * {@code corpus.go} do the same with their drivers.
  *
- * <p>The arguments are a JSON file of steps, a host, a port, a data centre, and a protocol version
- * or 0 to negotiate one. The variables CQL_USERNAME and CQL_PASSWORD hold the login, if there is
- * one. The last line of output is a {@link Transcript} in JSON.
+ * <p>The arguments are a JSON file of steps, a host, a port, a data centre, a protocol version or 0
+ * to negotiate one, and none, lz4 or snappy. The variables CQL_USERNAME and CQL_PASSWORD hold the
+ * login, if there is one. The last line of output is a {@link Transcript} in JSON.
  */
 final class CorpusRunner {
 
   /**
    * What a driver saw.
    *
+   * @param compression the one that the requests went through
    * @param coordinators the address and port of each server that answered a step
    * @param answers for each step, its distinct answers: "rows N …" or "error …"
    */
   record Transcript(
-      String driver, int version, Set<String> coordinators, List<Set<String>> answers) {}
+      String driver,
+      int version,
+      String compression,
+      Set<String> coordinators,
+      List<Set<String>> answers) {}
 
   /** Long timeouts for busy machines, and no pauses after schema changes or at exit. */
   private static final String CONFIG =
@@ -58,6 +65,7 @@ final class CorpusRunner {
         advanced.metadata.schema.debouncer.window = 1ms
         advanced.netty.io-group.shutdown.quiet-period = 0
         advanced.netty.admin-group.shutdown.quiet-period = 0
+        advanced.protocol.compression = %s
         %s
       }
       """;
@@ -78,7 +86,8 @@ final class CorpusRunner {
         CqlSession.builder()
             .addContactPoint(new InetSocketAddress(arguments[1], Integer.parseInt(arguments[2])))
             .withLocalDatacenter(arguments[3])
-            .withConfigLoader(DriverConfigLoader.fromString(CONFIG.formatted(version)));
+            .withConfigLoader(
+                DriverConfigLoader.fromString(CONFIG.formatted(arguments[5], version)));
     if (System.getenv("CQL_USERNAME") != null) {
       builder.withAuthCredentials(System.getenv("CQL_USERNAME"), System.getenv("CQL_PASSWORD"));
     }
@@ -106,6 +115,8 @@ final class CorpusRunner {
     return new Transcript(
         Session.OSS_DRIVER_COORDINATES.toString(),
         session.getContext().getProtocolVersion().getCode(),
+        Objects.requireNonNullElse(
+            ((InternalDriverContext) session.getContext()).getCompressor().algorithm(), "none"),
         coordinators,
         answers);
   }

@@ -2,17 +2,21 @@ package dev.weir.chaos.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.datastax.oss.driver.api.core.Version;
 import dev.weir.node.embedded.CassandraInstallation;
 import dev.weir.node.embedded.TestedDatabase;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -20,20 +24,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Unmodified drivers and applications get the same answers from two endpoints as from the database.
  * The database is the embedded one, or the user's with {@code -Dweir.database}.
  */
 @Tag("long")
-@Tag("core")
-@Tag("database")
 class TransparencyIT {
 
   private static final String JOINED = "weir_cql_reads_joined_total";
   private static final int CHAT_USERS = 48;
   private static final int READS_PER_USER = 15;
+
+  private static final Map<Corpus.Run, Corpus> CORPORA = new HashMap<>();
 
   @TempDir private static Path directory;
   @AutoClose private static Testbed testbed;
@@ -48,12 +54,76 @@ class TransparencyIT {
     testbed.startNodes(Map.of());
   }
 
+  @Tag("core")
+  @Tag("database")
   @ParameterizedTest
   @FieldSource("dev.weir.chaos.cql.Corpus#RUNS")
   void corpus_getsEqualAnswers(Corpus.Run run) throws Exception {
-    new Corpus(testbed, directory).assertEqualAnswers(run);
+    var uncompressed = new Corpus.Run(run.driver(), pinned(run).version(), "none");
+    if (!CORPORA.containsKey(uncompressed)) {
+      CORPORA.put(uncompressed, new Corpus(testbed, directory));
+    }
+    CORPORA.get(uncompressed).assertEqualAnswers(run);
   }
 
+  @ParameterizedTest
+  @MethodSource("otherRuns")
+  void everyVersionAndCompression_getsEqualAnswers(Corpus.Run run) throws Exception {
+    corpus_getsEqualAnswers(run);
+  }
+
+  /** Leaves out ScyllaDB's Java driver, whose codecs are Apache's. */
+  static List<Corpus.Run> otherRuns() {
+    List<Corpus.Run> runs = new ArrayList<>();
+    for (CorpusDriver driver : EnumSet.complementOf(EnumSet.of(CorpusDriver.SCYLLA_JAVA))) {
+      for (int version : List.of(3, 4, 5)) {
+        Stream.of("none", "lz4", "snappy")
+            .filter(compression -> driver.speaks(version, compression))
+            .forEach(compression -> runs.add(new Corpus.Run(driver, version, compression)));
+      }
+    }
+    Corpus.RUNS.forEach(run -> runs.remove(pinned(run)));
+    return runs;
+  }
+
+  private static Corpus.Run pinned(Corpus.Run run) {
+    return new Corpus.Run(
+        run.driver(), run.expectedVersion(testbed.database().release()), run.compression());
+  }
+
+  /** A Java driver with Snappy tries version 5 first, which ScyllaDB itself would refuse. */
+  @ParameterizedTest
+  @CsvSource({
+    "APACHE_JAVA, 0, lz4",
+    "APACHE_JAVA, 0, snappy",
+    "APACHE_JAVA, 5, none",
+    "SCYLLA_JAVA, 0, snappy",
+    "NODE_JS, 0, none",
+    "PYTHON, 0, lz4",
+    "GO, 0, none"
+  })
+  @DisabledIfSystemProperty(
+      named = "weir.database",
+      matches = ".*",
+      disabledReason = "it writes to system.local")
+  void releaseOfScyllaDb_letsEachDriverConnect(CorpusDriver driver, int version, String compression)
+      throws Exception {
+    Path steps = directory.resolve("release.json");
+    CorpusStep.JSON.writeValue(
+        steps, CorpusStep.parse("SELECT release_version FROM system.local").toList());
+    String update = "UPDATE system.local SET release_version = ? WHERE key = 'local'";
+    DatabaseSession database = testbed.database();
+    database.session().execute(update, "3.0.8");
+    try {
+      var run = new Corpus.Run(driver, version, compression);
+      assertThat(run.through(testbed, steps, Version.parse("3.0.8")).answers())
+          .allSatisfy(answers -> assertThat(answers).singleElement().asString().contains("3.0.8"));
+    } finally {
+      database.session().execute(update, database.release().toString());
+    }
+  }
+
+  @Tag("core")
   @Test
   @DisabledIfSystemProperty(
       named = "weir.database",

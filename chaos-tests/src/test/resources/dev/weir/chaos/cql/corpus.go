@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/gocql/gocql"
+	"github.com/gocql/gocql/lz4"
 )
 
 type step struct {
@@ -52,6 +53,7 @@ type runner struct {
 
 	sync.Mutex   // guards the fields below
 	version      int
+	compression  string
 	coordinators map[string]bool
 	previousRows [][]any
 }
@@ -62,12 +64,30 @@ func (r *runner) ObserveFrameHeader(_ context.Context, header gocql.ObservedFram
 	r.version = int(header.Version & 0x7f)
 }
 
+// notingCompressor shows that compression is in use. gocql drops one that the server does not offer.
+type notingCompressor struct {
+	gocql.Compressor
+	runner *runner
+}
+
+func (c notingCompressor) Encode(data []byte) ([]byte, error) {
+	c.runner.Lock()
+	defer c.runner.Unlock()
+	c.runner.compression = c.Name()
+	return c.Compressor.Encode(data)
+}
+
 // connect replaces the session, because gocql ties each to one keyspace.
 func (r *runner) connect(keyspace string) {
 	cluster := gocql.NewCluster(os.Args[2])
 	cluster.Port = must(strconv.Atoi(os.Args[3]))
 	cluster.PoolConfig.HostSelectionPolicy = gocql.TokenAwareHostPolicy(gocql.DCAwareRoundRobinPolicy(os.Args[4]))
 	cluster.ProtoVersion = must(strconv.Atoi(os.Args[5]))
+	for _, compressor := range []gocql.Compressor{lz4.LZ4Compressor{}, gocql.SnappyCompressor{}} {
+		if compressor.Name() == os.Args[6] {
+			cluster.Compressor = notingCompressor{compressor, r}
+		}
+	}
 	cluster.Keyspace = keyspace
 	cluster.Timeout, cluster.ConnectTimeout = time.Minute, time.Minute
 	cluster.FrameHeaderObserver = r
@@ -225,7 +245,7 @@ func main() {
 	if err := json.Unmarshal(must(os.ReadFile(os.Args[1])), &steps); err != nil {
 		log.Fatal(err)
 	}
-	r := &runner{coordinators: map[string]bool{}}
+	r := &runner{compression: "none", coordinators: map[string]bool{}}
 	r.connect("")
 	var answers [][]string
 	for _, s := range steps {
@@ -243,6 +263,7 @@ func main() {
 	r.Lock()
 	defer r.Unlock()
 	fmt.Printf("%s\n", must(json.Marshal(map[string]any{
-		"driver": "gocql", "version": r.version, "coordinators": keys(r.coordinators), "answers": answers,
+		"driver": "gocql", "version": r.version, "compression": r.compression,
+		"coordinators": keys(r.coordinators), "answers": answers,
 	})))
 }

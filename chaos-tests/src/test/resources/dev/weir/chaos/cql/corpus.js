@@ -60,6 +60,7 @@ async function main() {
   console.log(JSON.stringify({
     driver: `Node.js ${cassandra.version}`,
     version: client.controlConnection.protocolVersion,
+    compression: 'none',
     coordinators: [...coordinators],
     answers,
   }));

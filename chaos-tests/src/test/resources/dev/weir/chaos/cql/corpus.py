@@ -9,10 +9,26 @@ from pathlib import Path
 import cassandra
 from cassandra.auth import PlainTextAuthProvider
 from cassandra.cluster import Cluster, NoHostAvailable
+from cassandra.connection import locally_supported_compressions, segment_codec_lz4
 from cassandra.query import BatchStatement, SimpleStatement, tuple_factory
 
-file, host, port, _, version = sys.argv[1:]
+file, host, port, _, version, compression = sys.argv[1:]
+used_compression = "none"
+if compression != "none":
+    if compression not in locally_supported_compressions:
+        sys.exit(f"install python3-{compression}")
+    compress, decompress = locally_supported_compressions[compression]
+
+    def noting_compress(data):
+        global used_compression
+        used_compression = compression
+        return compress(data)
+
+    locally_supported_compressions[compression] = noting_compress, decompress
+    if compression == "lz4":
+        segment_codec_lz4.compressor = noting_compress
 options = {"protocol_version": int(version)} if int(version) else {}
+options["compression"] = compression != "none" and compression
 if "CQL_USERNAME" in os.environ:
     options["auth_provider"] = PlainTextAuthProvider(os.environ["CQL_USERNAME"], os.environ["CQL_PASSWORD"])
 cluster = Cluster([host], port=int(port), connect_timeout=60, control_connection_timeout=60, **options)
@@ -72,6 +88,7 @@ with cluster, ThreadPoolExecutor() as threads:
     print(json.dumps({
         "driver": f"Python {cassandra.__version__}",
         "version": cluster.protocol_version,
+        "compression": used_compression,
         "coordinators": list(coordinators),
         "answers": answers,
     }))
