@@ -265,7 +265,7 @@ final class TombstoneOverwhelmIT {
     } catch (WeirException e) {
       assertThat(e.code()).isEqualTo(ErrorCode.DATABASE_UNREACHABLE);
       assertThat(e).hasMessageContaining(member.address() + ":" + member.cqlPort());
-      assertThat(e).hasMessageContaining("'eu'");
+      assertThat(e).hasMessageContaining("connection refused");
     }
   }
 
