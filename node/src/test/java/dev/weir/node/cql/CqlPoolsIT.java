@@ -19,6 +19,7 @@ import com.datastax.oss.protocol.internal.response.error.Unavailable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -200,6 +201,42 @@ class CqlPoolsIT {
       }
 
       assertThat(weir.metric(NODES_LEFT)).isZero();
+    }
+  }
+
+  @Test
+  void writesThatFailEverywhere_leaveOneNodeAtMost() throws IOException {
+    try (var weir = new TestEndpoint(IN_RACK)) {
+      weir.listHealthySpare();
+      RawDriver driver = weir.connect();
+      Query impossible =
+          new Query(
+              "DELETE FROM pool_a.t WHERE k = 9", RawDriver.options(ConsistencyLevel.THREE, 1));
+      for (int i = 0; i < 60; i++) {
+        assertThat(driver.call(impossible).errorCode()).isEqualTo(ErrorCode.UNAVAILABLE);
+      }
+
+      assertThat(weir.metric(NODES_LEFT)).isOne();
+    }
+  }
+
+  @Test
+  void loginStorm_isPaced_andADriverThatGivesUpLeavesTheQueue() throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      weir.relay.hold();
+      List<RawDriver> drivers = new ArrayList<>();
+      for (int i = 0; i < 30; i++) {
+        drivers.add(weir.open());
+        drivers.getLast().send(1, new Startup());
+      }
+      eventually(() -> weir.metric("requests") == 30 && weir.relay.connections() == 12);
+      drivers.removeLast().disconnect();
+      eventually(() -> weir.metric("connections") == 29);
+
+      weir.relay.release();
+      for (RawDriver driver : drivers) {
+        assertThat(driver.receive().opcode()).isEqualTo(Opcode.READY);
+      }
     }
   }
 

@@ -10,8 +10,10 @@ import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * it and sends the request again. Runs on the event loop of its {@link Call}.
  */
 final class Attempt {
+
+  /** A read whose answer found no room runs again after this time. */
+  private static final Duration PAUSE = Duration.ofMillis(250);
 
   final PooledConnection connection;
 
@@ -31,7 +36,7 @@ final class Attempt {
   private final long startedNanos;
   private final List<ByteBuffer> preparedAgain = new ArrayList<>();
 
-  /** Null while a statement is being prepared. */
+  /** Null while a statement is being prepared, and during a pause. */
   private @Nullable Exchange exchange;
 
   private boolean running = true;
@@ -67,6 +72,9 @@ final class Attempt {
   }
 
   void send() {
+    if (!running) {
+      return;
+    }
     exchange = new Exchange(node().ids.translate(request), loop, this::onOutcome);
     connection.send(exchange);
   }
@@ -103,6 +111,9 @@ final class Attempt {
         && answer.errorCode() == ErrorCode.UNPREPARED
         && request.frame().hasStatements()) {
       prepare(node().ids.missing(request.frame(), answer));
+    } else if (outcome instanceof Exchange.NoRoom && request.kind().isRepeatable()) {
+      exchange = null;
+      var _ = loop.schedule(this::send, PAUSE.toNanos(), TimeUnit.NANOSECONDS);
     } else {
       end(outcome);
     }

@@ -1,10 +1,12 @@
 package dev.weir.node.cql.upstream;
 
+import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.RequestKind;
+import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.protocol.TimeoutTerms;
 import dev.weir.node.cql.routing.Sharding;
 import dev.weir.node.cql.statements.TimeoutParser;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -205,6 +208,10 @@ public final class Call {
     switch (outcome) {
       case Exchange.Answered(Frame frame) -> onAnswer(attempt, frame);
       case Exchange.Lost(String reason) -> onLost(attempt, reason);
+      case Exchange.NoRoom() ->
+          finish(
+              ErrorFrames.outcomeUnknown(
+                  request.frame(), "too many large answers are arriving (cql.buffer)"));
       case Exchange.Unsent(String reason) -> onUnsent(attempt, reason);
     }
   }
@@ -219,7 +226,8 @@ public final class Call {
     }
     boolean nodeError = NODE_ERRORS.contains(answer.errorCode());
 
-    if (request.kind() == RequestKind.WRITE && (nodeError || pools.limits().dispensable())) {
+    if (request.kind() == RequestKind.WRITE
+        && (pools.limits().dispensable() || (nodeError && isOnlySuspect(attempt.node())))) {
       attempt.judge(Coordinator::onFailure);
     }
     if (!nodeError || !request.kind().isRepeatable()) {
@@ -232,11 +240,20 @@ public final class Call {
     }
   }
 
+  /** No second node tests a failed write, so its error counts only without another likely cause. */
+  private boolean isOnlySuspect(Coordinator node) {
+    int level = new RequestStatements(request.frame()).consistency();
+    return level != ConsistencyLevel.ALL
+        && level != ConsistencyLevel.EACH_QUORUM
+        && (node.isLeft() || pools.coordinators().all().stream().allMatch(Coordinator::isHealthy));
+  }
+
   private void onServed(Attempt attempt) {
     attempts
         .subList(0, attempts.indexOf(attempt))
         .forEach(earlier -> earlier.judge(Coordinator::onFailure));
-    attempt.judge(Coordinator::onSuccess);
+    boolean stillSlow = request.isTimed() && attempt.node().isStillSlow(attempt.ageNanos());
+    attempt.judge(stillSlow ? Coordinator::onFailure : Coordinator::onSuccess);
     if (request.isTimed()) {
       attempt.node().time(attempt.ageNanos());
     } else if (request.home()) {
@@ -255,15 +272,22 @@ public final class Call {
 
   private void onUnsent(Attempt attempt, String reason) {
     attempt.judge(attempt.node().isReachable() ? Coordinator::onNoVerdict : Coordinator::onFailure);
-    attempt.connection.rejection().ifPresent(_ -> pool.onRejected());
+
     if (pinned || !request.mayBeSent()) {
       refuse(reason);
       return;
     }
-    Coordinator next = choose();
-    boolean refused =
-        attempts.stream().anyMatch(each -> each.node().equals(next) && !each.connection.isReady());
-    sendOrFail(refused || attempts.size() >= MAX_ATTEMPTS ? null : next, false, reason);
+    Coordinator next =
+        Stream.concat(Stream.ofNullable(choose()), pools.coordinators().all().stream())
+            .filter(node -> attempts.size() < MAX_ATTEMPTS && !hasRefused(node))
+            .findFirst()
+            .orElse(null);
+    sendOrFail(next, false, reason);
+  }
+
+  private boolean hasRefused(Coordinator node) {
+    return attempts.stream()
+        .anyMatch(each -> each.node().equals(node) && !each.connection.isReady());
   }
 
   /**

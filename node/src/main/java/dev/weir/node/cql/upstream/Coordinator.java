@@ -28,6 +28,8 @@ final class Coordinator {
   private static final Duration FIRST_REST = Duration.ofSeconds(1);
   private static final Duration MAX_REST = Duration.ofSeconds(4);
 
+  private static final Duration HOME_PATIENCE = Duration.ofSeconds(10);
+
   /** A node that is taken back gets an eighth of its requests, and twice as many each second. */
   private static final int RAMP_STEPS = 3;
 
@@ -43,6 +45,9 @@ final class Coordinator {
   /** The requests that wait for this node. */
   final AtomicInteger load = new AtomicInteger();
 
+  /** The connections that have finished their handshake, and are open. */
+  final AtomicInteger connections = new AtomicInteger();
+
   private final Ticker ticker;
   private final ProbingBreaker breaker;
   private final LongAdder timedNanos = new LongAdder();
@@ -55,6 +60,8 @@ final class Coordinator {
   private volatile long heardNanos;
   private volatile long readNanos;
   private volatile long averageNanos;
+  private volatile long closedNanos;
+  private volatile long slowNanos = Long.MAX_VALUE;
   private int slowSeconds;
 
   Coordinator(Database.Node node, Ticker ticker) {
@@ -70,8 +77,11 @@ final class Coordinator {
   }
 
   void update(Database.Node latest) {
-    if (node.up() && !latest.up()) {
+    if (!answers || (node.up() && !latest.up())) {
       leave("it is down");
+    }
+    if (!isLeft()) {
+      closedNanos = ticker.nanos();
     }
     node = latest;
   }
@@ -95,6 +105,11 @@ final class Coordinator {
 
   boolean isHealthy() {
     return isReachable() && !isLeft();
+  }
+
+  /** A change of the home node makes drivers reload the schema, so a short rest causes none. */
+  boolean mayBeHome() {
+    return isReachable() && (!isLeft() || ticker.nanos() - closedNanos < HOME_PATIENCE.toNanos());
   }
 
   /** Whether a node that is being taken back should go without this request. */
@@ -178,6 +193,11 @@ final class Coordinator {
     return averageNanos > SLOW.toNanos();
   }
 
+  /** Whether a request shows that a node that was left as slow has not recovered. */
+  boolean isStillSlow(long nanos) {
+    return isLeft() && nanos > slowNanos;
+  }
+
   /** Returns true once after each second without a timed request. */
   boolean trySample() {
     return lacksSample.compareAndSet(true, false);
@@ -194,6 +214,7 @@ final class Coordinator {
     averageNanos = timedNanos.sumThenReset() / calls;
     boolean slow = mayBeSlow() && othersNanos > 0 && averageNanos > SLOW_FACTOR * othersNanos;
     slowSeconds = slow ? slowSeconds + 1 : 0;
+    slowNanos = slow ? Math.max(SLOW.toNanos(), SLOW_FACTOR * othersNanos) : Long.MAX_VALUE;
     if (slowSeconds >= SLOW_SECONDS) {
       leave(
           "it takes %d ms, the others %d ms"

@@ -215,9 +215,7 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
       return false;
     }
     if (!pools.arrivingBytes().tryAcquire((int) length)) {
-      finish(header.stream())
-          .ifPresent(exchange ->
-              exchange.end(new Exchange.Lost("too many large answers are arriving (cql.buffer)")));
+      finish(header.stream()).ifPresent(exchange -> exchange.end(new Exchange.NoRoom()));
       return false;
     }
     reservedBytes = (int) length;

@@ -36,7 +36,7 @@ final class DatabaseConnector implements AutoCloseable {
   /** A firewall may drop the packets for the shard-aware port. */
   private static final Duration SHARD_PORT_TIMEOUT = Duration.ofMillis(500);
 
-  private static final Duration SHARD_PORT_REST = Duration.ofMinutes(10);
+  private static final Duration SHARD_PORT_REST = Duration.ofMinutes(1);
 
   private final Database database;
   private final Transport transport;

@@ -7,6 +7,8 @@ import io.netty.channel.EventLoop;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Hands one frame to a connection, and its outcome back to the sender's event loop. Either the
@@ -14,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * run. Thread-safe.
  */
 final class Exchange {
+
+  private static final Logger log = LoggerFactory.getLogger(Exchange.class);
 
   /** How an exchange ends. */
   sealed interface Outcome {}
@@ -23,6 +27,9 @@ final class Exchange {
 
   /** The request was sent, and its answer will never arrive. */
   record Lost(String reason) implements Outcome {}
+
+  /** The answer was skipped, because other arriving answers fill the buffer. */
+  record NoRoom() implements Outcome {}
 
   /** The request has had no effect. */
   record Unsent(String reason) implements Outcome {}
@@ -64,14 +71,20 @@ final class Exchange {
   }
 
   void end(Outcome outcome) {
-    EventLoops.runOn(
-        loop,
-        () -> {
-          Consumer<Outcome> waiting = callback;
-          if (waiting != null) {
-            drop();
-            waiting.accept(outcome);
-          }
-        });
+    EventLoops.runOn(loop, () -> deliver(outcome));
+  }
+
+  private void deliver(Outcome outcome) {
+    Consumer<Outcome> waiting = callback;
+    if (waiting == null) {
+      return;
+    }
+    drop();
+    try {
+      waiting.accept(outcome);
+    } catch (RuntimeException e) {
+      // The connection serves other drivers too, and has to go on.
+      log.error("cannot use an answer of the database", e);
+    }
   }
 }

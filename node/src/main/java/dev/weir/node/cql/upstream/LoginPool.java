@@ -69,7 +69,7 @@ public final class LoginPool {
   /** The node for schema changes and for reading them; null if the next request picks one. */
   @Nullable Coordinator home() {
     Coordinator node = home;
-    return node != null && node.isHealthy() && pools.coordinators().contains(node) ? node : null;
+    return node != null && node.mayBeHome() && pools.coordinators().contains(node) ? node : null;
   }
 
   void offerHome(Coordinator node) {
@@ -100,12 +100,15 @@ public final class LoginPool {
   /** Another lane serves while the right one connects. */
   private synchronized @Nullable PooledConnection open(Group group, int lane, EventLoop loop) {
     List<PooledConnection> usable = new ArrayList<>(groups.getOrDefault(group, List.of()));
+    // A failed handshake stays listed until the next sweep, which paces further tries.
+    boolean failed = usable.stream().anyMatch(each -> each.isRetired() && !each.isReady());
     usable.removeIf(each -> !suits(each, group));
     int shards = group.node().sharding().map(Sharding::shards).orElse(DatabasePools.MAX_LANES);
     if (usable.size() < (group.control() ? 1 : TRIES_PER_SHARD * shards)
         && usable.stream().noneMatch(each -> each.lane() == lane)
+        && (usable.isEmpty() || !failed)
         && mayLogIn()) {
-      var opened = new PooledConnection(pools, login, group.node(), lane, loop);
+      var opened = new PooledConnection(pools, login, group.node(), lane, loop, this::onRejected);
       if (!login.complete()
           || pools.tryAdmit(opened, () -> !has(group.keyspace(), group.control()))) {
         add(group, opened);
@@ -156,7 +159,7 @@ public final class LoginPool {
     groups.computeIfAbsent(group, _ -> new CopyOnWriteArrayList<>()).add(connection);
   }
 
-  synchronized void onRejected() {
+  private synchronized void onRejected() {
     rejectedNanos = OptionalLong.of(pools.nanos());
   }
 

@@ -60,6 +60,7 @@ final class PooledConnection implements DatabaseConnection.Listener {
   private final DatabasePools pools;
   private final Login login;
   private final EventLoop loop;
+  private final Runnable onRejected;
   private final DatabaseConnection socket;
   private final Deque<Exchange> waiting = new ArrayDeque<>();
 
@@ -84,7 +85,14 @@ final class PooledConnection implements DatabaseConnection.Listener {
   private boolean sending;
   private long sentNanos;
 
-  PooledConnection(DatabasePools pools, Login login, Coordinator node, int lane, EventLoop loop) {
+  PooledConnection(
+      DatabasePools pools,
+      Login login,
+      Coordinator node,
+      int lane,
+      EventLoop loop,
+      Runnable onRejected) {
+    this.onRejected = onRejected;
     this.pools = pools;
     this.login = login;
     this.node = node;
@@ -201,6 +209,7 @@ final class PooledConnection implements DatabaseConnection.Listener {
   private void replay(int step) {
     if (login.complete() ? loggedIn : step == login.steps().size() && !loggedIn) {
       ready = true;
+      node.connections.incrementAndGet();
       if (login.complete()) {
         node.handshakes.remove(this);
       }
@@ -229,6 +238,7 @@ final class PooledConnection implements DatabaseConnection.Listener {
 
   private void reject(String reason) {
     rejection = Optional.of(reason);
+    onRejected.run();
     close(reason);
   }
 
@@ -247,6 +257,7 @@ final class PooledConnection implements DatabaseConnection.Listener {
       return;
     }
     sending = true;
+    changing &= socket.inFlight() > 0;
     try {
       boolean moved = ready;
       while (moved && !waiting.isEmpty() && socket.hasRoom()) {
@@ -360,8 +371,13 @@ final class PooledConnection implements DatabaseConnection.Listener {
     if (!retired && ready) {
       log.info("lost a CQL connection to {}", failure);
       pools.counts().onLostConnection().run();
-    } else if (!retired) {
+    } else if (!retired && usesShardPort && supported.isEmpty()) {
+      pools.connector().avoidShardPort(node, reason);
+    } else if (!retired && node.connections.get() == 0) {
       node.onUnreachable(reason);
+    }
+    if (ready) {
+      node.connections.decrementAndGet();
     }
     if (!retired) {
       pools.coordinators().refresh();

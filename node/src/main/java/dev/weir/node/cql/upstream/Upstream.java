@@ -173,7 +173,7 @@ public final class Upstream {
     LoginPool alone = pools.privatePool(new Login(step.version(), before, false));
     call(
         alone,
-        UpstreamRequest.atHome(step, RequestKind.SESSION, ""),
+        new UpstreamRequest(step, RequestKind.SESSION, "", Optional.empty(), true, abandoned::get),
         answer -> {
           callback.accept(alone, answer);
           alone.close();
@@ -261,7 +261,7 @@ public final class Upstream {
     return rejected;
   }
 
-  /** Sends no further write, because the driver has disconnected. */
+  /** Sends no further write or login, because the driver has disconnected. */
   public void abandon() {
     abandoned.set(true);
   }

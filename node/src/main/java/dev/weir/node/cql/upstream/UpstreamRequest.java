@@ -44,7 +44,7 @@ public record UpstreamRequest(
 
   /** A driver that is gone may have sent a newer write. Other drivers may share its read. */
   boolean mayBeSent() {
-    return kind.isRepeatable() || !abandoned.getAsBoolean();
+    return kind == RequestKind.READ || !abandoned.getAsBoolean();
   }
 
   /** Whether it surely means the same in every keyspace. Parses its texts. */

@@ -101,6 +101,8 @@ class CoordinatorsTest {
     assertThat(node(1).isLeft()).isFalse();
     runSeconds(200, 2);
     assertThat(choices(false)).doesNotContain(1);
+    assertThat(Stream.of(200L, 5L).map(millis -> node(1).isStillSlow(millis * 1_000_000)))
+        .containsExactly(true, false);
 
     passSecond();
     assertThat(List.of(node(1).tryProbe(true), node(1).tryProbe(true)))
