@@ -30,8 +30,8 @@ record KeyPlan(
     Optional<RowAccess> json,
     boolean conditional) {
   /**
-   * A longer statement or JSON document stays unread, because parsing it would hold up the event
-   * loop.
+   * A longer simple statement or JSON document stays unread, because parsing it would hold up the
+   * event loop.
    */
   static final int MAX_TEXT = 65_536;
 

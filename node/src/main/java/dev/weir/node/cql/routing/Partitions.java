@@ -104,7 +104,7 @@ public final class Partitions {
   }
 
   private KeyPlan planPrepared(PreparedStatements.Entry entry) {
-    return KeyPlan.of(entry.statement().text(), entry.keyspace(), Optional.of(entry), ring);
+    return KeyPlan.of(entry.text(), entry.keyspace(), Optional.of(entry), ring);
   }
 
   private KeyPlan planSimple(Simple statement) {
