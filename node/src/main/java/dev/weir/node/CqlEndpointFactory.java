@@ -22,10 +22,13 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Builds a node's CQL endpoint from its store and its view of the regions. */
 record CqlEndpointFactory(
     NodeConfig config, NodeCore core, CqlStore store, Optional<RegionBridge> bridge) {
+  private static final Logger log = LoggerFactory.getLogger(CqlEndpointFactory.class);
 
   /**
    * Returns an endpoint that is not listening yet; empty if none is configured. Blocks.
@@ -74,6 +77,7 @@ record CqlEndpointFactory(
       RetryBudget retries,
       Ring ring,
       Optional<String> rack) {
+    rack.ifPresent(own -> checkRack(own, datacenter, nodes.get()));
     return new Database(
         datacenter,
         () -> databaseNodes(nodes.get()),
@@ -82,6 +86,24 @@ record CqlEndpointFactory(
         retries,
         ring,
         rack);
+  }
+
+  private static void checkRack(String rack, String datacenter, List<DatabaseNode> nodes) {
+    List<String> racks =
+        nodes.stream()
+            .filter(node -> node.datacenter().equals(datacenter))
+            .map(DatabaseNode::rack)
+            .distinct()
+            .sorted()
+            .toList();
+    if (!racks.contains(rack)) {
+      log.warn(
+          "data centre '{}' has no database node in the rack '{}', so the CQL endpoint uses all"
+              + " racks; set rack to one of {}",
+          datacenter,
+          rack,
+          racks);
+    }
   }
 
   private static List<Database.Node> databaseNodes(List<DatabaseNode> nodes) {
@@ -111,14 +133,19 @@ record CqlEndpointFactory(
         status.member().node().name(),
         store.connection().localDatacenter(),
         new InetSocketAddress(address.host(), address.port()),
-        state);
+        state,
+        status.rack());
   }
 
   private List<CqlMember> remote() {
     return bridge.map(RegionBridge::remoteEndpoints).orElse(List.of()).stream()
         .map(each ->
             new CqlMember(
-                each.node().name(), each.datacenter(), each.address(), CqlMember.State.SERVING))
+                each.node().name(),
+                each.datacenter(),
+                each.address(),
+                CqlMember.State.SERVING,
+                each.rack()))
         .toList();
   }
 }

@@ -67,7 +67,11 @@ record LocalNodeReporter(
         .filter(status -> status.phase() == MemberPhase.SERVING)
         .flatMap(MemberStatus::cql)
         .map(cql ->
-            new EndpointReport(self, datacenter, new InetSocketAddress(cql.host(), cql.port())));
+            new EndpointReport(
+                self,
+                datacenter,
+                new InetSocketAddress(cql.host(), cql.port()),
+                config.rack().orElse("")));
   }
 
   @Override

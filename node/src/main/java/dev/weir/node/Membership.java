@@ -84,9 +84,9 @@ final class Membership implements AutoCloseable {
         });
   }
 
-  /** Sets the address of this node's CQL endpoint. Call it before {@link #announce}. */
-  void setCqlAddress(NodeAddress address) {
-    ownership.setCqlAddress(address);
+  /** Sets the address and rack of this node's CQL endpoint. Call it before {@link #announce}. */
+  void setCqlEndpoint(NodeAddress address, String rack) {
+    ownership.setCqlEndpoint(address, rack);
   }
 
   /** Starts or undoes a drain that an operator requested. */

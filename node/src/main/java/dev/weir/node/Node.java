@@ -215,7 +215,7 @@ public final class Node implements AutoCloseable {
     started.add(copy).start();
     NodeAddress advertised = endpoint.start();
     started.add(() -> endpoint.drain(config.drainTimeout()));
-    core.membership().setCqlAddress(advertised);
+    core.membership().setCqlEndpoint(advertised, config.rack().orElse(""));
     cqlAddress = Optional.of(advertised);
   }
 

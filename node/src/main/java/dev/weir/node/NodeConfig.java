@@ -74,6 +74,8 @@ public record NodeConfig(
     Duration slowRequest,
     Optional<TracingConfig> tracing) {
 
+  private static final int MAX_RACK = 64;
+
   private static final ConfigSection KEYS = new ConfigSection("Node");
 
   private static final ConfigKey<NodeId> ID =
@@ -86,8 +88,8 @@ public record NodeConfig(
   private static final ConfigKey<Region> REGION =
       KEYS.parsed("region", "eu", "lower-case letters, digits and hyphens, at most 32", Region::new)
           .help("The node's region. Also the default of database.local-datacenter.");
-  private static final ConfigKey<String> RACK =
-      KEYS.text("rack", "")
+  private static final ConfigKey<Optional<String>> RACK =
+      KEYS.parsed("rack", "", "at most " + MAX_RACK + " characters", NodeConfig::parseRack)
           .help(
               "The database's name for the rack or zone of this node. The CQL endpoint prefers"
                   + " replicas in it, and shows it to drivers. If empty, it prefers none.");
@@ -182,7 +184,7 @@ public record NodeConfig(
         new NodeConfig(
             new NodeIdentity(settings.get(ID), region),
             number,
-            Optional.of(settings.get(RACK)).filter(rack -> !rack.isEmpty()),
+            settings.get(RACK),
             server,
             settings.get(ADVERTISE),
             settings.get(ADMIN_LISTEN),
@@ -210,6 +212,12 @@ public record NodeConfig(
     new NetworkConfigCheck(settings, config).run();
     settings.check();
     return config;
+  }
+
+  private static Optional<String> parseRack(String text) {
+    return ConfigSection.within(text.length(), 0, MAX_RACK) == 0
+        ? Optional.empty()
+        : Optional.of(text);
   }
 
   /** How long a start may wait: for the database, then for a worker lease, then for the warm-up. */

@@ -9,15 +9,18 @@ import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.servererrors.QueryValidationException;
 import com.datastax.oss.driver.api.core.type.DataType;
+import com.datastax.oss.driver.internal.core.metadata.token.Murmur3Token;
 import dev.weir.node.copy.rows.schema.Column;
 import dev.weir.node.copy.rows.schema.TableShape;
 import dev.weir.node.cql.discovery.CqlMember;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** Asks a database whether it is fit to be a copy's target. Changes no row. Methods block. */
 final class TargetChecks {
@@ -37,7 +40,7 @@ final class TargetChecks {
     if (!Collections.disjoint(nodes.keySet(), source.getMetadata().getNodes().keySet())) {
       return Optional.of("is the source itself");
     }
-    if (nodes.values().stream().anyMatch(TargetChecks::isEndpoint)) {
+    if (nodes.values().stream().anyMatch(node -> isEndpoint(node, target))) {
       return Optional.of(
           "is a Weir endpoint; set to.contact-points to the target database's own nodes");
     }
@@ -54,9 +57,17 @@ final class TargetChecks {
         : Optional.empty();
   }
 
-  private static boolean isEndpoint(Node node) {
+  private static boolean isEndpoint(Node node, CqlSession target) {
+    List<Long> tokens =
+        target.getMetadata().getTokenMap().stream()
+            .flatMap(ring -> ring.getTokenRanges(node).stream())
+            .flatMap(range ->
+                range.getEnd() instanceof Murmur3Token end
+                    ? Stream.of(end.getValue())
+                    : Stream.empty())
+            .toList();
     UUID id = node.getHostId();
-    return id != null && CqlMember.isMember(id, String.valueOf(node.getRack()));
+    return id != null && CqlMember.isMember(id, String.valueOf(node.getRack()), tokens);
   }
 
   /** Returns each table's id with the time of its definition. */

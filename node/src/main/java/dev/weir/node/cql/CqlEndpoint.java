@@ -99,7 +99,7 @@ public final class CqlEndpoint implements AutoCloseable {
       Ticker ticker,
       InstantSource wall) {
     this.region = region;
-    this.tls = security.tls();
+    this.tls = security.cqlTls();
     this.loops = loops;
     this.startedNanos = ticker.nanos();
     this.connectionPermits = new Semaphore(config.connections());
@@ -122,7 +122,7 @@ public final class CqlEndpoint implements AutoCloseable {
     this.context =
         new EndpointContext(
             config,
-            security.authenticator(),
+            new DriverAccess(security, database),
             database,
             pools,
             () -> topology.orElseThrow(),
@@ -202,7 +202,13 @@ public final class CqlEndpoint implements AutoCloseable {
             ? CqlMember.State.LEAVING
             : CqlMember.State.SERVING;
     Database database = context.database();
-    CqlMember self = new CqlMember(region.self().name(), database.datacenter(), address, state);
+    CqlMember self =
+        new CqlMember(
+            region.self().name(),
+            database.datacenter(),
+            address,
+            state,
+            database.rack().orElse(""));
     List<CqlMember> others = region.others().get();
     List<CqlMember> elsewhere =
         otherDataCenters.list(

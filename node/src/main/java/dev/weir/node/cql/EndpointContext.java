@@ -6,7 +6,6 @@ import dev.weir.node.cql.mirror.Mirror;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.cql.upstream.Database;
 import dev.weir.node.cql.upstream.DatabasePools;
-import dev.weir.node.foundation.auth.ClientAuthenticator;
 import dev.weir.node.foundation.requests.RequestObservers;
 import java.time.InstantSource;
 import java.util.function.Supplier;
@@ -14,7 +13,7 @@ import java.util.function.Supplier;
 /** What all connections of an endpoint share. Every part is thread-safe. */
 record EndpointContext(
     CqlConfig config,
-    ClientAuthenticator authenticator,
+    DriverAccess access,
     Database database,
     DatabasePools pools,
     Supplier<CqlTopology> topology,

@@ -68,6 +68,7 @@ final class MapCodec {
       if (record.cql().isPresent()) {
         write(out, record.cql().get());
       }
+      out.writeUTF(record.rack());
     } catch (IOException e) {
       throw new UncheckedIOException("writing to memory failed", e);
     }
@@ -89,7 +90,8 @@ final class MapCodec {
       boolean cutOff = in.available() > 0 && in.readBoolean();
       Optional<NodeAddress> cql =
           in.available() > 0 && in.readBoolean() ? Optional.of(address(in)) : Optional.empty();
-      return new MemberRecord(incarnation, member, admin, weight, phase, seen, cutOff, cql);
+      String rack = in.available() > 0 ? in.readUTF() : "";
+      return new MemberRecord(incarnation, member, admin, weight, phase, seen, cutOff, cql, rack);
     } catch (IOException e) {
       throw new UncheckedIOException("a member record in the map is truncated", e);
     }

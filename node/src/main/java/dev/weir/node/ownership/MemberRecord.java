@@ -15,6 +15,7 @@ import java.util.UUID;
  * @param seen the newest epoch that it has seen; set when the map may have lost that table
  * @param cutOff whether it is isolated from the database and therefore gives its ranges away
  * @param cql the IP address and port of its CQL endpoint, if it has one
+ * @param rack that of its CQL endpoint; empty if it names none
  */
 public record MemberRecord(
     UUID incarnation,
@@ -24,7 +25,8 @@ public record MemberRecord(
     MemberPhase phase,
     Optional<Epoch> seen,
     boolean cutOff,
-    Optional<NodeAddress> cql) {
+    Optional<NodeAddress> cql,
+    String rack) {
 
   /** Creates the record of a node that reaches the database and has no CQL endpoint. */
   public MemberRecord(
@@ -34,24 +36,24 @@ public record MemberRecord(
       int weight,
       MemberPhase phase,
       Optional<Epoch> seen) {
-    this(incarnation, member, admin, weight, phase, seen, false, Optional.empty());
+    this(incarnation, member, admin, weight, phase, seen, false, Optional.empty(), "");
   }
 
   MemberRecord withPhase(MemberPhase next) {
-    return new MemberRecord(incarnation, member, admin, weight, next, seen, cutOff, cql);
+    return new MemberRecord(incarnation, member, admin, weight, next, seen, cutOff, cql, rack);
   }
 
   MemberRecord withSeenEpoch(Epoch epoch) {
     return new MemberRecord(
-        incarnation, member, admin, weight, phase, Optional.of(epoch), cutOff, cql);
+        incarnation, member, admin, weight, phase, Optional.of(epoch), cutOff, cql, rack);
   }
 
   MemberRecord cutOff(boolean now) {
-    return new MemberRecord(incarnation, member, admin, weight, phase, seen, now, cql);
+    return new MemberRecord(incarnation, member, admin, weight, phase, seen, now, cql, rack);
   }
 
-  MemberRecord withCql(NodeAddress address) {
+  MemberRecord withCql(NodeAddress address, String inRack) {
     return new MemberRecord(
-        incarnation, member, admin, weight, phase, seen, cutOff, Optional.of(address));
+        incarnation, member, admin, weight, phase, seen, cutOff, Optional.of(address), inRack);
   }
 }

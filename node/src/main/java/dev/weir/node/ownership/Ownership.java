@@ -56,6 +56,7 @@ public final class Ownership implements AutoCloseable {
   private volatile OwnershipStatus status =
       new OwnershipStatus(Optional.empty(), List.of(), false, false);
   private volatile Optional<NodeAddress> cql = Optional.empty();
+  private volatile String rack = "";
   private volatile Consumer<RangeTable> listener = adopted -> {};
 
   private Ownership(OwnershipMachine machine, int weight, Dependencies dependencies) {
@@ -130,11 +131,14 @@ public final class Ownership implements AutoCloseable {
     MemberRecord record =
         new MemberRecord(
             map.incarnation(), member, admin, weight, MemberPhase.SERVING, Optional.empty());
-    submit(new OwnershipEvent.RecordChanged(cql.map(record::withCql).orElse(record)));
+    submit(
+        new OwnershipEvent.RecordChanged(
+            cql.map(address -> record.withCql(address, rack)).orElse(record)));
   }
 
-  /** Sets the address of this node's CQL endpoint. Call it before {@link #announce}. */
-  public void setCqlAddress(NodeAddress address) {
+  /** Sets the address and rack of this node's CQL endpoint. Call it before {@link #announce}. */
+  public void setCqlEndpoint(NodeAddress address, String rack) {
+    this.rack = rack;
     cql = Optional.of(address);
   }
 

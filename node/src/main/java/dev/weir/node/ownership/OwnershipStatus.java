@@ -22,6 +22,7 @@ public record OwnershipStatus(
    * One member of the region.
    *
    * @param cql the address of its CQL endpoint, if it has one
+   * @param rack that of its CQL endpoint; empty if it names none
    * @param present whether it is in the cluster view
    * @param owned the number of ranges that it owns
    * @param standby the number of ranges for which it is the standby
@@ -30,6 +31,7 @@ public record OwnershipStatus(
       Member member,
       NodeAddress admin,
       Optional<NodeAddress> cql,
+      String rack,
       int weight,
       MemberPhase phase,
       boolean present,
@@ -45,6 +47,7 @@ public record OwnershipStatus(
                   record.member(),
                   record.admin(),
                   record.cql(),
+                  record.rack(),
                   record.weight(),
                   record.phase(),
                   machine.isPresent(record.member()),

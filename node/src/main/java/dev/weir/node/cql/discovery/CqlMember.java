@@ -1,20 +1,27 @@
 package dev.weir.node.cql.discovery;
 
+import dev.weir.node.cql.upstream.Database;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
  * A node that drivers see: a Weir node with a CQL endpoint, or a placeholder.
  *
  * @param name a Weir node's id
+ * @param rack empty if the node names none
  */
-public record CqlMember(String name, String datacenter, InetSocketAddress address, State state) {
-  /** The rack that drivers see. */
-  static final String RACK = "weir";
+public record CqlMember(
+    String name, String datacenter, InetSocketAddress address, State state, String rack) {
+  /** The rack in a data centre without database nodes. Older nodes show it for all members. */
+  private static final String NO_RACK = "weir";
+
+  private static final int MAX_NODES = 1_024;
 
   private static final int NAME_BASED_VERSION = 3;
 
@@ -32,6 +39,11 @@ public record CqlMember(String name, String datacenter, InetSocketAddress addres
     LEAVING
   }
 
+  /** A member that names no rack. */
+  public CqlMember(String name, String datacenter, InetSocketAddress address, State state) {
+    this(name, datacenter, address, state, "");
+  }
+
   /**
    * Stands for a database node in a data centre without an endpoint. Its address is interface-local
    * IPv6 multicast, from the range for examples. A connection to it fails before any packet is
@@ -45,9 +57,34 @@ public record CqlMember(String name, String datacenter, InetSocketAddress addres
     return new CqlMember(name, datacenter, new InetSocketAddress(address, port), State.ABSENT);
   }
 
-  /** Whether a node that a driver lists is one of Weir's. A database draws its ids at random. */
-  public static boolean isMember(UUID hostId, String rack) {
-    return rack.equals(RACK) && hostId.version() == NAME_BASED_VERSION;
+  /**
+   * Whether a node that a driver lists is one of Weir's. A database draws its ids at random. Other
+   * proxies derive theirs too, but only Weir's tokens follow from the id.
+   */
+  public static boolean isMember(UUID hostId, String rack, List<Long> tokens) {
+    return hostId.version() == NAME_BASED_VERSION
+        && (rack.equals(NO_RACK) || tokens.stream().anyMatch(token -> isTokenOf(hostId, token)));
+  }
+
+  private static boolean isTokenOf(UUID hostId, long token) {
+    long cut = token - Long.MIN_VALUE + offset(hostId);
+    return IntStream.rangeClosed(1, MAX_NODES)
+        .anyMatch(nodes -> Long.remainderUnsigned(cut, step(nodes)) == 0);
+  }
+
+  /**
+   * Returns the rack that drivers see. Members that name none share their data centre's first rack,
+   * because token-aware drivers would overload the nodes of a small one.
+   */
+  String shownRack(List<Database.Node> database) {
+    if (!rack.isEmpty()) {
+      return rack;
+    }
+    return database.stream()
+        .filter(node -> node.datacenter().equals(datacenter))
+        .map(Database.Node::rack)
+        .min(Comparator.naturalOrder())
+        .orElse(NO_RACK);
   }
 
   InetAddress ip() {
@@ -68,11 +105,22 @@ public record CqlMember(String name, String datacenter, InetSocketAddress addres
    * token with two owners. So each node shifts its tokens by its own tiny offset.
    */
   List<Long> tokens(int index, int nodes) {
-    int perNode = Math.clamp(RING_TOKENS / nodes, 1, MAX_NODE_TOKENS);
-    long step = Long.divideUnsigned(-1, (long) perNode * nodes);
-    long offset = hostId().getMostSignificantBits() >>> Integer.SIZE;
-    return LongStream.range(0, perNode)
+    long step = step(nodes);
+    long offset = offset(hostId());
+    return LongStream.range(0, tokensPerNode(nodes))
         .mapToObj(round -> Long.MIN_VALUE + (round * nodes + index + 1) * step - offset)
         .toList();
+  }
+
+  private static int tokensPerNode(int nodes) {
+    return Math.clamp(RING_TOKENS / nodes, 1, MAX_NODE_TOKENS);
+  }
+
+  private static long step(int nodes) {
+    return Long.divideUnsigned(-1, (long) tokensPerNode(nodes) * nodes);
+  }
+
+  private static long offset(UUID hostId) {
+    return hostId.getMostSignificantBits() >>> Integer.SIZE;
   }
 }

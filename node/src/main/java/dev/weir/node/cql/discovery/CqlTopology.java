@@ -35,7 +35,12 @@ public record CqlTopology(CqlMember self, List<CqlMember> listed) {
         other -> other.state() == CqlMember.State.LEAVING || !addresses.add(other.address()));
     if (serves(self) || listed.stream().noneMatch(CqlTopology::serves)) {
       listed.add(
-          new CqlMember(self.name(), self.datacenter(), self.address(), CqlMember.State.SERVING));
+          new CqlMember(
+              self.name(),
+              self.datacenter(),
+              self.address(),
+              CqlMember.State.SERVING,
+              self.rack()));
     }
     listed.addAll(elsewhere);
     listed.sort(Comparator.comparing(CqlMember::name));

@@ -180,14 +180,14 @@ public final class SystemTables {
             + " select plain columns or count(*), and restrict only the peers, with = or IN");
   }
 
-  private static Map<String, ByteBuffer> cellsOf(
+  private Map<String, ByteBuffer> cellsOf(
       CqlMember member, CqlTopology topology, DriverKind driver) {
     Map<String, ByteBuffer> cells = new HashMap<>();
     ADDRESSES.forEach(column -> cells.put(column, Cells.of(member.address().getAddress())));
     PORTS.forEach(column -> cells.put(column, Cells.of(member.address().getPort())));
     cells.put("host_id", Cells.of(member.hostId()));
     cells.put("tokens", Cells.ofTokens(topology.tokensOf(member)));
-    cells.put("rack", Cells.of(CqlMember.RACK));
+    cells.put("rack", Cells.of(member.shownRack(database.nodes().get())));
     cells.put("native_protocol_version", Cells.of(Integer.toString(Frame.GREATEST_VERSION)));
     if (driver == DriverKind.NODE_JS && !member.equals(RING_OWNER)) {
       cells.put("tokens", Cells.ofTokens(List.of()));

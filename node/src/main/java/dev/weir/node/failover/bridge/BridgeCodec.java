@@ -60,7 +60,7 @@ final class BridgeCodec {
           write(out, report.stamp());
           write(out, report.node());
           writeAll(out, report.hot(), BridgeCodec::write);
-          writeAll(out, report.endpoint().stream().toList(), BridgeCodec::write);
+          writeEndpoints(out, report.endpoint().stream().toList());
         });
   }
 
@@ -85,7 +85,7 @@ final class BridgeCodec {
           writeAll(out, digest.overrides().all(), BridgeCodec::write);
           out.writeInt(attachment.length);
           out.write(attachment);
-          writeAll(out, digest.endpoints(), BridgeCodec::write);
+          writeEndpoints(out, digest.endpoints());
         });
   }
 
@@ -142,7 +142,25 @@ final class BridgeCodec {
   }
 
   private static List<EndpointReport> endpoints(DataInputStream in) throws IOException {
-    return in.available() == 0 ? List.of() : all(in, RegionDigest.MAX_NODES, BridgeCodec::endpoint);
+    List<EndpointReport> endpoints =
+        in.available() == 0 ? List.of() : all(in, RegionDigest.MAX_NODES, BridgeCodec::endpoint);
+    if (in.available() == 0) {
+      return endpoints;
+    }
+    List<EndpointReport> withRacks = new ArrayList<>();
+    for (EndpointReport endpoint : endpoints) {
+      withRacks.add(endpoint.withRack(in.readUTF()));
+    }
+    return withRacks;
+  }
+
+  /** The racks follow the list, where an older node's message ends. */
+  private static void writeEndpoints(DataOutputStream out, List<EndpointReport> endpoints)
+      throws IOException {
+    writeAll(out, endpoints, BridgeCodec::write);
+    for (EndpointReport endpoint : endpoints) {
+      out.writeUTF(endpoint.rack());
+    }
   }
 
   /** Checks the type byte only. */
@@ -260,8 +278,8 @@ final class BridgeCodec {
         new NodeId(in.readUTF()),
         in.readUTF(),
         new InetSocketAddress(
-            InetAddress.getByAddress(in.readNBytes(in.readUnsignedByte())),
-            in.readUnsignedShort()));
+            InetAddress.getByAddress(in.readNBytes(in.readUnsignedByte())), in.readUnsignedShort()),
+        "");
   }
 
   private static void write(DataOutputStream out, HotChannelRate hot) throws IOException {

@@ -8,5 +8,11 @@ import java.net.InetSocketAddress;
  *
  * @param datacenter the database's data centre that the endpoint serves
  * @param address resolved
+ * @param rack empty if the node names none
  */
-public record EndpointReport(NodeId node, String datacenter, InetSocketAddress address) {}
+public record EndpointReport(
+    NodeId node, String datacenter, InetSocketAddress address, String rack) {
+  EndpointReport withRack(String other) {
+    return new EndpointReport(node, datacenter, address, other);
+  }
+}

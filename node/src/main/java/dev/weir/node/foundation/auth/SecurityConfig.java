@@ -14,8 +14,10 @@ import javax.net.ssl.SSLContext;
  *
  * @param tls empty disables encryption
  * @param access empty disables authentication
+ * @param drivers empty if the CQL endpoint uses {@code tls}
  */
-public record SecurityConfig(Optional<Tls> tls, Optional<AccessConfig> access) {
+public record SecurityConfig(
+    Optional<Tls> tls, Optional<AccessConfig> access, Optional<DriverTls> drivers) {
 
   public static final ConfigSection KEYS = new ConfigSection("TLS");
 
@@ -32,8 +34,14 @@ public record SecurityConfig(Optional<Tls> tls, Optional<AccessConfig> access) {
           .help(
               "A PEM file with the authorities of all nodes' certificates. Any certificate"
                   + " that they sign has all permissions. Reloaded on change.");
+  static final ConfigKey<Optional<Path>> DRIVER_AUTHORITIES =
+      KEYS.path("cql.tls.authorities")
+          .help(
+              "A PEM file with the authorities of CQL drivers' certificates, which no other port"
+                  + " accepts. If empty, server.tls.authorities. Reloaded on change.");
 
-  private static final SecurityConfig NONE = new SecurityConfig(Optional.empty(), Optional.empty());
+  private static final SecurityConfig NONE =
+      new SecurityConfig(Optional.empty(), Optional.empty(), Optional.empty());
 
   /**
    * Reads the keys and loads their files, so that a bad file is reported before the node starts.
@@ -46,6 +54,11 @@ public record SecurityConfig(Optional<Tls> tls, Optional<AccessConfig> access) {
     Optional<Path> authorities = settings.get(AUTHORITIES);
     boolean authenticates =
         authorities.isPresent() || settings.get(AccessConfig.ISSUER_KEYS).isPresent();
+    if (!authenticates && settings.get(DRIVER_AUTHORITIES).isPresent()) {
+      settings.reject(
+          DRIVER_AUTHORITIES,
+          "the node authenticates no client: also set server.tls.authorities or auth.keys");
+    }
     if (certificate.isEmpty()) {
       if (authenticates) {
         settings.reject(CERTIFICATE, "authentication needs TLS: name a certificate");
@@ -60,7 +73,8 @@ public record SecurityConfig(Optional<Tls> tls, Optional<AccessConfig> access) {
     settings.tryLoading(CERTIFICATE, tls::refresh);
     return new SecurityConfig(
         Optional.of(tls),
-        authenticates ? Optional.of(AccessConfig.read(settings)) : Optional.empty());
+        authenticates ? Optional.of(AccessConfig.read(settings)) : Optional.empty(),
+        DriverTls.read(settings, certificate.get(), settings.get(KEY).orElseThrow()));
   }
 
   /** Whether connections are both encrypted and authenticated. */
@@ -75,10 +89,10 @@ public record SecurityConfig(Optional<Tls> tls, Optional<AccessConfig> access) {
 
   /** Loads the keys. Blocks while it reads the files. */
   public ServerSecurity load(InstantSource wall) {
+    drivers.ifPresent(DriverTls::warnOfOverlap);
     return new ServerSecurity(
         tls,
-        access
-            .map(some -> ClientAuthenticator.of(some, wall))
-            .orElseGet(ClientAuthenticator::open));
+        access.map(some -> ClientAuthenticator.of(some, wall)).orElseGet(ClientAuthenticator::open),
+        drivers);
   }
 }

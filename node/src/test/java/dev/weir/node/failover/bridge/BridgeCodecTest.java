@@ -59,9 +59,10 @@ class BridgeCodecTest {
         List.of(new ClockOffset(new Region("us"), -3_000, 20)),
         OverrideSet.of(overrides),
         List.of(
-            new EndpointReport(new NodeId("eu-0"), "eu", new InetSocketAddress("10.0.0.1", 59_142)),
             new EndpointReport(
-                new NodeId("eu-1"), "Öst", new InetSocketAddress("fd00::1", 9_142))));
+                new NodeId("eu-0"), "eu", new InetSocketAddress("10.0.0.1", 59_142), "a"),
+            new EndpointReport(
+                new NodeId("eu-1"), "Öst", new InetSocketAddress("fd00::1", 9_142), "")));
   }
 
   private static byte[] encode(RegionDigest digest) {
@@ -144,6 +145,15 @@ class BridgeCodecTest {
       assertThat(read.overrides()).isEqualTo(digest(2).overrides());
       assertThat(read.endpoints()).isEmpty();
     }
+  }
+
+  @Test
+  void endpointsOfAnOlderNode_haveNoRack() {
+    byte[] bytes = encode(digest(2));
+    byte[] older = Arrays.copyOf(bytes, bytes.length - 2 * Short.BYTES - "a".length());
+
+    assertThat(BridgeCodec.digest(older).orElseThrow().endpoints())
+        .isEqualTo(digest(2).endpoints().stream().map(each -> each.withRack("")).toList());
   }
 
   @Test

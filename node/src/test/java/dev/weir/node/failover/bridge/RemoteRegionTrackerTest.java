@@ -159,7 +159,8 @@ class RemoteRegionTrackerTest {
         List.of(),
         List.of(),
         OverrideSet.NONE,
-        List.of(new EndpointReport(node, region.name(), new InetSocketAddress("10.0.0.1", 9_142))));
+        List.of(
+            new EndpointReport(node, region.name(), new InetSocketAddress("10.0.0.1", 9_142), "")));
   }
 
   private static RegionDigest digest(Region region, SenderStamp stamp, ClockEcho... echoes) {

@@ -1,0 +1,26 @@
+package dev.weir.node.ownership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.weir.topology.Member;
+import dev.weir.topology.NodeAddress;
+import dev.weir.topology.NodeId;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+class MapCodecTest {
+  @Test
+  void rack_followsTheFieldsOfAnOlderNode() {
+    var address = new NodeAddress("127.0.0.1", 9_142);
+    var member = new Member(new NodeId("eu-1"), address);
+    var record =
+        new MemberRecord(new UUID(1, 2), member, address, 1, MemberPhase.SERVING, Optional.empty());
+    byte[] bytes = MapCodec.of(record.withCql(address, "a"));
+    byte[] older = Arrays.copyOf(bytes, bytes.length - Short.BYTES - "a".length());
+
+    assertThat(MapCodec.record(bytes)).isEqualTo(record.withCql(address, "a"));
+    assertThat(MapCodec.record(older)).isEqualTo(record.withCql(address, ""));
+  }
+}
