@@ -68,6 +68,17 @@ insecure: false
 cql:
   # Serves CQL drivers on port 9142.
   enabled: false
+  tls:
+    # A Secret with ca.crt, the authority of the drivers' certificates. No other port accepts them.
+    secretName: ""
+  zones:
+    # Whether a pod's zone is its rack, unless config.rack is set. The endpoint prefers replicas in its rack.
+    enabled: true
+    # The database's racks whose names differ from their zones', such as {eu-west-1a: rack1}.
+    racks: {}
+    # Kubernetes 1.35 and newer tell a pod its zone. For older ones, name an image with sh and kubectl.
+    # An init container then reads the zone, and the chart adds a ClusterRole that may get nodes.
+    lookupImage: ""
 
 copy:
   # A Secret with the password and TLS files of a weir copy's target. A copy names them by their keys.

@@ -1,4 +1,6 @@
-cql: {enabled: true}
+cql:
+  enabled: true
+  tls: {secretName: certificates}
 drainSeconds: 45
 config:
   cql: {share: "off", tables: [chat.messages, chat.users]}

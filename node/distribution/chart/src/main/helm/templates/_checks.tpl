@@ -19,8 +19,11 @@
   {{- if and .Values.auth.revocations (not .Values.auth.secretName) }}
     {{- fail "auth.revocations needs auth.secretName" }}
   {{- end }}
-  {{- if and .Values.insecure (or .Values.tls.secretName .Values.tls.issuerRef .Values.auth.secretName) }}
+  {{- if and .Values.insecure (or .Values.tls.secretName .Values.tls.issuerRef .Values.auth.secretName (.Values.cql.tls).secretName) }}
     {{- fail "insecure turns tls and auth off: remove either insecure or their values" }}
+  {{- end }}
+  {{- if eq ((.Values.cql.tls).secretName | default "") (include "weir.tlsSecret" .) }}
+    {{- fail "cql.tls.secretName names the nodes' Secret: give drivers an authority of their own" }}
   {{- end }}
   {{- /* A release that runs stays upgradable. NOTES.txt warns it. */}}
   {{- with include "weir.memoryShortage" . }}

@@ -19,6 +19,10 @@ cluster:
 {{- if .Values.cql.enabled }}
 cql:
   listen: 0.0.0.0:9142
+  {{- if (.Values.cql.tls).secretName }}
+  tls:
+    authorities: /etc/weir/cql-tls/ca.crt
+  {{- end }}
 {{- end }}
 
 {{- if (.Values.copy).secretName }}
@@ -88,6 +92,11 @@ tls:
   name: {{ include "weir.tlsSecret" . | quote }}
   keys: [tls.crt, tls.key, ca.crt]
 {{- end }}
+{{- if and .Values.cql.enabled (.Values.cql.tls).secretName }}
+cql-tls:
+  name: {{ quote .Values.cql.tls.secretName }}
+  keys: [ca.crt]
+{{- end }}
 {{- with (.Values.copy).secretName }}
 copy:
   name: {{ quote . }}
@@ -107,4 +116,20 @@ database-tls:
   name: {{ quote . }}
   keys: [ca.crt{{ if $.Values.database.tls.clientCertificate }}, tls.crt, tls.key{{ end }}]
 {{- end }}
+{{- end }}
+
+{{/* cql.zones, if the pods take their racks from their zones. */}}
+{{- define "weir.zones" -}}
+{{- if and .Values.cql.enabled (.Values.cql.zones).enabled (not .Values.config.rack) }}
+{{- toYaml .Values.cql.zones }}
+{{- end }}
+{{- end }}
+
+{{/* The shell's steps before the node starts. Most releases need none. */}}
+{{- define "weir.startSteps" -}}
+{{- $zones := include "weir.zones" . | fromYaml }}
+{{- if $zones.lookupImage }}read -r WEIR_RACK < /tmp/zone; {{ end }}
+{{- with $zones.racks }}case "$WEIR_RACK" in {{ range $zone, $rack := . }}{{ quote $zone }}) WEIR_RACK={{ quote $rack }};; {{ end }}esac; {{ end }}
+{{- /* Only the node gets the options. Commands in the pod would inherit the container's WEIR_JAVA_OPTS. */}}
+{{- if .Values.javaOptions }}export WEIR_JAVA_OPTS="$WEIR_JAVA_OPTS $NODE_JAVA_OPTS"; {{ end }}
 {{- end }}

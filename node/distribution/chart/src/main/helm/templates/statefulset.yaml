@@ -1,4 +1,5 @@
 {{- $secrets := include "weir.secrets" . | fromYaml }}
+{{- $zones := include "weir.zones" . | fromYaml }}
 {{- $scheme := ternary "HTTP" "HTTPS" .Values.insecure }}
 {{- $host := printf "$(WEIR_ID).%s" (include "weir.domain" .) -}}
 apiVersion: apps/v1
@@ -52,13 +53,38 @@ spec:
             matchLabels:
               {{- include "weir.selector" $ | nindent 14 }}
         {{- end }}
+      {{- if $zones.lookupImage }}
+      {{- if not .Values.serviceAccountName }}
+      serviceAccountName: {{ include "weir.name" . | quote }}
+      {{- end }}
+      initContainers:
+        - name: zone
+          image: {{ quote $zones.lookupImage }}
+          command:
+            - sh
+            - -c
+            - kubectl get node "$NODE" -o 'jsonpath={.metadata.labels.topology\.kubernetes\.io/zone}' > /tmp/zone
+          env:
+            - name: NODE
+              valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+          terminationMessagePolicy: FallbackToLogsOnError
+          resources:
+            {{- toYaml .Values.resources | nindent 12 }}
+          securityContext:
+            readOnlyRootFilesystem: true
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: tmp, mountPath: /tmp}
+            # Only this container gets the token.
+            - {name: zone-lookup, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true}
+      {{- end }}
       containers:
         - name: weir
           image: {{ include "weir.image" . | quote }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
-          {{- if .Values.javaOptions }}
-          # Only the node gets the options. Commands in the pod would inherit the container's WEIR_JAVA_OPTS.
-          command: [/bin/sh, -c, 'export WEIR_JAVA_OPTS="$WEIR_JAVA_OPTS $NODE_JAVA_OPTS"; exec weir "$@"', weir]
+          {{- with include "weir.startSteps" . }}
+          command: [/bin/sh, -c, '{{ . }}exec weir "$@"', weir]
           {{- end }}
           args: [node, --config, /etc/weir/config/node.yaml]
           env:
@@ -75,6 +101,10 @@ spec:
             {{- if .Values.cql.enabled }}
             # Drivers need an IP address, and DNS may still have that of the previous pod.
             - {name: WEIR_CQL_ADVERTISE, value: "[$(POD_IP)]:9142"}
+            {{- end }}
+            {{- if $zones }}
+            - name: WEIR_RACK
+              valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
             {{- end }}
             - {name: WEIR_HEAP, value: {{ quote .Values.heap }}}
             {{- with .Values.javaOptions }}
@@ -151,6 +181,13 @@ spec:
               - {key: {{ quote . }}, path: {{ quote . }}}
               {{- end }}
             {{- end }}
+        {{- end }}
+        {{- if $zones.lookupImage }}
+        - name: zone-lookup
+          projected:
+            sources:
+              - serviceAccountToken: {path: token, expirationSeconds: 600}
+              - configMap: {name: kube-root-ca.crt}
         {{- end }}
         {{- with .Values.extraVolumes }}
         {{- toYaml . | nindent 8 }}

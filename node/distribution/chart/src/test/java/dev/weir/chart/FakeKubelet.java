@@ -24,6 +24,7 @@ import java.util.regex.Pattern;
 final class FakeKubelet {
 
   static final String POD_IP = "10.1.2.3";
+  static final String ZONE = "eu-west-1a";
   static final String PASSWORD = "correct horse";
 
   private static final Pattern REFERENCE = Pattern.compile("\\$\\((\\w+)\\)");
@@ -104,7 +105,14 @@ final class FakeKubelet {
   /** A variable can refer only to those before it. */
   static Map<String, String> environment(Release release, String podIp) {
     String podName = release.get(StatefulSet.class).getMetadata().getName() + "-0";
-    Map<String, String> fields = Map.of("metadata.name", podName, "status.podIP", podIp);
+    Map<String, String> fields =
+        Map.of(
+            "metadata.name",
+            podName,
+            "status.podIP",
+            podIp,
+            "metadata.labels['topology.kubernetes.io/zone']",
+            ZONE);
     Map<String, String> environment = new HashMap<>();
     for (EnvVar variable : release.container().getEnv()) {
       environment.put(

@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import java.nio.file.Path;
@@ -32,25 +33,20 @@ record Release(List<HasMetadata> objects) {
   static final Path CHART = Path.of("target", "weir-" + VERSION + ".tgz").toAbsolutePath();
 
   private static final Map<String, Class<? extends HasMetadata>> MODELS =
-      Map.of(
-          "v1 ConfigMap",
-          ConfigMap.class,
-          "v1 Service",
-          Service.class,
-          "networking.k8s.io/v1 NetworkPolicy",
-          GenericKubernetesResource.class,
-          "monitoring.coreos.com/v1 ServiceMonitor",
-          GenericKubernetesResource.class,
-          "monitoring.coreos.com/v1 PrometheusRule",
-          GenericKubernetesResource.class,
-          "apps/v1 StatefulSet",
-          StatefulSet.class,
-          "policy/v1 PodDisruptionBudget",
-          PodDisruptionBudget.class,
-          "cert-manager.io/v1 Certificate",
-          Certificate.class,
-          "cert-manager.io/v1 Issuer",
-          Issuer.class);
+      Map.ofEntries(
+          Map.entry("v1 ServiceAccount", ServiceAccount.class),
+          Map.entry("rbac.authorization.k8s.io/v1 ClusterRole", GenericKubernetesResource.class),
+          Map.entry(
+              "rbac.authorization.k8s.io/v1 ClusterRoleBinding", GenericKubernetesResource.class),
+          Map.entry("v1 ConfigMap", ConfigMap.class),
+          Map.entry("v1 Service", Service.class),
+          Map.entry("networking.k8s.io/v1 NetworkPolicy", GenericKubernetesResource.class),
+          Map.entry("monitoring.coreos.com/v1 ServiceMonitor", GenericKubernetesResource.class),
+          Map.entry("monitoring.coreos.com/v1 PrometheusRule", GenericKubernetesResource.class),
+          Map.entry("apps/v1 StatefulSet", StatefulSet.class),
+          Map.entry("policy/v1 PodDisruptionBudget", PodDisruptionBudget.class),
+          Map.entry("cert-manager.io/v1 Certificate", Certificate.class),
+          Map.entry("cert-manager.io/v1 Issuer", Issuer.class));
 
   /** Refuses unknown fields, which the models would collect as additional properties. */
   private static final JsonMapper STRICT =

@@ -40,7 +40,7 @@ class ValuesIT {
       Pattern.compile(
           """
           id | region | ids.region | insecure | drain.timeout | .*listen | .*advertise
-          | (server|cluster).tls.* | auth.(keys|revoked)
+          | (server|cluster|cql).tls.* | auth.(keys|revoked)
           | cluster.(discovery|members|directory|dns-name) | bridge.members | regions.peers
           | database.(contact-points|local-datacenter|keyspace|create-replication)
           | database.(username|password-file|tls.(authorities|certificate|key))
@@ -99,6 +99,37 @@ class ValuesIT {
     assertThat(cql.advertise()).hasValue(new NodeAddress(FakeKubelet.POD_IP, cql.listen().port()));
     assertThat(cql.share()).isEqualTo(CqlConfig.Share.OFF);
     assertThat(cql.tables()).containsOnly("chat.messages", "chat.users");
+  }
+
+  @Test
+  void cqlEndpoint_getsItsZone_andTheDriversAuthority() throws IOException {
+    NodeConfig config = kubelet.load(Release.of("cql"));
+
+    assertThat(config.rack()).hasValue(FakeKubelet.ZONE);
+    assertThat(config.security().drivers().orElseThrow().authorities())
+        .endsWithRaw(Path.of("cql-tls/ca.crt"));
+    assertThat(kubelet.load(minimalWith("{cql: {enabled: true}, config: {rack: r}}")).rack())
+        .hasValue("r");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a, rack 1", "b, b", "'', ''"})
+  void zoneOfTheInitContainer_becomesTheRack(String zone, String rack) throws IOException {
+    Release release =
+        minimalWith("cql: {enabled: true, zones: {lookupImage: kubectl, racks: {a: rack 1}}}");
+    String script =
+        release
+            .container()
+            .getCommand()
+            .get(2)
+            .replace("/tmp/zone", Files.writeString(directory.resolve("zone"), zone).toString())
+            .replace("exec weir", "printenv WEIR_RACK");
+    var shell = new ProcessBuilder("sh", "-c", script);
+    shell.environment().putAll(FakeKubelet.environment(release, FakeKubelet.POD_IP));
+
+    assertThat(shell.start().getInputStream()).hasContent(rack + "\n");
+    assertThat(release.json("ClusterRoleBinding").at("/subjects/0/name").asString())
+        .isEqualTo(release.pod().getSpec().getServiceAccountName());
   }
 
   @Test
@@ -202,6 +233,8 @@ class ValuesIT {
           database: {contactPoints: []}                     | database.contactPoints is empty
           database: {username: weir}                        | database.password.secretName
           database: {tls: {clientCertificate: true}}        | needs database.tls.secretName
+          cql: {tls: {secretName: weir-eu-tls}}             | an authority of their own
+          cql: {zones: {racks: {a: $b}}}                    | racks
           auth: {revocations: true}                         | needs auth.secretName
           {insecure: true, auth: {secretName: weir-auth}}   | insecure turns tls and auth off
           remoteRegions: [{name: us, number: 0, domain: a}] | us/0
