@@ -34,11 +34,7 @@ final class DriverAccess {
   /**
    * Returns why a connection that has finished its handshake may not be used, if there is a reason.
    */
-  static Optional<String> refusal(EndpointContext context, Channel channel, DriverSession session) {
-    return context.access().refusal(channel, session);
-  }
-
-  private Optional<String> refusal(Channel channel, DriverSession session) {
+  Optional<String> refusal(Channel channel, DriverSession session) {
     if (security.authenticator().isOpen()) {
       return Optional.empty();
     }

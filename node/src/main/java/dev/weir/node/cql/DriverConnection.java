@@ -311,7 +311,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     if (closing || !session.isReady()) {
       return Optional.empty();
     }
-    Optional<String> denial = DriverAccess.refusal(context, channel, session);
+    Optional<String> denial = context.access().refusal(channel, session);
     admitted = denial.isEmpty();
     denial.ifPresent(reason -> {
       audit.info("CQL connection refused to {}: {}", channel.remoteAddress(), reason);
