@@ -17,7 +17,7 @@ public final class NodeGroup implements AutoCloseable {
 
   private static final Duration READY_LIMIT = Duration.ofMinutes(3);
 
-  private final NodeCommandLine java = new NodeCommandLine(ClusterTuning.SMALL.nodeJvm());
+  private final NodeCommandLine java;
   private final Map<NodePlan, NodeProcess> processes = new ConcurrentHashMap<>();
   private final RegionPlan region;
   private final Path directory;
@@ -28,6 +28,12 @@ public final class NodeGroup implements AutoCloseable {
    * @param directory gets each node's configuration and log
    */
   public NodeGroup(RegionPlan region, Path directory) {
+    this(region, ClusterTuning.SMALL.nodeJvm(), directory);
+  }
+
+  /** Gives the nodes these JVM flags. */
+  public NodeGroup(RegionPlan region, List<String> jvm, Path directory) {
+    this.java = new NodeCommandLine(jvm);
     this.region = region;
     this.directory = directory;
   }

@@ -39,7 +39,7 @@ class CqlConsistencyIT {
   private static final int READS_PER_ATTEMPT = 5_000;
   private static final String JOINED = "weir_cql_reads_joined_total";
 
-  /** One connection for each database member, so that shared queries change their coordinator. */
+  private static final int READERS = 128;
   private static final int CONNECTIONS = 3;
 
   @TempDir private static Path directory;
@@ -123,7 +123,8 @@ class CqlConsistencyIT {
           HotPartitionLoad.record(
               new HotPartitionLoad.Client(throughWeir, levels.read),
               new HotPartitionLoad.Client(region.direct(), levels.write),
-              reads);
+              reads,
+              READERS);
     }
     long joined = region.metric(JOINED) - joinedBefore;
     Verdict verdict =

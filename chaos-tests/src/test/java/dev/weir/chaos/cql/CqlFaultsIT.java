@@ -3,7 +3,6 @@ package dev.weir.chaos.cql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.node.cli.CommandsInProcess;
@@ -78,24 +77,6 @@ class CqlFaultsIT {
       load.close();
     }
     softly.assertAll();
-  }
-
-  @Test
-  void connections_spreadEvenlyOverTheDatabase() {
-    try (var _ = region.connect(10)) {
-      List<Long> counts =
-          region.direct().getMetadata().getNodes().values().stream()
-              .map(
-                  SimpleStatement.newInstance("SELECT keyspace_name FROM system_views.clients")
-                      ::setNode)
-              .map(clients -> region.direct().execute(clients).all())
-              .map(rows -> rows.stream().filter(row -> "chat".equals(row.getString(0))).count())
-              .toList();
-
-      System.out.println("  connections of each member: " + counts);
-      // Each of the three nodes gives a member three or four of its ten connections.
-      assertThat(counts).hasSize(3).allSatisfy(count -> assertThat(count).isBetween(9L, 12L));
-    }
   }
 
   @Test

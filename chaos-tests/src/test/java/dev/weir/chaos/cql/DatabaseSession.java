@@ -8,6 +8,7 @@ import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.Version;
 import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
 import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.servererrors.QueryValidationException;
 import dev.weir.node.embedded.TestedDatabase;
 import java.time.Duration;
@@ -87,7 +88,22 @@ final class DatabaseSession implements AutoCloseable {
   /** Runs a statement, and waits until all members have its schema. */
   void changeSchema(String cql) {
     session.execute(cql);
-    await().atMost(Duration.ofMinutes(2)).until(session::checkSchemaAgreement);
+    awaitSchemaAgreement();
+  }
+
+  /** Asks each connected member too, because gossip can report an agreement too early. */
+  void awaitSchemaAgreement() {
+    var select = SimpleStatement.newInstance("SELECT schema_version FROM system.local");
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .until(() ->
+            session.getMetadata().getNodes().values().stream()
+                        .filter(member -> member.getOpenConnections() > 0)
+                        .map(member -> session.execute(select.setNode(member)).one().getUuid(0))
+                        .distinct()
+                        .count()
+                    == 1
+                && session.checkSchemaAgreement());
   }
 
   @Override

@@ -37,7 +37,6 @@ final class HotPartitionLoad {
         PRIMARY KEY (channel, message)) WITH CLUSTERING ORDER BY (message DESC)
       """;
 
-  private static final int READERS = 128;
   private static final int WRITERS = 4;
   private static final CoveredIdRange WHOLE_PARTITION =
       new CoveredIdRange(Long.MIN_VALUE, Long.MAX_VALUE);
@@ -61,11 +60,11 @@ final class HotPartitionLoad {
   }
 
   /** Runs this many reads of a new partition. A failed statement fails the run. */
-  static RecordedHistory record(Client readers, Client writers, int reads) {
-    return new HotPartitionLoad(reads).run(readers, writers);
+  static RecordedHistory record(Client readers, Client writers, int reads, int atOnce) {
+    return new HotPartitionLoad(reads).run(readers, writers, atOnce);
   }
 
-  private RecordedHistory run(Client readers, Client writers) {
+  private RecordedHistory run(Client readers, Client writers, int atOnce) {
     List<CompletableFuture<Void>> sessions = new ArrayList<>();
     PreparedStatement select =
         readers.session().prepare("SELECT message, version FROM chat.versions WHERE channel = ?");
@@ -74,7 +73,7 @@ final class HotPartitionLoad {
             .session()
             .prepare("UPDATE chat.versions SET version = ? WHERE channel = ? AND message = ?");
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      for (int i = 0; i < WRITERS + READERS; i++) {
+      for (int i = 0; i < WRITERS + atOnce; i++) {
         int session = i;
         Runnable loop =
             i < WRITERS

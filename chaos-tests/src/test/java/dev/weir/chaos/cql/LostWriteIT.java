@@ -2,6 +2,7 @@ package dev.weir.chaos.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.datastax.oss.driver.api.core.servererrors.ServerError;
 import dev.weir.chaos.cluster.cqlproxy.LostAnswerProxy;
 import dev.weir.chaos.cql.DriverLoad.Driver;
 import dev.weir.node.embedded.CassandraInstallation;
@@ -79,7 +80,14 @@ class LostWriteIT {
     Outcome proxied = increment(driver, testbed.endpoints().getFirst());
 
     System.out.printf("%s: directly %s, through Weir %s%n", driver, direct, proxied);
-    assertThat(proxied).isEqualTo(direct);
+    // These two keep their connection, and report a server's error in place of its loss.
+    String expected =
+        switch (driver) {
+          case JAVA -> ServerError.class.getName();
+          case NODE_JS -> "ResponseError";
+          case PYTHON, GO, GO_TOKEN_AWARE -> direct.application();
+        };
+    assertThat(proxied).isEqualTo(new Outcome(expected, direct.counter()));
     // A driver either reports the loss, or repeats the update.
     assertThat(direct.counter()).isEqualTo(direct.application().equals("ok") ? 2 : 1);
   }

@@ -90,6 +90,7 @@ final class ReplicatedRegion implements AutoCloseable {
         .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, LONG_TIMEOUT)
         .withDuration(DefaultDriverOption.CONNECTION_INIT_QUERY_TIMEOUT, LONG_TIMEOUT)
         .withBoolean(DefaultDriverOption.METADATA_SCHEMA_ENABLED, false)
+        .withDuration(DefaultDriverOption.RECONNECTION_MAX_DELAY, Duration.ofSeconds(2))
         .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
         .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0);
   }

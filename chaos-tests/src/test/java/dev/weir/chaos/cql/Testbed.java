@@ -3,8 +3,10 @@ package dev.weir.chaos.cql;
 import static java.util.stream.Collectors.joining;
 import static org.awaitility.Awaitility.await;
 
+import dev.weir.chaos.cluster.NodeGroup;
 import dev.weir.chaos.cluster.NodeMetrics;
 import dev.weir.chaos.cluster.NodePlan;
+import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.node.Node;
 import dev.weir.node.NodeConfig;
 import dev.weir.node.embedded.CassandraInstallation;
@@ -14,6 +16,10 @@ import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.node.embedded.EmbeddedCassandra;
 import dev.weir.node.embedded.TestedDatabase;
 import dev.weir.topology.NodeAddress;
+import dev.weir.topology.Region;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,10 +28,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A database, and nodes in this process whose CQL endpoints stand in front of it. */
+/** A database, and nodes whose CQL endpoints stand in front of it. */
 final class Testbed implements AutoCloseable {
 
   static final DatabaseTuning TUNING = DatabaseTuning.DEFAULT.disposable(512);
+
+  /** The name and the password. */
+  static final String SUPERUSER = "cassandra";
 
   private static final int SLOT = (int) (ProcessHandle.current().pid() % 10);
 
@@ -34,6 +43,7 @@ final class Testbed implements AutoCloseable {
   private final String keyspace;
   private final List<NodePlan> plans = new ArrayList<>();
   private final List<Node> nodes = new ArrayList<>();
+  private final List<NodeGroup> processes = new ArrayList<>();
 
   private Testbed(TestedDatabase target, Optional<EmbeddedCassandra> embedded) {
     this.embedded = embedded;
@@ -55,11 +65,29 @@ final class Testbed implements AutoCloseable {
   static Testbed start(CassandraInstallation release, DatabaseSpec spec) {
     EmbeddedCassandra cassandra = EmbeddedCassandra.start(spec, release);
     try {
-      return new Testbed(
-          new TestedDatabase(advertised(spec.members().getFirst())), Optional.of(cassandra));
+      NodeAddress address = advertised(spec.members().getFirst());
+      Optional<TestedDatabase.Login> login =
+          spec.tuning().yaml().containsKey("authenticator")
+              ? Optional.of(awaitSuperuser(address, spec.directory()))
+              : Optional.empty();
+      return new Testbed(new TestedDatabase(address, login), Optional.of(cassandra));
     } catch (RuntimeException e) {
       kill(cassandra);
       throw e;
+    }
+  }
+
+  /** The database creates its superuser in the background. */
+  private static TestedDatabase.Login awaitSuperuser(NodeAddress address, Path directory) {
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .ignoreExceptions()
+        .untilAsserted(() -> RawConnection.logIn(address, SUPERUSER, SUPERUSER).close());
+    try {
+      return new TestedDatabase.Login(
+          SUPERUSER, Files.writeString(directory.resolve("password"), SUPERUSER));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
@@ -88,7 +116,7 @@ final class Testbed implements AutoCloseable {
     startRegion(List.of(node("eu", 1), node("eu", 2)), settings);
   }
 
-  /** Starts a region's nodes, and waits until they know each other. */
+  /** Starts a region's nodes in this process, and waits until they know each other. */
   void startRegion(List<NodePlan> region, Map<String, String> settings) {
     plans.addAll(region);
     for (NodePlan plan : region) {
@@ -107,8 +135,31 @@ final class Testbed implements AutoCloseable {
                 .allMatch(node -> node.members() == region.size() && node.owned() > 0));
   }
 
+  /** Starts a lone node as a process with the default limits, and returns its endpoint. */
+  NodeAddress startProcess(List<String> jvm, Map<String, String> settings) {
+    NodePlan plan = node("eu", plans.size() + 1);
+    Map<String, String> all = loginSettings();
+    all.put("warm-up", "0s");
+    all.putAll(settings);
+    DatabaseSpec spec = cassandra().spec();
+    List<String> members =
+        spec.members().stream().map(member -> advertised(member).host()).toList();
+    var region = new RegionPlan(new Region("eu"), 0, members, Optional.empty(), List.of(plan), all);
+    plans.add(plan);
+    processes.add(new NodeGroup(region, jvm, spec.directory()));
+    processes.getLast().start();
+    return ReplicatedRegion.endpoint(plan);
+  }
+
+  /** Returns the JVM flags of an installed node. */
+  static List<String> shippedJvm() throws IOException {
+    Path options =
+        Path.of(System.getProperty("weir.home"), "node/distribution/src/main/conf/jvm.options");
+    return Files.readAllLines(options).stream().filter(line -> line.startsWith("-")).toList();
+  }
+
   private Map<String, String> settings(NodePlan plan, List<NodePlan> region) {
-    Map<String, String> settings = new HashMap<>();
+    Map<String, String> settings = loginSettings();
     settings.put("id", plan.id().name());
     settings.put("listen", plan.listen().toString());
     settings.put("admin.listen", plan.admin().toString());
@@ -128,6 +179,11 @@ final class Testbed implements AutoCloseable {
     settings.put("database.keyspace", keyspace);
     settings.put("database.create-replication", database.dataCenter() + "=1");
     settings.put("database.request-timeout", "10s");
+    return settings;
+  }
+
+  private Map<String, String> loginSettings() {
+    Map<String, String> settings = new HashMap<>();
     database
         .target()
         .login()
@@ -140,6 +196,10 @@ final class Testbed implements AutoCloseable {
 
   DatabaseSession database() {
     return database;
+  }
+
+  EmbeddedCassandra cassandra() {
+    return embedded.orElseThrow();
   }
 
   /** Whether the test started the database. */
@@ -160,6 +220,8 @@ final class Testbed implements AutoCloseable {
   void stopNodes() {
     nodes.forEach(Node::close);
     nodes.clear();
+    processes.forEach(NodeGroup::close);
+    processes.clear();
     plans.clear();
   }
 

@@ -8,6 +8,12 @@ import java.io.IOException;
  */
 interface CqlFilter {
 
+  /** Precedes the first frame. */
+  default void onOpen(int sourcePort) {}
+
+  /** Follows the last request. */
+  default void onClose() {}
+
   void onRequest(CqlFrame request, ProxiedCqlConnection line) throws IOException;
 
   void onResponse(CqlFrame answer, ProxiedCqlConnection line) throws IOException;

@@ -18,7 +18,6 @@ record CqlFrame(byte[] header, byte[] body) {
   private static final int LENGTH_AT = 5;
   private static final byte ANSWER = (byte) 0x84;
   static final byte ERROR = 0x00;
-  static final byte SUPPORTED = 0x06;
   static final byte QUERY = 0x07;
   static final byte RESULT = 0x08;
   static final byte PREPARE = 0x09;

@@ -89,6 +89,7 @@ final class CqlProxy implements AutoCloseable {
       ProxiedCqlConnection line =
           new ProxiedCqlConnection(behind.getOutputStream(), node.getOutputStream());
       CqlFilter filter = filters.get();
+      filter.onOpen(node.getPort());
       Thread.ofVirtual()
           .name("cql-proxy-out")
           .start(() -> {
@@ -96,6 +97,7 @@ final class CqlProxy implements AutoCloseable {
             end(node, behind);
           });
       forward(node, request -> filter.onRequest(request, line));
+      filter.onClose();
     } catch (IOException _) {
       // The database is unreachable, so the node's connection is closed.
     } finally {

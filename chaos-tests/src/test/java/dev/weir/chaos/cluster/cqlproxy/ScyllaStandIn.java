@@ -1,27 +1,36 @@
 package dev.weir.chaos.cluster.cqlproxy;
 
 import dev.weir.topology.NodeAddress;
+import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntFunction;
+import java.util.function.IntUnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * A proxy in front of Apache Cassandra that imitates ScyllaDB's differing responses, based on its
- * source and manual. Like ScyllaDB, it rejects protocol versions above 4. It has neither real
- * shards nor ScyllaDB's performance.
+ * source and manual. Like ScyllaDB, it rejects protocol versions above 4. Its shards and tablets
+ * hold no data, and it lacks ScyllaDB's performance.
  */
 public final class ScyllaStandIn implements AutoCloseable {
+
+  public static final int SHARD_AWARE_PORT = 19_042;
 
   private static final Pattern USE = Pattern.compile("(?i)\\s*USE\\s+\"?(\\w+)\"?\\s*;?\\s*");
   private static final Pattern CREATE =
@@ -47,10 +56,54 @@ public final class ScyllaStandIn implements AutoCloseable {
   private volatile boolean conditionsOnTablets = true;
   private volatile boolean limited;
   private volatile int emptyPages;
-  private volatile int shards;
+  private volatile ScyllaShards shards = new ScyllaShards(0, OptionalInt.empty());
+  private Closeable shardAwareListener = () -> {};
+
+  /** What a connection to the announced shard-aware port meets. */
+  public enum ShardAwarePort {
+    /** The source port selects the shard. */
+    OPEN,
+    /** NAT replaces the source port. */
+    SCRAMBLED,
+    /** Nothing ever answers, as behind a firewall. */
+    UNREACHABLE
+  }
 
   private ScyllaStandIn(InetSocketAddress database) {
-    this.proxy = CqlProxy.start(database, ConnectionFilter::new);
+    proxy = CqlProxy.start(database, this::usualPortFilter);
+  }
+
+  /** Starts a stand-in that announces shards and a shard-aware port. */
+  public ScyllaStandIn(
+      InetSocketAddress listen, InetSocketAddress database, int shardCount, ShardAwarePort port)
+      throws IOException {
+    shards = new ScyllaShards(shardCount, OptionalInt.of(SHARD_AWARE_PORT));
+    proxy = CqlProxy.start(listen, database, this::usualPortFilter);
+    var address = new InetSocketAddress(listen.getAddress(), SHARD_AWARE_PORT);
+    Random nat = new Random(0);
+    shardAwareListener =
+        switch (port) {
+          case OPEN -> listen(address, database, source -> source);
+          case SCRAMBLED -> listen(address, database, _ -> nat.nextInt(1 << Short.SIZE));
+          case UNREACHABLE -> new ServerSocket(SHARD_AWARE_PORT, 1, listen.getAddress());
+        };
+  }
+
+  private CqlFilter usualPortFilter() {
+    return new ConnectionFilter(_ -> shards.acceptAtUsualPort());
+  }
+
+  private Closeable listen(
+      InetSocketAddress address, InetSocketAddress database, IntUnaryOperator nat) {
+    return CqlProxy.start(
+            address,
+            database,
+            () -> new ConnectionFilter(source -> shards.acceptFrom(nat.applyAsInt(source))))
+        ::close;
+  }
+
+  public ScyllaShards shards() {
+    return shards;
   }
 
   /** Starts a stand-in with no faults enabled. */
@@ -73,7 +126,7 @@ public final class ScyllaStandIn implements AutoCloseable {
 
   /** Announces this many shards to new connections and assigns one to each. */
   public void divideInto(int number) {
-    shards = number;
+    shards = new ScyllaShards(number, OptionalInt.empty());
   }
 
   /**
@@ -149,8 +202,24 @@ public final class ScyllaStandIn implements AutoCloseable {
 
     private final Map<Short, String> preparing = new ConcurrentHashMap<>();
     private final Map<Short, Integer> emptied = new ConcurrentHashMap<>();
-    private final long number = connections.incrementAndGet();
+    private final IntFunction<ScyllaShards.Connection> accept;
+    private ScyllaShards.Connection shard;
     private volatile String keyspace = "";
+
+    ConnectionFilter(IntFunction<ScyllaShards.Connection> accept) {
+      this.accept = accept;
+    }
+
+    @Override
+    public void onOpen(int sourcePort) {
+      connections.incrementAndGet();
+      shard = accept.apply(sourcePort);
+    }
+
+    @Override
+    public void onClose() {
+      shard.onClose();
+    }
 
     @Override
     public void onRequest(CqlFrame request, ProxiedCqlConnection line) throws IOException {
@@ -162,10 +231,10 @@ public final class ScyllaStandIn implements AutoCloseable {
         case CqlFrame.QUERY -> query(request, line);
         case CqlFrame.PREPARE -> {
           preparing.put(request.stream(), text(request));
-          line.sendToDatabase(request);
+          shard.onRequest(request, line);
         }
         case CqlFrame.EXECUTE -> execute(request, CqlExecuteRequest.of(request), line);
-        default -> line.sendToDatabase(request);
+        default -> shard.onRequest(request, line);
       }
     }
 
@@ -192,13 +261,14 @@ public final class ScyllaStandIn implements AutoCloseable {
         if (tablets.group(1).equalsIgnoreCase("false")) {
           withoutTablets.add(create.group(1));
         }
-        line.sendToDatabase(request.with(withText(request, tablets.replaceAll(""))));
+        shard.onRequest(request.with(withText(request, tablets.replaceAll(""))), line);
       } else if (isRefused(cql)) {
         refuse(request, ScyllaError.conditionOnTablets(), line);
       } else {
         Matcher timeout = TIMEOUT.matcher(cql);
-        line.sendToDatabase(
-            timeout.find() ? request.with(withText(request, timeout.replaceAll(""))) : request);
+        shard.onRequest(
+            timeout.find() ? request.with(withText(request, timeout.replaceAll(""))) : request,
+            line);
       }
     }
 
@@ -230,7 +300,7 @@ public final class ScyllaStandIn implements AutoCloseable {
       } else if (isRefused(cql)) {
         refuse(request, ScyllaError.conditionOnTablets(), line);
       } else if (!READ.matcher(cql).matches()) {
-        line.sendToDatabase(request);
+        shard.onRequest(request, line);
       } else if (readsToFail.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
         refuse(request, ScyllaError.busyReplica(), line);
       } else {
@@ -252,16 +322,12 @@ public final class ScyllaStandIn implements AutoCloseable {
       if (further > 0) {
         emptied.put(request.stream(), emptyBefore.orElse(0) + 1);
       }
-      line.sendToDatabase(emptyBefore.isPresent() ? request.with(call.fromTheStart()) : request);
+      shard.onRequest(emptyBefore.isPresent() ? request.with(call.fromTheStart()) : request, line);
     }
 
     @Override
     public void onResponse(CqlFrame answer, ProxiedCqlConnection line) throws IOException {
       awaitResume();
-      if (answer.opcode() == CqlFrame.SUPPORTED && shards > 0) {
-        line.answer(answer.with(ScyllaShardOptions.added(answer.body(), number % shards, shards)));
-        return;
-      }
       String cql = preparing.remove(answer.stream());
       Integer page = emptied.remove(answer.stream());
       ByteBuffer body = ByteBuffer.wrap(answer.body());
@@ -270,7 +336,7 @@ public final class ScyllaStandIn implements AutoCloseable {
         body.get(id);
         prepared.put(ByteBuffer.wrap(id), cql);
       }
-      line.answer(page != null && answer.isResult() ? emptied(answer, page) : answer);
+      shard.onResponse(page != null && answer.isResult() ? emptied(answer, page) : answer, line);
     }
 
     /** An empty page of the same columns. */
@@ -298,6 +364,10 @@ public final class ScyllaStandIn implements AutoCloseable {
   @Override
   public void close() {
     resume();
-    proxy.close();
+    try (proxy) {
+      shardAwareListener.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }
