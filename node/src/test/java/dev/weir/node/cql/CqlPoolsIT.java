@@ -5,6 +5,7 @@ import static dev.weir.node.cql.RawDriver.rows;
 import static dev.weir.node.cql.TestEndpoint.direct;
 import static dev.weir.node.cql.TestEndpoint.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
@@ -67,6 +68,30 @@ class CqlPoolsIT {
       }
 
       eventually(() -> weir.relay.connections() == 2);
+    }
+  }
+
+  @Test
+  void identicalUses_runTogether() throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      var use = new Query("USE system_traces");
+      String received =
+          "SELECT sum(request_count) FROM system_views.clients WHERE keyspace_name ="
+              + " 'system_traces' ALLOW FILTERING";
+      List<RawDriver> drivers =
+          List.of(weir.connect(), weir.connect(), weir.connect(), weir.connect());
+      drivers.getFirst().call(use);
+      long before = number(received);
+      weir.relay.hold();
+      for (RawDriver driver : drivers) {
+        driver.send(1, use);
+      }
+
+      await().until(() -> number(received) >= before + drivers.size());
+      weir.relay.release();
+      for (RawDriver driver : drivers) {
+        assertThat(driver.receive(1).get(1).opcode()).isEqualTo(Opcode.RESULT);
+      }
     }
   }
 

@@ -19,6 +19,7 @@ import dev.weir.node.foundation.eventloops.PeriodicTask;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +82,9 @@ final class PooledConnection implements DatabaseConnection.Listener {
 
   /** A request that changes the connection's state is in flight. */
   private boolean changing;
+
+  /** That request, if it is a driver's USE, REGISTER or login. */
+  private @Nullable Frame change;
 
   private boolean sending;
   private long sentNanos;
@@ -258,6 +262,7 @@ final class PooledConnection implements DatabaseConnection.Listener {
     }
     sending = true;
     changing &= socket.inFlight() > 0;
+    change = changing ? change : null;
     try {
       boolean moved = ready;
       while (moved && !waiting.isEmpty() && socket.hasRoom()) {
@@ -279,10 +284,13 @@ final class PooledConnection implements DatabaseConnection.Listener {
     boolean elsewhere =
         !request.keyspace().equals(keyspace) && request.kind() != RequestKind.SESSION;
     boolean switches = elsewhere && !request.keyspace().isEmpty();
-    if ((changing || exclusive || switches) && socket.inFlight() > 0) {
+    if ((changing || exclusive || switches)
+        && socket.inFlight() > 0
+        && !(changing && repeatsChange(request))) {
       return false;
     }
     changing = exclusive || switches;
+    change = request.kind() == RequestKind.SESSION ? request.frame() : null;
     sentNanos = pools.nanos();
     if (switches) {
       use(request.keyspace());
@@ -296,9 +304,29 @@ final class PooledConnection implements DatabaseConnection.Listener {
                       request.frame(),
                       "this login can open no database connection without a keyspace: run USE, or"
                           + " log in again")));
+    } else if (change != null) {
+      waiting.removeIf(this::tryWriteChange);
     } else {
       write(waiting.remove(), request);
     }
+    return true;
+  }
+
+  /** Identical requests leave the same state in any order, so a crowd's USEs run together. */
+  private boolean repeatsChange(UpstreamRequest request) {
+    Frame frame = request.frame();
+    return change != null
+        && change.opcode() == frame.opcode()
+        && change.flags() == frame.flags()
+        && Arrays.equals(change.body(), frame.body());
+  }
+
+  private boolean tryWriteChange(Exchange exchange) {
+    UpstreamRequest request = exchange.unsent();
+    if (request == null || !repeatsChange(request) || !socket.hasRoom()) {
+      return false;
+    }
+    write(exchange, request);
     return true;
   }
 
