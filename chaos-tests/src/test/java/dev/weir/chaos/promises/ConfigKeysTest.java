@@ -56,7 +56,10 @@ class ConfigKeysTest {
               "2026-12-27",
               125,
               "19a769e380d142a88c3f7a870f7e2849852a79afc4316f14d14824564d96e761"),
- new Seal("2026-12-27, routing", 128, "7c3f845827126dc633eb7a5e43f246f478a2ea0e8593c977f2f7b57187a1a6c6"));
+          new Seal(
+              "2026-12-27, routing",
+              128,
+              "7c3f845827126dc633eb7a5e43f246f478a2ea0e8593c977f2f7b57187a1a6c6"));
 
   /** Such as {@code text, json}, or {@code true or false}. */
   private static final Pattern CHOICE = Pattern.compile("[a-z-]+((, | or )[a-z-]+)+");

@@ -144,7 +144,10 @@ class RunningNodesIT {
               "2026-12-27",
               173,
               "f8ea96ba888448b74b3459234211669574c55c25d6d9d47b60d564ee907b85fb"),
- new Seal("2026-12-27, routing", 175, "9953efae863b56ed226c3fe7b3f2375e7fc89c29a921f1cc89f9d91f4088bc70"));
+          new Seal(
+              "2026-12-27, routing",
+              175,
+              "9953efae863b56ed226c3fe7b3f2375e7fc89c29a921f1cc89f9d91f4088bc70"));
 
   /** A released result that was wrong: there is no such message. The list also has status 1. */
   private static final String CORRECTED = "weir delete 42 1: status 0";

@@ -387,10 +387,9 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
       writer.closeWhenFlushed();
     }
     boolean waitsForDriver =
-        closing
+        closing || !admitted
             ? requests.size() == 0
-            : !admitted
-                || ((arrivingBytes >= 0 || segmentBytes > 0) && channel.config().isAutoRead());
+            : (arrivingBytes >= 0 || segmentBytes > 0) && channel.config().isAutoRead();
     if (waitsForDriver
         && TICK.multipliedBy(stalledTicks++).compareTo(context.config().requestTimeout()) > 0) {
       closeSlow("its handshake or a frame took longer than cql.request-timeout");

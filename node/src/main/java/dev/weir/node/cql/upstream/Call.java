@@ -314,6 +314,12 @@ public final class Call {
       return;
     }
     Attempt latest = attempts.getLast();
+    if (request.kind() == RequestKind.SESSION
+        && latest.connection.isQueued()
+        && latest.node().isReachable()) {
+      // In a storm of logins, a driver keeps its place for as long as it is willing to wait.
+      deadlineNanos = pools.nanos() + pools.limits().timeoutNanos(request.kind());
+    }
     if (!request.mayBeSent() && latest.withdraw()) {
       refuse(ABANDONED);
     } else if (pools.isClosed() || pools.nanos() - deadlineNanos > 0) {

@@ -67,6 +67,7 @@ final class PooledConnection implements DatabaseConnection.Listener {
 
   private volatile int lane;
   private volatile String keyspace = "";
+  private volatile boolean queued = true;
   private volatile boolean ready;
   private volatile boolean retired;
   private volatile boolean idle;
@@ -113,6 +114,11 @@ final class PooledConnection implements DatabaseConnection.Listener {
 
   String keyspace() {
     return keyspace;
+  }
+
+  /** Whether it waits in its node's {@link HandshakeQueue}. */
+  boolean isQueued() {
+    return queued;
   }
 
   /** Whether its handshake has succeeded, even if it has closed since. */
@@ -164,6 +170,7 @@ final class PooledConnection implements DatabaseConnection.Listener {
   }
 
   void connectSoon() {
+    queued = false;
     if (!loop.isShuttingDown()) {
       loop.execute(this::connect);
     }
