@@ -2,8 +2,9 @@ package dev.weir.node.cql.upstream;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ResultKind;
+import com.datastax.oss.protocol.internal.response.error.Unprepared;
 import com.datastax.oss.protocol.internal.response.result.Prepared;
-import dev.weir.node.cql.protocol.ErrorFrames;
+import dev.weir.node.cql.protocol.BodyReader;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.statements.PreparedStatements;
@@ -110,7 +111,7 @@ final class Attempt {
     if (outcome instanceof Exchange.Answered(Frame answer)
         && answer.errorCode() == ErrorCode.UNPREPARED
         && request.frame().hasStatements()) {
-      prepare(node().ids.missing(request.frame(), answer));
+      prepare(node().ids.missing(request.frame(), answer), answer);
     } else if (outcome instanceof Exchange.NoRoom && request.kind().isRepeatable()) {
       exchange = null;
       var _ = loop.schedule(this::send, PAUSE.toNanos(), TimeUnit.NANOSECONDS);
@@ -119,20 +120,22 @@ final class Attempt {
     }
   }
 
-  private void prepare(ByteBuffer id) {
+  private void prepare(ByteBuffer id, Frame error) {
     exchange = null;
     PreparedStatements.Entry entry = pool.pools.prepared().find(id).orElse(null);
     if (entry == null || preparedAgain.contains(id)) {
-      leaveToDriver(id);
+      leaveToDriver(id, error);
       return;
     }
     preparedAgain.add(id);
     var _ =
         pool.prepare(node(), id, entry)
-            .thenAccept(answer -> EventLoops.runOn(loop, () -> onPrepared(id, entry, answer)));
+            .thenAccept(
+                answer -> EventLoops.runOn(loop, () -> onPrepared(id, entry, answer, error)));
   }
 
-  private void onPrepared(ByteBuffer id, PreparedStatements.Entry entry, Frame answer) {
+  private void onPrepared(
+      ByteBuffer id, PreparedStatements.Entry entry, Frame answer, Frame error) {
     if (!running) {
       return;
     }
@@ -142,7 +145,7 @@ final class Attempt {
         && isUnchanged(id, entry, MessageCodec.decode(answer, Prepared.class))) {
       send();
     } else {
-      leaveToDriver(id);
+      leaveToDriver(id, error);
     }
   }
 
@@ -156,8 +159,10 @@ final class Attempt {
     return false;
   }
 
-  private void leaveToDriver(ByteBuffer id) {
-    end(new Exchange.Answered(ErrorFrames.unprepared(request.frame(), id)));
+  /** The Node.js driver shows the database's text if it cannot prepare the statement either. */
+  private void leaveToDriver(ByteBuffer id, Frame error) {
+    var renamed = new Unprepared(error.errorText(), BodyReader.bytesOf(id));
+    end(new Exchange.Answered(MessageCodec.encode(error.version(), renamed)));
   }
 
   private void end(Exchange.Outcome outcome) {
