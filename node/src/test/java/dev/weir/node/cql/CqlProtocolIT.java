@@ -104,9 +104,10 @@ class CqlProtocolIT {
           .isInstanceOf(InvalidQueryException.class)
           .hasMessageContaining("now_in_seconds");
       assertThat(session.execute(READ).one().getString(0)).isEqualTo("wire_a");
-      var version = SimpleStatement.newInstance("SELECT native_protocol_version, rack FROM local");
+      var version =
+          SimpleStatement.newInstance("SELECT native_protocol_version, rpc_port FROM local");
       assertThat(session.execute(version.setKeyspace("system")).one().getFormattedContents())
-          .contains("'5'", "'weir'");
+          .contains("'5'", "rpc_port:" + weir.address.port());
     }
   }
 

@@ -19,13 +19,15 @@ final class CodecConnection implements DriverCodec.Listener {
   final List<Long> reservations = new ArrayList<>();
   final List<DecodedRequest> requests = new ArrayList<>();
   final List<Frame> errors = new ArrayList<>();
+  final FrameWriter writer;
   final DriverCodec codec;
   boolean versionRefused;
   private final EmbeddedChannel channel = new EmbeddedChannel();
 
   CodecConnection(byte[] startup) {
     channel.config().setAllocator(new UnpooledByteBufAllocator(false, true));
-    codec = new DriverCodec(new FrameWriter(channel, (_, _) -> {}, _ -> {}), this);
+    writer = new FrameWriter(channel, (_, _) -> {}, _ -> {});
+    codec = new DriverCodec(writer, this);
     receive(startup);
     if (!requests.isEmpty()) {
       codec.answer(

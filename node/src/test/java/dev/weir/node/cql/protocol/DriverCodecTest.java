@@ -162,6 +162,20 @@ class DriverCodecTest {
   }
 
   @Test
+  void sharedAnswer_isInMemoryOnce_althoughEachWaiterGetsNewColumns() {
+    var driver = new DriverWire(5, "lz4");
+    var connection = new CodecConnection(driver.startup());
+    connection.receive(
+        driver.wrap(driver.frame(1, new Execute(new byte[16], new byte[1], QueryOptions.DEFAULT))));
+    Frame shared = MessageCodec.encode(4, Version5AnswerTest.rows(ByteBuffer.allocate(5 << 20)));
+
+    for (int waiter = 0; waiter < 10_000; waiter++) {
+      connection.codec.answer(connection.requests.getFirst(), shared, false);
+      assertThat(connection.writer.backlogBytes()).isBetween(5L << 20, 7L << 20);
+    }
+  }
+
+  @Test
   void snappyOnVersion5_sendsTheDriverToVersion4() {
     var connection = new CodecConnection(new DriverWire(5, "snappy").startup());
 

@@ -2,13 +2,24 @@ package dev.weir.node.cql.statements;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.datastax.oss.driver.api.core.CqlIdentifier;
+import com.datastax.oss.driver.api.core.metadata.schema.ColumnMetadata;
+import com.datastax.oss.driver.api.core.type.DataType;
+import com.datastax.oss.driver.api.core.type.DataTypes;
+import com.datastax.oss.driver.internal.core.metadata.schema.DefaultColumnMetadata;
 import com.datastax.oss.protocol.internal.request.Query;
 import dev.weir.node.TestSeeds;
+import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestKind;
+import dev.weir.node.cql.routing.Partitions;
+import dev.weir.node.cql.routing.Ring;
+import dev.weir.node.foundation.requests.RequestProgress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
@@ -30,10 +41,54 @@ class StatementFuzzTest {
       """
           .lines()
           .toList();
+  private static final List<DataType> KEY_TYPES =
+      List.of(
+          DataTypes.ASCII,
+          DataTypes.BLOB,
+          DataTypes.DATE,
+          DataTypes.DECIMAL,
+          DataTypes.INT,
+          DataTypes.TIME,
+          DataTypes.TIMESTAMP,
+          DataTypes.UUID,
+          DataTypes.frozenListOf(DataTypes.INT),
+          DataTypes.tupleOf(DataTypes.INT, DataTypes.TEXT));
   private static final List<String> WORDS =
       SOUND.stream().flatMap(text -> Stream.of(text.split(" "))).toList();
 
   private final PreparedStatements prepared = new PreparedStatements();
+  private DataType keyType = DataTypes.TEXT;
+  private final Partitions partitions = new Partitions(new FakeRing(), prepared);
+
+  private static final class FakeProgress extends RequestProgress {
+    FakeProgress() {
+      super(0);
+    }
+
+    @Override
+    public boolean isGone() {
+      return false;
+    }
+
+    @Override
+    public Object client() {
+      return this;
+    }
+  }
+
+  /** Every table has the partition key {@code k}. */
+  private final class FakeRing implements Ring {
+    @Override
+    public List<UUID> replicas(String keyspace, long token) {
+      return List.of();
+    }
+
+    @Override
+    public List<ColumnMetadata> partitionKey(String keyspace, String table) {
+      CqlIdentifier name = CqlIdentifier.fromInternal("k");
+      return List.of(new DefaultColumnMetadata(name, name, name, keyType, false));
+    }
+  }
 
   @Test
   void damagedTexts_areClassified(TestInfo test) {
@@ -41,6 +96,7 @@ class StatementFuzzTest {
     int understood = 0;
     for (int round = 0; round < ROUNDS; round++) {
       String text = damagedText(random);
+      keyType = KEY_TYPES.get(random.nextInt(KEY_TYPES.size()));
       try {
         understood += parse(text) ? 1 : 0;
       } catch (RuntimeException e) {
@@ -65,7 +121,13 @@ class StatementFuzzTest {
       assertThat(statement.kind()).isEqualTo(RequestKind.READ);
       assertThat(CqlTokenizer.tokens(text, text.length())).doesNotContainSequence("now", "(");
     }
-    TimeoutParser.termsOf(MessageCodec.encode(4, new Query(text)), prepared);
+    Frame frame = MessageCodec.encode(4, new Query(text));
+    TimeoutParser.termsOf(frame, prepared);
+    var request =
+        new CqlRequest(
+            frame, statement, "ks", Optional.empty(), Optional.empty(), new FakeProgress());
+    request.summary();
+    partitions.of(request);
     List<RowAccess> rows = RowAccess.of(text, "ks").orElse(List.of());
     rows.forEach(row -> row.withJsonColumns(List.of(), _ -> true));
     return !rows.isEmpty();
