@@ -1,5 +1,6 @@
 package dev.weir.node.cql.protocol;
 
+import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -26,6 +27,15 @@ public final class FrameWriter {
   private static final int ENTRY_BYTES = 96;
 
   private record Entry(int stream, OutgoingFrame frame, Framing framing) {
+    /**
+     * The Java driver leaves the contentions of a write timeout unread. In a self-contained segment
+     * it takes them for the next frame.
+     */
+    boolean needsOwnSegments() {
+      return frame.length() > CHUNK_BYTES
+          || (framing != Framing.BARE && frame.frame().errorCode() == ErrorCode.WRITE_TIMEOUT);
+    }
+
     byte[] body() {
       return frame.frame().body();
     }
@@ -149,7 +159,7 @@ public final class FrameWriter {
   private ByteBuf nextChunk() {
     Entry first = queue.element();
     Framing framing = first.framing();
-    boolean whole = first.frame().length() <= CHUNK_BYTES;
+    boolean whole = !first.needsOwnSegments();
     int left =
         whole ? wholeFramesBytes(framing) : Math.min(first.frame().length() - offset, CHUNK_BYTES);
     ByteBuf chunk = framing.begin(channel.alloc(), left, whole);
@@ -170,7 +180,9 @@ public final class FrameWriter {
   private int wholeFramesBytes(Framing framing) {
     int bytes = 0;
     for (Entry entry : queue) {
-      if (entry.framing() != framing || entry.frame().length() > CHUNK_BYTES - bytes) {
+      if (entry.framing() != framing
+          || entry.needsOwnSegments()
+          || entry.frame().length() > CHUNK_BYTES - bytes) {
         break;
       }
       bytes += entry.frame().length();

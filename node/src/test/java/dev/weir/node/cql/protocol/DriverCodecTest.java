@@ -12,6 +12,8 @@ import com.datastax.oss.protocol.internal.request.Query;
 import com.datastax.oss.protocol.internal.request.Startup;
 import com.datastax.oss.protocol.internal.request.query.QueryOptions;
 import com.datastax.oss.protocol.internal.response.AuthSuccess;
+import com.datastax.oss.protocol.internal.response.Ready;
+import com.datastax.oss.protocol.internal.response.error.WriteTimeout;
 import dev.weir.node.TestSeeds;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -173,6 +175,23 @@ class DriverCodecTest {
       connection.codec.answer(connection.requests.getFirst(), shared, false);
       assertThat(connection.writer.backlogBytes()).isBetween(5L << 20, 7L << 20);
     }
+  }
+
+  @Test
+  void timeoutOfACondition_spoilsNoOtherAnswer() {
+    var driver = new DriverWire(5, "none");
+    var connection = new CodecConnection(driver.startup());
+    List<Message> sent = List.of(new Ready(), new WriteTimeout("m", 4, 0, 2, "CAS"), new Ready());
+    sent.forEach(each -> connection.codec.send(1, MessageCodec.encode(4, each)));
+    EmbeddedChannel answers = driver.answers();
+
+    answers.writeInbound(Unpooled.wrappedBuffer(connection.sent()));
+
+    for (Message expected : sent) {
+      com.datastax.oss.protocol.internal.Frame received = answers.readInbound();
+      assertThat(received.message).hasSameClassAs(expected);
+    }
+    assertThat(answers.finish()).isFalse();
   }
 
   @Test
