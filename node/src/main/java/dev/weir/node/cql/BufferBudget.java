@@ -94,6 +94,13 @@ final class BufferBudget {
     return holders.containsKey(answer);
   }
 
+  /**
+   * Whether a connection may be read while it sends, so that the next shared query fills meanwhile.
+   */
+  boolean toleratesBacklog(long backlogBytes) {
+    return backlogBytes == 0 || (!isLagging(backlogBytes) && usedBytes() < limit / 2);
+  }
+
   boolean isLagging(long backlogBytes) {
     return backlogBytes > limit / LAG_PARTS;
   }

@@ -327,7 +327,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   }
 
   private boolean takesRequests() {
-    return hasRoom() && backlogBytes == 0;
+    return hasRoom() && context.buffers().toleratesBacklog(backlogBytes);
   }
 
   private void resumeDecoding() {

@@ -5,6 +5,7 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.Version;
 import com.datastax.oss.protocol.internal.request.Startup;
 import dev.weir.node.cql.protocol.DecodedRequest.KnownColumns;
 import io.netty.buffer.ByteBuf;
+import java.lang.ref.WeakReference;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +58,11 @@ public final class DriverCodec {
   private Framing framing = Framing.BARE;
   private Optional<Compression> compression = Optional.empty();
   private @Nullable SegmentDecoder segments;
+
+  /** The latest translation. Weak, because an idle connection must hold no answer. */
+  private WeakReference<OutgoingFrame> translated = new WeakReference<>(null);
+
+  private Optional<KnownColumns> translatedFor = Optional.empty();
 
   public DriverCodec(FrameWriter writer, Listener listener) {
     this.writer = writer;
@@ -131,7 +137,7 @@ public final class DriverCodec {
       return;
     }
     try {
-      writer.write(stream, Version5Answer.of(frame, known), framing);
+      writer.write(stream, toVersion5(frame, known), framing);
     } catch (MalformedFrameException e) {
       // The request may have run, and no driver repeats after INVALID.
       send(
@@ -140,6 +146,17 @@ public final class DriverCodec {
               frame,
               "cannot translate the database's answer, use protocol version 4: " + e.getMessage()));
     }
+  }
+
+  /** The waiters of one answer come in a row, and share its translation. */
+  private OutgoingFrame toVersion5(Frame frame, Optional<KnownColumns> known) {
+    OutgoingFrame latest = translated.get();
+    if (latest == null || latest.frame() != frame || !known.equals(translatedFor)) {
+      latest = Version5Answer.of(frame, known);
+      translated = new WeakReference<>(latest);
+      translatedFor = known;
+    }
+    return latest;
   }
 
   private static Optional<Compression> compressionOf(Frame startup) {
