@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which database node and connection a request gets. The relay is the node in the own rack. */
@@ -117,6 +118,22 @@ class CqlPoolsIT {
       assertThat(without.call(UNQUALIFIED).errorCode()).isEqualTo(ErrorCode.INVALID);
       assertThat(cell(without.call(READ))).isEqualTo("pool_a");
       eventually(() -> weir.relay.connections() == 1);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void connectionForAMissingKeyspace_isGivenUp() throws IOException {
+    direct(TestEndpoint.schema("pool_gone")[0]);
+    try (var weir = new TestEndpoint(Map.of())) {
+      RawDriver driver = weir.connect();
+      driver.query("USE pool_gone");
+      direct("DROP KEYSPACE pool_gone");
+      driver.call(UNQUALIFIED);
+      assertThat(weir.metric("database.connections")).isEqualTo(3);
+
+      weir.pass(Duration.ofSeconds(61));
+      eventually(() -> weir.metric("database.connections") == 2);
     }
   }
 

@@ -34,12 +34,13 @@ final class Attempt {
   private final EventLoop loop;
   private final BiConsumer<Attempt, Exchange.Outcome> callback;
   private final boolean probe;
-  private final long startedNanos;
+
   private final List<ByteBuffer> preparedAgain = new ArrayList<>();
 
   /** Null while a statement is being prepared, and during a pause. */
   private @Nullable Exchange exchange;
 
+  private long startedNanos;
   private boolean running = true;
   private boolean judged;
 
@@ -114,6 +115,8 @@ final class Attempt {
       prepare(node().ids.missing(request.frame(), answer), answer);
     } else if (outcome instanceof Exchange.NoRoom && request.kind().isRepeatable()) {
       exchange = null;
+      // The wait for memory says nothing about the node's speed.
+      startedNanos = pool.pools.nanos() + PAUSE.toNanos();
       var _ = loop.schedule(this::send, PAUSE.toNanos(), TimeUnit.NANOSECONDS);
     } else {
       end(outcome);

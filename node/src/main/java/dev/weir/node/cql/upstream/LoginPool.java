@@ -216,14 +216,17 @@ public final class LoginPool {
     return answer;
   }
 
-  /** Forgets closed connections, and retires unused ones whose lane has another. */
+  /**
+   * Forgets closed connections, and retires unused ones whose lane has another or whose keyspace is
+   * missing.
+   */
   synchronized void sweep() {
     groups.forEach((group, connections) -> {
       connections.removeIf(PooledConnection::isRetired);
       Set<Integer> lanes = new HashSet<>();
       for (PooledConnection each : connections) {
-        if (suits(each, group)
-            && !lanes.add(each.lane())
+        boolean useless = each.keyspace().isEmpty() && !group.keyspace().isEmpty();
+        if ((useless || (suits(each, group) && !lanes.add(each.lane())))
             && each.idleNanos() > SURPLUS_TIME.toNanos()) {
           each.retire();
         }
