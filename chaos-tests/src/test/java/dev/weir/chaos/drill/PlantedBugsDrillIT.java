@@ -46,7 +46,7 @@ class PlantedBugsDrillIT {
         new Case(
             "fence-off",
             "hot-channel-storm",
-            Map.of("load.channels", "1", "load.think", "20ms"),
+            Map.of("load.channels", "1", "load.think", "50ms"),
             "stale answers that do not say so"),
         new Case("breaker-never-opens", "database-loss", Map.of(), "a breaker opened"),
         new Case("budget-ignored", "flaky-database", Map.of(), "requests sent again or beside"));
