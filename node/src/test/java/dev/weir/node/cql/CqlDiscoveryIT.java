@@ -5,7 +5,6 @@ import static dev.weir.node.cql.TestEndpoint.direct;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.EventType;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
@@ -93,18 +92,7 @@ class CqlDiscoveryIT {
   @Test
   void rows_describeWeirsNodes() throws IOException {
     String cql = "SELECT rpc_address AS a FROM system.peers WHERE peer = :address";
-    QueryOptions named =
-        new QueryOptions(
-            ConsistencyLevel.ONE,
-            List.of(),
-            Map.of("address", THIRD),
-            false,
-            -1,
-            null,
-            ConsistencyLevel.SERIAL,
-            1,
-            null,
-            QueryOptions.NO_NOW_IN_SECONDS);
+    QueryOptions named = RawDriver.options(List.of(), Map.of("address", THIRD));
 
     assertThat(rows(driver.call(new Query(cql, named)))).containsExactly(List.of(THIRD));
     assertThat(rows(driver.call(driver.prepare(cql, THIRD)))).containsExactly(List.of(THIRD));

@@ -231,17 +231,7 @@ class PartitionsIT {
         positional.add(VALUES.get(value));
       }
     }
-    return new QueryOptions(
-        ConsistencyLevel.ONE,
-        positional,
-        named,
-        false,
-        -1,
-        null,
-        ConsistencyLevel.SERIAL,
-        1,
-        null,
-        QueryOptions.NO_NOW_IN_SECONDS);
+    return RawDriver.options(positional, named);
   }
 
   private static Frame direct(String... statements) throws IOException {

@@ -27,7 +27,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** A blocking CQL client that sends exactly the frames that a test gives it. */
-final class RawDriver implements AutoCloseable {
+public final class RawDriver implements AutoCloseable {
   private final Socket socket;
   private final DataInputStream in;
 
@@ -64,6 +64,21 @@ final class RawDriver implements AutoCloseable {
         null,
         ConsistencyLevel.SERIAL,
         timestamp,
+        null,
+        QueryOptions.NO_NOW_IN_SECONDS);
+  }
+
+  /** Parameters with positional or named values, without paging. */
+  public static QueryOptions options(List<ByteBuffer> positional, Map<String, ByteBuffer> named) {
+    return new QueryOptions(
+        ConsistencyLevel.ONE,
+        positional,
+        named,
+        false,
+        -1,
+        null,
+        ConsistencyLevel.SERIAL,
+        1,
         null,
         QueryOptions.NO_NOW_IN_SECONDS);
   }

@@ -4,9 +4,9 @@ import static com.datastax.oss.protocol.internal.ProtocolConstants.UNSET_VALUE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
 import com.datastax.oss.protocol.internal.request.Query;
 import com.datastax.oss.protocol.internal.request.query.QueryOptions;
+import dev.weir.node.cql.RawDriver;
 import dev.weir.node.cql.missed.MissedWrite;
 import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
@@ -100,18 +100,7 @@ class CopiedWriteTest implements MirrorPlan.MissedWrites {
 
   private Optional<CopiedWrite> analyse(
       String text, List<ByteBuffer> positional, Map<String, ByteBuffer> named) {
-    QueryOptions options =
-        new QueryOptions(
-            ConsistencyLevel.ONE,
-            positional,
-            named,
-            false,
-            -1,
-            null,
-            ConsistencyLevel.SERIAL,
-            1,
-            null,
-            QueryOptions.NO_NOW_IN_SECONDS);
+    QueryOptions options = RawDriver.options(positional, named);
     return CopiedWrite.of(
         new RequestStatements(MessageCodec.encode(4, new Query(text, options))),
         plan,
