@@ -16,6 +16,7 @@ import dev.weir.node.foundation.requests.SlowRequest;
 import dev.weir.node.operations.NodeStatusSampler;
 import dev.weir.node.operations.advice.Advice;
 import dev.weir.node.operations.telemetry.DeploymentSnapshot;
+import dev.weir.node.operations.telemetry.HotKey;
 import dev.weir.node.operations.telemetry.LocalNode;
 import dev.weir.node.operations.telemetry.RequestCounters;
 import dev.weir.node.operations.telemetry.Telemetry;
@@ -149,8 +150,8 @@ final class NodeTelemetry implements AutoCloseable {
     }
 
     @Override
-    public Optional<CqlTraffic> cql() {
-      return parts.cql().map(CqlEndpoint::traffic);
+    public Optional<CqlTraffic> sampleCql() {
+      return parts.cql().map(endpoint -> endpoint.sampleTraffic(HotKey.MAX_PER_KIND));
     }
 
     @Override

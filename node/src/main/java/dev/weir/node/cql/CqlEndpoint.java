@@ -252,8 +252,12 @@ public final class CqlEndpoint implements AutoCloseable {
         context.hotPartitions().top(REPORTED_PARTITIONS));
   }
 
-  /** Returns the counts since the start. Visits every tracked partition. */
-  public CqlTraffic traffic() {
+  /**
+   * Ends the partitions' window, so only one sampler may call this.
+   *
+   * @param partitions how many of the most-read partitions to list
+   */
+  public CqlTraffic sampleTraffic(int partitions) {
     CqlMetrics metrics = context.metrics();
     long joined = saved();
     return new CqlTraffic(
@@ -261,7 +265,7 @@ public final class CqlEndpoint implements AutoCloseable {
         (long) metrics.reads.count(),
         joined,
         metrics.refusals(CqlMetrics.Refusal.CONNECTIONS),
-        context.hotPartitions().top(Integer.MAX_VALUE));
+        context.hotPartitions().endWindow(partitions));
   }
 
   /**

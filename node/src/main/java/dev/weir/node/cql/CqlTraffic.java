@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param measuring whether {@code joined} is only an estimate, and every read reaches the database
  * @param refused connections that were shed because of load
- * @param partitions all tracked partitions
+ * @param partitions the most-read ones, with their reads since the previous sample
  */
 public record CqlTraffic(
     boolean measuring,

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToLongFunction;
 
 /**
  * Counts the reads of the most-read partitions, and their callers. The cache keeps the partitions
@@ -15,6 +16,8 @@ import java.util.Map;
 final class HotPartitions {
   private static final int MAX_PARTITIONS = 2_048;
   private static final int MAX_CALLERS = 16;
+
+  private record Ranked(PartitionKey key, Counts counts, long reads) {}
 
   private final Cache<PartitionKey, Counts> partitions =
       Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_PARTITIONS).build();
@@ -26,27 +29,43 @@ final class HotPartitions {
     return counts;
   }
 
+  /** Returns the partitions with the most reads since the start. */
   List<CqlReport.Partition> top(int limit) {
+    return top(limit, count -> count.total);
+  }
+
+  /** Ranks first, because describing all keys costs as much as serving hundreds of reads. */
+  private List<CqlReport.Partition> top(int limit, ToLongFunction<Count> period) {
     return partitions.asMap().entrySet().stream()
-        .map(entry -> entry.getValue().report(entry.getKey()))
-        .sorted(Comparator.comparingLong(CqlReport.Partition::reads).reversed())
+        .map(each -> new Ranked(each.getKey(), each.getValue(), each.getValue().reads(period)))
+        .filter(each -> each.reads() > 0)
+        .sorted(Comparator.comparingLong(Ranked::reads).reversed())
         .limit(limit)
+        .map(each -> each.counts().report(each.key(), period))
+        // The counts may have grown since the ranking.
+        .sorted(Comparator.comparingLong(CqlReport.Partition::reads).reversed())
         .toList();
+  }
+
+  /** Returns the partitions with the most reads since the previous call, and only those reads. */
+  List<CqlReport.Partition> endWindow(int limit) {
+    partitions.asMap().values().forEach(Counts::endWindow);
+    return top(limit, count -> count.window);
   }
 
   /** The counts of one partition. */
   static final class Counts {
     private final Map<String, CallerCount> callers = new HashMap<>(2);
-    private long reads;
-    private long joined;
+    private final Count reads = new Count();
+    private final Count joined = new Count();
 
     synchronized void countJoined() {
-      joined++;
+      joined.total++;
     }
 
     /** Space-Saving: a new caller replaces the lowest-ranked one and inherits its rank. */
     private synchronized void countRead(String caller) {
-      reads++;
+      reads.total++;
       CallerCount count = callers.get(caller);
       if (count == null) {
         count = new CallerCount();
@@ -59,24 +78,48 @@ final class HotPartitions {
         callers.put(caller, count);
       }
       count.rank++;
-      count.reads++;
+      count.reads.total++;
     }
 
-    private synchronized CqlReport.Partition report(PartitionKey key) {
+    private synchronized long reads(ToLongFunction<Count> period) {
+      return period.applyAsLong(reads);
+    }
+
+    private synchronized void endWindow() {
+      reads.endWindow();
+      joined.endWindow();
+      callers.values().forEach(caller -> caller.reads.endWindow());
+    }
+
+    private synchronized CqlReport.Partition report(
+        PartitionKey key, ToLongFunction<Count> period) {
       return new CqlReport.Partition(
           key.table(),
           key.describe(),
-          reads,
-          joined,
+          period.applyAsLong(reads),
+          period.applyAsLong(joined),
           callers.entrySet().stream()
-              .map(entry -> new CqlReport.Caller(entry.getKey(), entry.getValue().reads))
+              .map(each ->
+                  new CqlReport.Caller(each.getKey(), period.applyAsLong(each.getValue().reads)))
               .sorted(Comparator.comparingLong(CqlReport.Caller::reads).reversed())
               .toList());
     }
   }
 
   private static final class CallerCount {
+    private final Count reads = new Count();
     private long rank;
-    private long reads;
+  }
+
+  /** A total, and its growth in the window that ended last. */
+  private static final class Count {
+    private long total;
+    private long totalAtWindowEnd;
+    private long window;
+
+    void endWindow() {
+      window = total - totalAtWindowEnd;
+      totalAtWindowEnd = total;
+    }
   }
 }

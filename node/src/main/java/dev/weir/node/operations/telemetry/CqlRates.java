@@ -2,10 +2,7 @@ package dev.weir.node.operations.telemetry;
 
 import dev.weir.node.cql.CqlReport;
 import dev.weir.node.cql.CqlTraffic;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -20,7 +17,6 @@ final class CqlRates {
   private static final Window IDLE = new Window(Rates.ZERO, List.of());
 
   private CqlTraffic last = new CqlTraffic(false, 0, 0, 0, List.of());
-  private Map<List<String>, CqlReport.Partition> partitions = Map.of();
 
   Window next(Optional<CqlTraffic> traffic, double seconds) {
     return traffic.map(now -> next(now, seconds)).orElse(IDLE);
@@ -40,44 +36,10 @@ final class CqlRates {
             refused,
             Optional.empty(),
             wouldSave(measuring, saved, seconds));
-    Map<List<String>, CqlReport.Partition> before = partitions;
     last = traffic;
-    partitions = new HashMap<>();
-    traffic.partitions().forEach(partition -> partitions.put(id(partition), partition));
     return new Window(
         rates,
-        partitions.values().stream()
-            .map(now -> growth(now, Optional.ofNullable(before.get(id(now)))))
-            .filter(growth -> growth.reads() > 0)
-            .sorted(Comparator.comparingLong(CqlReport.Partition::reads).reversed())
-            .limit(HotKey.MAX_PER_KIND)
-            .map(growth -> hotKey(growth, measuring, seconds))
-            .toList());
-  }
-
-  private static List<String> id(CqlReport.Partition partition) {
-    return List.of(partition.table(), partition.key());
-  }
-
-  /** A partition whose count has fallen was evicted, and has started again at zero. */
-  private static CqlReport.Partition growth(
-      CqlReport.Partition now, Optional<CqlReport.Partition> earlier) {
-    if (earlier.isEmpty() || earlier.get().reads() > now.reads()) {
-      return now;
-    }
-    CqlReport.Partition before = earlier.get();
-    Map<String, Long> callers = new HashMap<>();
-    before.callers().forEach(caller -> callers.put(caller.name(), caller.reads()));
-    return new CqlReport.Partition(
-        now.table(),
-        now.key(),
-        now.reads() - before.reads(),
-        now.joined() - before.joined(),
-        now.callers().stream()
-            .map(caller ->
-                new CqlReport.Caller(
-                    caller.name(), caller.reads() - callers.getOrDefault(caller.name(), 0L)))
-            .toList());
+        traffic.partitions().stream().map(growth -> hotKey(growth, measuring, seconds)).toList());
   }
 
   private static HotKey hotKey(CqlReport.Partition growth, boolean measuring, double seconds) {

@@ -39,8 +39,8 @@ public interface LocalNode {
 
   TopChannels databaseReads();
 
-  /** Returns the CQL endpoint's counts; empty without an endpoint. */
-  Optional<CqlTraffic> cql();
+  /** Returns the CQL endpoint's counts, and starts its next window; empty without an endpoint. */
+  Optional<CqlTraffic> sampleCql();
 
   /** Returns the latest slow and failed requests, newest first. */
   List<SlowRequest> slow();

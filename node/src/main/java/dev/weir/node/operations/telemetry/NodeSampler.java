@@ -41,7 +41,7 @@ final class NodeSampler {
   /** Closes a window that has lasted this long. */
   void measure(double seconds) {
     RequestCounters.Window requests = counters.drain();
-    CqlRates.Window drivers = cql.next(node.cql(), seconds);
+    CqlRates.Window drivers = cql.next(node.sampleCql(), seconds);
     long before = databaseReads;
     databaseReads = node.databaseReads().total();
     latency = requests.latency();

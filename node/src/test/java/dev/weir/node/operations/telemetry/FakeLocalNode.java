@@ -126,7 +126,7 @@ final class FakeLocalNode implements LocalNode {
   }
 
   @Override
-  public Optional<CqlTraffic> cql() {
+  public Optional<CqlTraffic> sampleCql() {
     return cql;
   }
 

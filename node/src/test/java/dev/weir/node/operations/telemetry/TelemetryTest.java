@@ -141,10 +141,10 @@ class TelemetryTest {
   }
 
   @Test
-  void cqlPartitions_rankByTheLastSecond_andMeasuringOnlyEstimates() {
-    node.cql = cql(true, 1_000_000, 0);
+  void cqlCounts_becomeRates_andMeasuringOnlyEstimates() {
+    node.cql = cql(true, 1_000_000, partition("old", 1_000_000));
     pass(1_000);
-    node.cql = cql(true, 1_000_010, 500);
+    node.cql = cql(true, 1_000_510, partition("new", 500), partition("old", 10));
     DeploymentSnapshot snapshot = pass(1_000);
     assertThat(snapshot.hot()).extracting(HotKey::key).containsExactly("new", "old");
     assertThat(snapshot.hot().getLast().callers())
@@ -152,7 +152,7 @@ class TelemetryTest {
     assertThat(snapshot.hot().getFirst().savedPercent()).isEqualTo(50);
     assertThat(snapshot.regions().getFirst().rates())
         .isEqualTo(new Rates(0, 510, 255, 0, 0, Optional.of(0L), Optional.empty()));
-    node.cql = cql(false, 1_000_010, 600);
+    node.cql = cql(false, 1_000_610, partition("new", 100));
     DeploymentSnapshot measured = pass(1_000);
     assertThat(measured.hot()).extracting(HotKey::queries).containsExactly(100L);
     assertThat(measured.hot().getFirst().wouldSave()).contains(50L);
@@ -160,10 +160,9 @@ class TelemetryTest {
         .isEqualTo(new Rates(0, 100, 100, 0, 0, Optional.of(0L), Optional.of(50L)));
   }
 
-  private static Optional<CqlTraffic> cql(boolean sharing, long oldReads, long newReads) {
-    long reads = oldReads + newReads;
-    var partitions = List.of(partition("old", oldReads), partition("new", newReads));
-    return Optional.of(new CqlTraffic(!sharing, reads, reads / 2, 0, partitions));
+  private static Optional<CqlTraffic> cql(
+      boolean sharing, long reads, CqlReport.Partition... recent) {
+    return Optional.of(new CqlTraffic(!sharing, reads, reads / 2, 0, List.of(recent)));
   }
 
   private static CqlReport.Partition partition(String key, long reads) {
