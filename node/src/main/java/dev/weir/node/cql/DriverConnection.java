@@ -239,7 +239,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
 
   private StatementRouter.Route route(DriverRequest request) {
     // A failed heartbeat would make the driver drop the requests that are still running.
-    if (closing && !(admitted && request.frame().opcode() == Opcode.OPTIONS)) {
+    if ((closing || isGone()) && !(admitted && request.frame().opcode() == Opcode.OPTIONS)) {
       return sendElsewhere(request);
     }
     StatementRouter.Route route = router.route(request);
@@ -409,6 +409,11 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   }
 
   @Override
+  public boolean isGone() {
+    return !channel.isOpen();
+  }
+
+  @Override
   public void onDatabaseEvent(Frame event) {
     events.fromDatabase(event);
   }
@@ -451,7 +456,6 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   public void channelUnregistered(ChannelHandlerContext handler) {
     stopDecoding();
     writer.flushSoon();
-    upstream.abandon();
     closeWhenIdle();
     requests.abandon();
   }

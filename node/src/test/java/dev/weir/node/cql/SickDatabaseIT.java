@@ -13,6 +13,7 @@ import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.protocol.internal.Message;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.request.Query;
 import com.datastax.oss.protocol.internal.response.error.WriteTimeout;
 import dev.weir.node.cql.protocol.Frame;
@@ -22,6 +23,7 @@ import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.store.driver.ContactPointResolver;
 import dev.weir.node.store.driver.DriverEventLoops;
 import dev.weir.node.store.driver.StreamZeroGuard;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -29,6 +31,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -235,6 +238,49 @@ class SickDatabaseIT {
 
       assertThat(driver.receive(2).get(2).errorText()).contains("waited for its turn");
       assertThat(isStored(7)).isFalse();
+    }
+  }
+
+  @Test
+  void waitsForTheTurnAndForAConnection_addUp() throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      RawDriver driver = weir.connect();
+      driver.query("USE system");
+      weir.relay.hold();
+      driver.send(1, new Query("USE sick"));
+      driver.send(2, insert(20));
+      driver.sync();
+      weir.relay.awaitHeldAnswer();
+      weir.pass(Duration.ofSeconds(9));
+      weir.relay.replace(opcode -> {
+        // The keyspace's new connection takes 2 s to log in.
+        weir.pass(Duration.ofSeconds(opcode == Opcode.READY ? 2 : 0));
+        return Optional.empty();
+      });
+      weir.relay.release();
+
+      var refusal = driver.receive(2).get(2);
+      assertThat(isStored(20)).isFalse();
+      assertThat(refusal.errorText()).contains("took the request within");
+    }
+  }
+
+  @Test
+  void writeBehindUnreadAnswers_isDroppedWithItsDriver() throws IOException {
+    direct("INSERT INTO sick.t (k, v) VALUES (21, '%s')".formatted("x".repeat(500_000)));
+    var large = new Query("SELECT v%s FROM sick.t WHERE k = 21".formatted(", v".repeat(23)));
+    try (var weir = new TestEndpoint(Map.of("cql.in-flight", "1"))) {
+      RawDriver driver = weir.connect();
+      var both = new ByteArrayOutputStream();
+      both.write(RawDriver.bytes(1, RawDriver.frame(large)));
+      both.write(RawDriver.bytes(2, RawDriver.frame(insert(22))));
+      driver.send(both.toByteArray());
+      // Beside the answer's 12 MB, the writer holds a chunk that the socket refuses.
+      eventually(() -> weir.metric("buffered.bytes") > 12_050_000);
+      driver.close();
+      eventually(() -> weir.metric("connections") == 0);
+
+      assertThat(isStored(22)).isFalse();
     }
   }
 

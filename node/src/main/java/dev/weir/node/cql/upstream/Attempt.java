@@ -115,7 +115,7 @@ final class Attempt {
       prepare(node().ids.missing(request.frame(), answer), answer);
     } else if (outcome instanceof Exchange.NoRoom && request.kind().isRepeatable()) {
       exchange = null;
-      // The wait for memory says nothing about the node's speed.
+      // The node's latency is measured from the end of the pause.
       startedNanos = pool.pools.nanos() + PAUSE.toNanos();
       var _ = loop.schedule(this::send, PAUSE.toNanos(), TimeUnit.NANOSECONDS);
     } else {

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Call {
 
-  static final String ABANDONED = "the driver has disconnected";
+  static final String NOT_TAKEN = "no database node took the request within cql.request-timeout";
 
   private static final int MAX_ATTEMPTS = 5;
 
@@ -321,7 +321,7 @@ public final class Call {
       deadlineNanos = pools.nanos() + pools.limits().timeoutNanos(request.kind());
     }
     if (!request.mayBeSent() && latest.withdraw()) {
-      refuse(ABANDONED);
+      refuse(NOT_TAKEN);
     } else if (pools.isClosed() || pools.nanos() - deadlineNanos > 0) {
       timeOut(latest);
     } else if (latest.isRunning() && latest.ageNanos() > LATE.toNanos()) {
@@ -346,7 +346,7 @@ public final class Call {
 
   private void timeOut(Attempt latest) {
     if (latest.withdraw() && !isWaiting()) {
-      refuse("no database node took the request within cql.request-timeout");
+      refuse(NOT_TAKEN);
       return;
     }
     TimeoutTerms terms = TimeoutParser.termsOf(request.frame(), pools.prepared());

@@ -217,8 +217,8 @@ public final class LoginPool {
   }
 
   /**
-   * Forgets closed connections, and retires unused ones whose lane has another or whose keyspace is
-   * missing.
+   * Forgets closed connections, and retires unused ones whose lane has another or whose USE has
+   * failed.
    */
   synchronized void sweep() {
     groups.forEach((group, connections) -> {

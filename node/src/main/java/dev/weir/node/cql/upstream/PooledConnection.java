@@ -284,7 +284,7 @@ final class PooledConnection implements DatabaseConnection.Listener {
   private boolean sendFirst() {
     UpstreamRequest request = waiting.element().unsent();
     if (request == null || !request.mayBeSent()) {
-      waiting.remove().end(new Exchange.Unsent(Call.ABANDONED));
+      waiting.remove().end(new Exchange.Unsent(Call.NOT_TAKEN));
       return true;
     }
     boolean exclusive = request.kind().isExclusive();

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +32,9 @@ public final class Upstream {
 
   /** The driver's side of an upstream. */
   public interface Owner {
+    /** Whether the driver has disconnected. Any thread may call. */
+    boolean isGone();
+
     void onDatabaseEvent(Frame event);
 
     /** Reports that events may have been lost. Later ones arrive again. */
@@ -50,7 +52,6 @@ public final class Upstream {
   private final Owner owner;
   private final Consumer<Frame> subscriber;
   private final List<Frame> steps = new ArrayList<>();
-  private final AtomicBoolean abandoned = new AtomicBoolean();
 
   /** Null until the login has a connection to keep. */
   private @Nullable LoginPool pool;
@@ -88,10 +89,23 @@ public final class Upstream {
         call(
             joined(),
             new UpstreamRequest(
-                frame, request.kind(), request.keyspace(), partition, !onData, abandoned::get),
+                frame,
+                request.kind(),
+                request.keyspace(),
+                partition,
+                !onData,
+                () -> isAbandoned(request)),
             callback);
       }
     }
+  }
+
+  /** A write's time counts from its arrival, wherever it has waited since. */
+  private boolean isAbandoned(CqlRequest request) {
+    return owner.isGone()
+        || (request.kind() == RequestKind.WRITE
+            && pools.nanos() - request.progress().arrivedNanos()
+                > pools.limits().requestTimeout().toNanos());
   }
 
   /** Sends a read that names its keyspace to the home node. */
@@ -173,7 +187,7 @@ public final class Upstream {
     LoginPool alone = pools.privatePool(new Login(step.version(), before, false));
     call(
         alone,
-        new UpstreamRequest(step, RequestKind.SESSION, "", Optional.empty(), true, abandoned::get),
+        new UpstreamRequest(step, RequestKind.SESSION, "", Optional.empty(), true, owner::isGone),
         answer -> {
           callback.accept(alone, answer);
           alone.close();
@@ -259,11 +273,6 @@ public final class Upstream {
   /** Whether it is stranded because the database refuses the login. */
   public boolean isRejected() {
     return rejected;
-  }
-
-  /** Sends no further write or login, because the driver has disconnected. */
-  public void abandon() {
-    abandoned.set(true);
   }
 
   /** Leaves the pool. Call it once, after the driver's last answer. */

@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
  *
  * @param keyspace the one in which it has to run; may be empty
  * @param home whether it needs the database node that has seen the login's latest schema change
- * @param abandoned whether its sender is gone. Any thread may call
+ * @param abandoned whether its sender is gone, or has waited too long. Any thread may call
  */
 public record UpstreamRequest(
     Frame frame,
