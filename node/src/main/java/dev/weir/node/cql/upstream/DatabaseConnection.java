@@ -45,6 +45,12 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
   /** A node that ignores a heartbeat for this long is left. */
   private static final Duration FROZEN = Duration.ofMillis(750);
 
+  /**
+   * Silence counts only after this many ticks, because this event loop may have stalled.
+   * Connecting, writing and reading each take one of its turns.
+   */
+  private static final int MIN_SILENT_TICKS = 3;
+
   private static final Duration IDLE_HEARTBEAT = Duration.ofSeconds(30);
 
   /** Receives what belongs to no single request. */
@@ -75,6 +81,7 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
   private int reservedBytes;
   private long unsentBytes;
   private long silentSinceNanos;
+  private int silentTicks;
   private @Nullable Exchange heartbeat;
   private boolean heard;
   private boolean frozen;
@@ -94,7 +101,12 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
 
   /** Starts the clock for the node's first byte. */
   void onConnecting() {
+    restartSilence();
+  }
+
+  private void restartSilence() {
     silentSinceNanos = pools.nanos();
+    silentTicks = 0;
   }
 
   /** A request that finds no room stays unsent, so that another node can still take it. */
@@ -117,7 +129,7 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
 
   void send(Frame frame, Exchange exchange) {
     if (inFlight.isEmpty()) {
-      silentSinceNanos = pools.nanos();
+      restartSilence();
     }
     int stream = usedStreams.nextClearBit(1);
     usedStreams.set(stream);
@@ -149,6 +161,9 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
   void tick(boolean loggedIn) {
     long silence = pools.nanos() - silentSinceNanos;
     if (heartbeat != null || !heard) {
+      if (++silentTicks < MIN_SILENT_TICKS) {
+        return;
+      }
       frozen = heard && silence > FROZEN.toNanos();
       if (silence > pools.limits().requestTimeout().toNanos() / 2) {
         close("it does not answer a heartbeat");
@@ -157,7 +172,7 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
       }
     } else if (loggedIn
         && silence > (inFlight.isEmpty() ? IDLE_HEARTBEAT : SUSPICIOUS_SILENCE).toNanos()) {
-      silentSinceNanos = pools.nanos();
+      restartSilence();
       heartbeat = ask(MessageCodec.encode(version, Options.INSTANCE), _ -> heartbeat = null);
     }
   }
@@ -197,7 +212,7 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object bytes) {
-    silentSinceNanos = pools.nanos();
+    restartSilence();
     heard = true;
     frozen = false;
     node.onBytes(silentSinceNanos);
