@@ -274,7 +274,7 @@ public final class Call {
     attempt.judge(attempt.node().isReachable() ? Coordinator::onNoVerdict : Coordinator::onFailure);
 
     if (pinned || !request.mayBeSent()) {
-      refuse(reason);
+      refuse(pinned ? reason : NOT_TAKEN);
       return;
     }
     Coordinator next =

@@ -46,10 +46,10 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
   private static final Duration FROZEN = Duration.ofMillis(750);
 
   /**
-   * Silence counts only after this many ticks, because this event loop may have stalled.
+   * A delay counts only after this many ticks, because this event loop may have stalled.
    * Connecting, writing and reading each take one of its turns.
    */
-  private static final int MIN_SILENT_TICKS = 3;
+  private static final int MIN_TICKS = 3;
 
   private static final Duration IDLE_HEARTBEAT = Duration.ofSeconds(30);
 
@@ -82,6 +82,7 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
   private long unsentBytes;
   private long silentSinceNanos;
   private int silentTicks;
+  private int overdueTicks;
   private @Nullable Exchange heartbeat;
   private boolean heard;
   private boolean frozen;
@@ -157,17 +158,21 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
    * accepts connections for a frozen process, so the first request counts as a heartbeat.
    *
    * @param loggedIn false during a login, in which databases reject heartbeats
+   * @param stuck whether a login or a change of keyspace has timed out, which closes it too
    */
-  void tick(boolean loggedIn) {
+  void tick(boolean loggedIn, boolean stuck) {
     long silence = pools.nanos() - silentSinceNanos;
-    if (heartbeat != null || !heard) {
-      if (++silentTicks < MIN_SILENT_TICKS) {
-        return;
-      }
-      frozen = heard && silence > FROZEN.toNanos();
-      if (silence > pools.limits().requestTimeout().toNanos() / 2) {
-        close("it does not answer a heartbeat");
-      } else if (silence > FROZEN.toNanos()) {
+    boolean asked = heartbeat != null || !heard;
+    boolean ignored = asked && silence > pools.limits().requestTimeout().toNanos() / 2;
+    overdueTicks = ignored || stuck ? overdueTicks + 1 : 0;
+    if (overdueTicks >= MIN_TICKS) {
+      close(
+          ignored
+              ? "it does not answer a heartbeat"
+              : "its login or keyspace is unknown after a timeout");
+    } else if (asked) {
+      if (++silentTicks >= MIN_TICKS && silence > FROZEN.toNanos()) {
+        frozen = heard;
         node.onSilence(FROZEN);
       }
     } else if (loggedIn

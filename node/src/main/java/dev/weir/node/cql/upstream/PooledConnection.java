@@ -384,7 +384,6 @@ final class PooledConnection implements DatabaseConnection.Listener {
   }
 
   private void tick() {
-    socket.tick(loggedIn);
     waiting.removeIf(Exchange::isDropped);
     onRoom();
     long orphans = socket.orphans();
@@ -393,9 +392,11 @@ final class PooledConnection implements DatabaseConnection.Listener {
     boolean stuck = !ready || (!waiting.isEmpty() && (changing || socket.inFlight() == orphans));
     if (retired && idle) {
       socket.close("it is not needed");
-    } else if (stuck && pools.nanos() - sentNanos > pools.limits().requestTimeout().toNanos()) {
-      socket.close("its login or keyspace is unknown after a timeout");
-    } else if (orphans > MAX_ORPHANS || !pools.coordinators().contains(node)) {
+      return;
+    }
+    socket.tick(
+        loggedIn, stuck && pools.nanos() - sentNanos > pools.limits().requestTimeout().toNanos());
+    if (orphans > MAX_ORPHANS || !pools.coordinators().contains(node)) {
       retire();
     }
   }

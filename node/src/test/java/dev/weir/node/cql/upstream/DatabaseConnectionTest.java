@@ -12,11 +12,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DatabaseConnectionTest {
-  @Test
-  void silence_countsOnlyOnceTheEventLoopCouldHaveReadAnAnswer() {
+  @ParameterizedTest
+  @CsvSource({"0, 6, false", "2, 6, false", "0, 0, true"})
+  void delay_closesOnlyOnceTheEventLoopCouldHaveReadAnAnswer(
+      int ticksBefore, int stalledSeconds, boolean stuck) {
     var nanos = new AtomicLong();
     var listed =
         new Database.Node(new UUID(0, 1), new InetSocketAddress("127.0.0.1", 0), "eu", "r1", true);
@@ -41,14 +44,17 @@ class DatabaseConnectionTest {
               pools, new Login(4, List.of(), false), node, 0, loops.loop(0), () -> {});
       var connection = new DatabaseConnection(pools, node, loops.loop(0), 4, listener);
       connection.onConnecting();
+      for (int i = 0; i < ticksBefore; i++) {
+        connection.tick(false, false);
+      }
 
-      nanos.addAndGet(Duration.ofSeconds(6).toNanos());
-      connection.tick(false);
-      connection.tick(false);
+      nanos.addAndGet(Duration.ofSeconds(stalledSeconds).toNanos());
+      connection.tick(false, stuck);
+      connection.tick(false, stuck);
       assertThat(connection.isClosed()).isFalse();
-      assertThat(node.isHealthy()).isTrue();
+      assertThat(node.isLeft()).as("left after three silent ticks").isEqualTo(ticksBefore > 0);
 
-      connection.tick(false);
+      connection.tick(false, stuck);
       assertThat(connection.isClosed()).isTrue();
       assertThat(node.isHealthy()).isFalse();
     }
