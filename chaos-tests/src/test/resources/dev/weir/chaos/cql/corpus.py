@@ -3,6 +3,7 @@ import functools
 import json
 import os
 import sys
+import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -74,6 +75,10 @@ def answer(step):
     try:
         return execute(step)
     except NoHostAvailable as error:
+        # The driver starts its retry first, and then notes the error on another thread.
+        deadline = time.monotonic() + 1
+        while not error.errors and time.monotonic() < deadline:
+            time.sleep(0.001)
         # Whether the driver runs out of nodes depends on their number.
         return f"error {next(iter(error.errors.values()), error)!r}"
     except Exception as error:
