@@ -1,0 +1,59 @@
+package dev.weir.node.admission;
+
+/**
+ * A request below the coalescers, as the stages that serve both ports see it. Any thread may call,
+ * and no method blocks.
+ *
+ * @param <T> its answer
+ */
+public interface Work<T> {
+
+  /**
+   * A partition as operators read it.
+   *
+   * @param table {@code keyspace.table}; empty on the native port, or if it is unknown
+   * @param key the partition key or the channel; the statement if the key cannot be told
+   */
+  record Name(String table, String key) {
+    @Override
+    public String toString() {
+      return (table + " " + key).strip();
+    }
+  }
+
+  Port port();
+
+  /** The hash of its partition, or else of its statement. All nodes compute the same one. */
+  long key();
+
+  /** Costs microseconds, so only a partition that is held back or refused is asked. */
+  Name name();
+
+  boolean isWrite();
+
+  /** Whether it may be sent again after an unknown outcome. */
+  boolean isRepeatable();
+
+  Priority priority();
+
+  /** The connection that it came over. Connections take turns. */
+  Object caller();
+
+  String callerName();
+
+  /** Its estimated size. */
+  long bytes();
+
+  long bytesOf(T answer);
+
+  /** The time until its last caller stops waiting. */
+  long leftNanos(long nowNanos);
+
+  /** Whether its latency reflects the database's load. */
+  boolean isMeasured();
+
+  /** Whether it only counts as held back, and neither waits nor is refused. */
+  default boolean isDryRun() {
+    return false;
+  }
+}
