@@ -56,7 +56,15 @@ record CqlEndpointFactory(
         database(connection, datacenter, store::nodes, core.budget(), ring, config.rack());
     var instruments = new CqlEndpoint.Instruments(registry, core.observers(), Optional.empty());
     return new CqlEndpoint(
-        cql, region, database, core.security(), loops, instruments, ground.ticker(), ground.wall());
+        cql,
+        region,
+        database,
+        core.sharedStages(),
+        core.security(),
+        loops,
+        instruments,
+        ground.ticker(),
+        ground.wall());
   }
 
   /** Drivers would compute wrong tokens for their range queries. */

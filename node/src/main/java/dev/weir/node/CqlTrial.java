@@ -5,10 +5,12 @@ import dev.weir.node.admin.CqlView;
 import dev.weir.node.admin.RecentRequests;
 import dev.weir.node.admin.RequestMetrics;
 import dev.weir.node.admin.TrafficView;
+import dev.weir.node.admission.AdmissionControl;
 import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.cql.SlowdownEstimate;
 import dev.weir.node.cql.routing.DriverRing;
 import dev.weir.node.foundation.eventloops.EventLoops;
+import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.foundation.requests.RequestObservers;
 import dev.weir.node.foundation.requests.RetryBudget;
 import dev.weir.node.operations.CqlViewMapper;
@@ -18,6 +20,7 @@ import dev.weir.topology.NodeAddress;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 
 /**
  * A CQL endpoint without a node. It has no store, so it creates and writes nothing in the database.
@@ -29,6 +32,7 @@ public final class CqlTrial implements AutoCloseable {
   private final StopList started = new StopList();
   private final String datacenter;
   private final SlowdownEstimate slowdown;
+  private final AdmissionControl admission;
   private final CqlEndpoint endpoint;
   private final NodeAddress address;
 
@@ -60,6 +64,14 @@ public final class CqlTrial implements AutoCloseable {
               config.identity().node(), Optional.empty(), () -> false, List::of, List::of);
       var retries = new RetryBudget(config.failover().retryCredit());
       var ring = new DriverRing(topology::metadata, datacenter);
+      admission =
+          AdmissionControl.withoutNativePort(
+              config.limits(),
+              connection.requestTimeout(),
+              new AdmissionControl.Dependencies(ground.ticker(), new Random(0), (_, _) -> {}));
+      started.add(
+          PeriodicTask.schedule(
+              loops.group().next(), PipelineTimer.TICK, PipelineTimer.TICK, admission::tick));
       endpoint =
           started.add(
               new CqlEndpoint(
@@ -67,6 +79,7 @@ public final class CqlTrial implements AutoCloseable {
                   alone,
                   CqlEndpointFactory.database(
                       connection, datacenter, topology::nodes, retries, ring, config.rack()),
+                  admission,
                   config.security().load(ground.wall()),
                   loops,
                   new CqlEndpoint.Instruments(registry, observers, Optional.of(slowdown)),

@@ -7,6 +7,8 @@ import dev.weir.messages.WorkerGrant;
 import dev.weir.messages.WorkerLease;
 import dev.weir.node.admin.ReadinessCheck;
 import dev.weir.node.admin.RequestMetrics;
+import dev.weir.node.admission.HeldPartition;
+import dev.weir.node.admission.SharedStage;
 import dev.weir.node.failover.FailoverStatus;
 import dev.weir.node.failover.HealthProbe;
 import dev.weir.node.failover.bridge.RequestRateMeter;
@@ -283,6 +285,16 @@ public final class NodeCore implements AutoCloseable {
   /** Returns which regions serve, and why. */
   public FailoverStatus failover() {
     return pipeline.failoverStatus();
+  }
+
+  /** Returns the stages that a CQL statement takes. */
+  SharedStage sharedStages() {
+    return pipeline;
+  }
+
+  /** Returns the partitions of both ports that were held back within a minute, most held first. */
+  public List<HeldPartition> held() {
+    return pipeline.held();
   }
 
   /** Returns the budget of retries and hedges. */

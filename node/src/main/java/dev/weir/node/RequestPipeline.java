@@ -9,8 +9,11 @@ import dev.weir.messages.Served;
 import dev.weir.messages.Ticker;
 import dev.weir.node.admission.AdmissionControl;
 import dev.weir.node.admission.AdmissionMetrics;
+import dev.weir.node.admission.HeldPartition;
 import dev.weir.node.admission.InFlightLimitHandler;
 import dev.weir.node.admission.RequestValidation;
+import dev.weir.node.admission.SharedStage;
+import dev.weir.node.admission.Work;
 import dev.weir.node.coalesce.Coalescer;
 import dev.weir.node.coalesce.CrossRegionReads;
 import dev.weir.node.coalesce.FlightEvents;
@@ -37,6 +40,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -47,10 +51,13 @@ import java.util.function.UnaryOperator;
  * Responses travel back the same way. A request sent to a peer or a remote region enters that
  * node's pipeline at the top.
  *
+ * <p>A CQL statement has passed the endpoint's own coalescer. It takes only the stages for both
+ * ports, each a {@link SharedStage}, and then returns to the endpoint's pools.
+ *
  * <p>No stage blocks or owns a thread. Any thread may call {@link #handle}; one timer thread drives
  * all timeouts.
  */
-final class RequestPipeline implements RequestHandler, AutoCloseable {
+final class RequestPipeline implements RequestHandler, SharedStage, AutoCloseable {
 
   /** Each comment says what the stage does, then why it stands before the next one. */
   private List<RequestHandler> buildStages() {
@@ -60,9 +67,9 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
             this::validation,
             // Lets concurrent reads share a flight; its waiters then do not count as in flight.
             this::coalescing,
-            // Bounds unanswered requests, including those that routing forwards to peers.
+            // Both ports. Bounds unanswered requests, also those that routing forwards to peers.
             this::inFlightLimit,
-            // Forwards to the channel's owner, so the stages below run on one node only.
+            // Both ports. Forwards to the key's owner, so the stages below run on one node only.
             this::ownerRouting,
             // Fixes a write's durability, before it can reach a region with another default.
             this::multiRegionWrites,
@@ -70,7 +77,7 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
             this::catchUpRepair,
             // Picks the region, so only requests served locally queue for the local database.
             this::failover,
-            // Queues or sheds load; a cross-region read and its fallback then take one slot.
+            // Both ports. Queues or sheds load; a cross-region read and its fallback take one slot.
             this::admissionControl,
             // Resolves tokens of remote regions, which would keep a read out of local flights.
             this::crossRegionReads,
@@ -101,6 +108,7 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
   private final RetryBudget budget;
 
   private final List<RequestHandler> stages;
+  private final SharedStage sharedStages;
   private final PipelineTimer timer;
 
   RequestPipeline(
@@ -125,6 +133,12 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
     this.admissionMetrics = new AdmissionMetrics(platform.registry());
     this.budget = new RetryBudget(config.failover().retryCredit());
     this.stages = buildStages();
+    this.sharedStages =
+        stages.stream()
+            .filter(SharedStage.class::isInstance)
+            .map(SharedStage.class::cast)
+            .reduce(SharedStage::then)
+            .orElseThrow();
     this.timer = PipelineTimer.start(platform.thread("weir-flights"), ticks(), this::idleNanos);
   }
 
@@ -132,6 +146,13 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
   public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
     hotChannels.countClientRead(request, call);
     CompletionStage<Served<A>> answer = stages.getFirst().handle(request, call);
+    timer.used();
+    return answer;
+  }
+
+  @Override
+  public <T> CompletionStage<T> run(Work<T> work, Supplier<CompletionStage<T>> rest) {
+    CompletionStage<T> answer = sharedStages.run(work, rest);
     timer.used();
     return answer;
   }
@@ -293,6 +314,10 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
 
   FailoverStatus failoverStatus() {
     return stage(Failover.class).status();
+  }
+
+  List<HeldPartition> held() {
+    return stage(AdmissionControl.class).held();
   }
 
   RetryBudget budget() {

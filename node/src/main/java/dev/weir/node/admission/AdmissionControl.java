@@ -2,54 +2,53 @@ package dev.weir.node.admission;
 
 import dev.weir.messages.Answer;
 import dev.weir.messages.Call;
-import dev.weir.messages.Durability;
 import dev.weir.messages.ErrorCode;
-import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admission.AdmissionEvents.Reason;
-import dev.weir.node.foundation.requests.QueuedCaller;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits concurrent requests to the local database. Excess requests queue, or are refused at once
- * if they would start too late.
+ * Limits the concurrent requests of both ports to the local database. Excess requests queue, or are
+ * refused at once if they would start too late.
  *
  * <pre>
- *   request ─► may it wait? ─► its priority's queue ─► a slot is free ─► database
- *              ControlledDelay  FairQueue              ConcurrencyLimit, Priority, FailoverRamp
- *                  │                │
- *                  └─► OVERLOADED ◄─┘ no time is left
+ *   request ─► its partition has a place ─► its priority's queue ─► a slot is free ─► database
+ *              PartitionShares              FairQueue               ConcurrencyLimit, Priority,
+ *                  │                            │                   FailoverRamp
+ *                  └───────► OVERLOADED ◄───────┘ it would start too late: ControlledDelay
  * </pre>
  *
  * <p>Higher priorities go first; within a priority, clients take turns. A request starts on the
  * thread that freed its slot. Thread-safe; the lock is held for about a microsecond.
  */
-public final class AdmissionControl implements RequestHandler {
+public final class AdmissionControl implements RequestHandler, SharedStage {
 
   /**
    * Queued requests are refused this long before they expire, so the refusal reaches the client.
    */
   private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
-  /** The fraction of the queue reserved for clients with few requests. */
-  private static final int RESERVED_ONE_IN = 8;
+  /** Idle clients of a priority whose mean answer size is remembered. */
+  private static final int MAX_IDLE = 1_024;
 
   private static final Priority[] PRIORITIES = Priority.values();
 
   private final RequestHandler next;
   private final int region;
-  private final int maxWaiting;
+
   private final ConcurrencyLimit limit;
   private final RetryAfterHint retryAfterHint;
   private final Dependencies dependencies;
@@ -66,8 +65,10 @@ public final class AdmissionControl implements RequestHandler {
   private final FailoverRamp ramp = new FailoverRamp(Priority.OTHER_REGION.part());
   private final List<FairQueue> queues = new ArrayList<>();
   private final int[] byPriority = new int[PRIORITIES.length];
+  private final QueueSpace space;
+  private final PartitionShares partitions;
+  private final StuckRequests stuck;
   private int inFlight;
-  private int waiting;
 
   /**
    * Clock, randomness and listener.
@@ -90,15 +91,32 @@ public final class AdmissionControl implements RequestHandler {
       Dependencies dependencies) {
     this.next = next;
     this.region = region;
-    this.maxWaiting = limits.inFlight();
+    this.space = new QueueSpace(limits.inFlight());
     int min = limits.adaptive() ? limits.leastInFlight() : limits.inFlight();
     this.limit = new ConcurrencyLimit(min, limits.inFlight(), timeout);
     this.retryAfterHint = new RetryAfterHint(dependencies.random());
     this.dependencies = dependencies;
+    long now = dependencies.ticker().nanos();
+    this.partitions = new PartitionShares(limit, this::isContended, now);
+    this.stuck = new StuckRequests(now);
     for (Priority _ : PRIORITIES) {
-      queues.add(new FairQueue(limit));
+      queues.add(new FairQueue(limit, MAX_IDLE));
       delays.add(new ControlledDelay());
     }
+  }
+
+  /** Creates the stage for a CQL endpoint without a node. */
+  public static AdmissionControl withoutNativePort(
+      AdmissionLimits limits, Duration timeout, Dependencies dependencies) {
+    RequestHandler none =
+        new RequestHandler() {
+          @Override
+          public <A extends Answer> CompletionStage<Served<A>> handle(
+              Request<A> request, Call call) {
+            throw new IllegalStateException("there is no native port");
+          }
+        };
+    return new AdmissionControl(none, 0, limits, timeout, dependencies);
   }
 
   /** The current concurrency limit. */
@@ -122,13 +140,13 @@ public final class AdmissionControl implements RequestHandler {
   /** Queued requests. */
   public int waiting() {
     synchronized (lock) {
-      return waiting;
+      return space.requests();
     }
   }
 
   public int waiting(Priority priority) {
     synchronized (lock) {
-      return queues.get(priority.ordinal()).size();
+      return space.requests(priority);
     }
   }
 
@@ -142,16 +160,57 @@ public final class AdmissionControl implements RequestHandler {
     return ramp.share();
   }
 
+  /** The partitions that were held back within a minute, most held first. */
+  public List<HeldPartition> held() {
+    synchronized (lock) {
+      return partitions.report(dependencies.ticker().nanos());
+    }
+  }
+
+  /**
+   * Whether a request with this {@link Work#key} has recently waited for a place. Takes no lock.
+   */
+  public boolean isHeld(long key) {
+    return partitions.isHeld(key);
+  }
+
+  /** The partitions' shares in memory. */
+  int shares() {
+    synchronized (lock) {
+      return partitions.size();
+    }
+  }
+
   @Override
   public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
-    QueuedRequest<A> queued = new QueuedRequest<>(request, call);
-    QueuedCaller.onQueued(call.caller());
-    if (tryEnqueue(queued)) {
+    return run(new NativeWork<>(request, call), () -> next.handle(request, call));
+  }
+
+  @Override
+  public <T> CompletionStage<T> run(Work<T> work, Supplier<CompletionStage<T>> rest) {
+    QueuedRequest<T> queued = new QueuedRequest<>(work, rest);
+    work.onQueued();
+    if (work.isDryRun()) {
+      countOnly(queued);
+      dispatch(queued);
+    } else if (tryEnqueue(queued)) {
       dispatchAll();
     } else {
       refuse(queued);
     }
     return queued;
+  }
+
+  /** The request takes a place, even beyond its share, and no slot. */
+  private void countOnly(QueuedRequest<?> request) {
+    synchronized (lock) {
+      long now = dependencies.ticker().nanos();
+      partitions.onArrival(request, now);
+      if (partitions.hold(request, now) != null) {
+        dependencies.events().held();
+      }
+      partitions.onStart(request, now);
+    }
   }
 
   /**
@@ -161,12 +220,22 @@ public final class AdmissionControl implements RequestHandler {
   public void tick() {
     List<QueuedRequest<?>> late = new ArrayList<>(0);
     synchronized (lock) {
-      if (waiting == 0) {
-        return;
-      }
       long now = dependencies.ticker().nanos();
-      queues.forEach(queue -> queue.removeExpired(now, LATE_NANOS, late));
-      waiting -= late.size();
+      stuck.drain(now, request -> freeSlot(request, 0));
+      for (FairQueue queue : queues) {
+        if (queue.size() > 0) {
+          queue.removeExpired(now, LATE_NANOS, late);
+        }
+      }
+      for (QueuedRequest<?> request : late) {
+        request.refusal = reason(request.priority);
+        partitions.release(request, 0, now, this::awaitSlot);
+      }
+      for (QueuedRequest<?> request : partitions.tick(now, LATE_NANOS, this::awaitSlot)) {
+        request.refusal = Reason.PARTITION;
+        late.add(request);
+      }
+      late.forEach(space::remove);
     }
     late.forEach(this::refuse);
     dispatchAll();
@@ -176,31 +245,58 @@ public final class AdmissionControl implements RequestHandler {
   private boolean tryEnqueue(QueuedRequest<?> queued) {
     synchronized (lock) {
       long now = dependencies.ticker().nanos();
-      FairQueue queue = queues.get(queued.priority.ordinal());
-      int ahead = queue.add(queued);
-      for (int i = 0; i < queued.priority.ordinal(); i++) {
-        ahead += queues.get(i).size();
-      }
-      boolean mayWait =
-          ahead == 0 && hasFreeSlot(queued.priority, now)
-              || hasQueueSpace(ahead)
-                  && queue.hasMemoryFor(queued)
-                  && delays
-                      .get(queued.priority.ordinal())
-                      .mayWait(now, ahead, queued.leftNanos(now));
-      if (mayWait) {
-        waiting++;
-      } else {
-        queue.withdraw(queued);
-      }
-      return mayWait;
+      partitions.onArrival(queued, now);
+      PartitionQueue holding = partitions.hold(queued, now);
+      return holding == null ? tryAwaitSlot(queued, now) : tryAwaitPlace(queued, holding, now);
     }
   }
 
-  /** The reserve is for requests near the front, which come from clients with few requests. */
-  private boolean hasQueueSpace(int ahead) {
-    int reserved = maxWaiting / RESERVED_ONE_IN;
-    return waiting < (ahead < reserved ? maxWaiting : maxWaiting - reserved);
+  private boolean tryAwaitPlace(QueuedRequest<?> queued, PartitionQueue queue, long nowNanos) {
+    dependencies.events().held();
+    // One partition gets only a part of the reserve.
+    boolean waits =
+        queue.tryAdd(
+            queued, nowNanos, ahead -> space.fits(queued, ahead * QueueSpace.RESERVED_ONE_IN));
+    if (waits) {
+      space.add(queued);
+    } else {
+      queued.refusal = Reason.PARTITION;
+    }
+    return waits;
+  }
+
+  private boolean tryAwaitSlot(QueuedRequest<?> queued, long nowNanos) {
+    FairQueue queue = queues.get(queued.priority.ordinal());
+    ControlledDelay delay = delays.get(queued.priority.ordinal());
+    int ahead = queue.add(queued);
+    for (int i = 0; i < queued.priority.ordinal(); i++) {
+      ahead += queues.get(i).size();
+    }
+    boolean waits =
+        (ahead == 0 && hasFreeSlot(queued.priority, nowNanos))
+            || (space.fits(queued, ahead)
+                && delay.mayWait(nowNanos, ahead, queued.leftNanos(nowNanos)));
+    if (waits) {
+      space.add(queued);
+    } else {
+      queue.withdraw(queued);
+      delay.refused();
+      queued.refusal = reason(queued.priority);
+    }
+    return waits;
+  }
+
+  /** Queues a request that has waited for its place. */
+  private void awaitSlot(QueuedRequest<?> placed) {
+    queues.get(placed.priority.ordinal()).add(placed);
+  }
+
+  private boolean isContended() {
+    int wanted = inFlight;
+    for (FairQueue queue : queues) {
+      wanted += queue.size();
+    }
+    return wanted > limit.now();
   }
 
   private boolean hasFreeSlot(Priority priority, long nowNanos) {
@@ -221,7 +317,7 @@ public final class AdmissionControl implements RequestHandler {
     dispatching.set(true);
     try {
       for (QueuedRequest<?> first = first(); first != null; first = first()) {
-        if (first.late) {
+        if (first.refusal != null) {
           refuse(first);
         } else {
           dispatch(first);
@@ -238,8 +334,11 @@ public final class AdmissionControl implements RequestHandler {
       long now = dependencies.ticker().nanos();
       for (Priority priority : PRIORITIES) {
         FairQueue queue = queues.get(priority.ordinal());
-        if (queue.isReady() && hasFreeSlot(priority, now)) {
-          return next(queue, now);
+        while (queue.isReady() && hasFreeSlot(priority, now)) {
+          QueuedRequest<?> first = next(queue, now);
+          if (first != null) {
+            return first;
+          }
         }
       }
       int ahead = 0;
@@ -251,75 +350,88 @@ public final class AdmissionControl implements RequestHandler {
     }
   }
 
-  private QueuedRequest<?> next(FairQueue queue, long nowNanos) {
-    QueuedRequest<?> first = queue.next();
-    waiting--;
-    int priority = first.priority.ordinal();
-    first.late = !delays.get(priority).isInTime(first.leftNanos(nowNanos));
-    if (first.late) {
-      queue.ended(first, 0);
-    } else {
-      delays.subList(priority, delays.size()).forEach(delay -> delay.dequeued(nowNanos));
-      first.inFlight = ++inFlight;
-      byPriority[first.priority.ordinal()]++;
+  /** Returns null if the next request moves to its partition's queue, whose share has filled. */
+  private @Nullable QueuedRequest<?> next(FairQueue queue, long nowNanos) {
+    QueuedRequest<?> first = queue.peek();
+    space.remove(first);
+    PartitionQueue holding = partitions.hold(first, nowNanos);
+    if (holding != null) {
+      queue.skip();
+      return tryAwaitPlace(first, holding, nowNanos) ? null : first;
     }
-    return first;
+    int priority = first.priority.ordinal();
+    long leftNanos = first.leftNanos(nowNanos);
+    if (!delays.get(priority).isInTime(leftNanos) || (first.heldBy != null && leftNanos <= 0)) {
+      queue.skip();
+      first.refusal = first.heldBy == null ? reason(first.priority) : Reason.PARTITION;
+      partitions.release(first, 0, nowNanos, this::awaitSlot);
+      return first;
+    }
+    for (int i = priority; i < PRIORITIES.length; i++) {
+      delays.get(i).dequeued(nowNanos);
+    }
+    first.inFlight = ++inFlight;
+    byPriority[priority]++;
+    partitions.onStart(first, nowNanos);
+    stuck.onStart(first);
+    return queue.next();
   }
 
-  private <A extends Answer> void dispatch(QueuedRequest<A> queued) {
-    long begunNanos = dependencies.ticker().nanos();
-    retryAfterHint.record(begunNanos, true);
-    QueuedCaller.onStarted(queued.call.caller(), begunNanos);
-    CompletableFuture<Served<A>> answer = callNext(queued).toCompletableFuture();
+  private <T> void dispatch(QueuedRequest<T> queued) {
+    if (!queued.work.isDryRun()) {
+      retryAfterHint.record(queued.startedNanos, true);
+    }
+    queued.work.onStarted(queued.startedNanos);
     var _ =
-        answer.whenComplete((served, failure) -> {
-          ended(queued, begunNanos, served, failure);
-          dispatchAll();
-          if (failure == null) {
-            queued.complete(served);
-          } else {
-            queued.completeExceptionally(failure);
-          }
-        });
+        callRest(queued)
+            .whenComplete((answer, failure) -> {
+              ended(
+                  queued, answer == null ? 0 : queued.bytes + queued.work.bytesOf(answer), failure);
+              dispatchAll();
+              if (failure == null) {
+                queued.complete(answer);
+              } else {
+                queued.completeExceptionally(failure);
+              }
+            });
   }
 
-  private <A extends Answer> CompletionStage<Served<A>> callNext(QueuedRequest<A> queued) {
+  private static <T> CompletionStage<T> callRest(QueuedRequest<T> queued) {
     try {
-      return next.handle(queued.request, queued.call);
+      return queued.rest.get();
     } catch (RuntimeException e) {
       return CompletableFuture.failedStage(e);
     }
   }
 
-  private void ended(
-      QueuedRequest<?> queued,
-      long begunNanos,
-      @Nullable Served<?> served,
-      @Nullable Throwable failure) {
+  private void ended(QueuedRequest<?> queued, long bytes, @Nullable Throwable failure) {
     long nowNanos = dependencies.ticker().nanos();
-    long bytes = served == null ? 0 : queued.bytes + SizeEstimate.of(served.answer());
-    boolean measured = isMeasured(queued.request, queued.call);
+    long tookNanos = nowNanos - queued.startedNanos;
+    boolean measured = queued.work.isMeasured(region);
+    int count;
     synchronized (lock) {
-      inFlight--;
-      byPriority[queued.priority.ordinal()]--;
-      queues.get(queued.priority.ordinal()).ended(queued, bytes);
+      count = queued.inFlight;
+      measured &= count > 0;
+      stuck.onEnd(queued, nowNanos, failure == null);
+      freeSlot(queued, bytes);
+      partitions.sample(queued, nowNanos, failure == null);
+      partitions.release(queued, bytes, nowNanos, this::awaitSlot);
       if (measured) {
-        delays.forEach(delay -> delay.answered(nowNanos - begunNanos));
+        delays.forEach(delay -> delay.answered(tookNanos));
       }
     }
     if (measured) {
-      updateLimit(nowNanos, nowNanos - begunNanos, queued.inFlight, failure);
+      updateLimit(nowNanos, tookNanos, count, failure);
     }
   }
 
-  /**
-   * Whether the request's latency reflects database load rather than its size or remote regions.
-   */
-  private boolean isMeasured(Request<?> request, Call call) {
-    return !request.isBulk()
-        && call.level() != ReadLevel.STRONG
-        && (call.level() == ReadLevel.EVENTUAL || call.tokens().outside(region).isEmpty())
-        && call.durability().filter(Durability.EVERY_REGION::equals).isEmpty();
+  private void freeSlot(QueuedRequest<?> request, long bytes) {
+    if (request.inFlight > 0) {
+      request.inFlight = 0;
+      inFlight--;
+      byPriority[request.priority.ordinal()]--;
+      queues.get(request.priority.ordinal()).ended(request, bytes);
+    }
   }
 
   private void updateLimit(long nowNanos, long tookNanos, int count, @Nullable Throwable failure) {
@@ -336,26 +448,29 @@ public final class AdmissionControl implements RequestHandler {
 
   private void refuse(QueuedRequest<?> queued) {
     retryAfterHint.record(dependencies.ticker().nanos(), false);
-    dependencies.events().refused(queued.priority, reason(queued.priority));
+    Reason reason = Objects.requireNonNull(queued.refusal);
+    dependencies.events().refused(queued.priority, reason);
+    String cause =
+        reason != Reason.PARTITION
+            ? "the database's concurrency limit is " + limit.now()
+            : (queued.port == Port.NATIVE ? "channel " + queued.work.name() : "the partition")
+                + " uses its whole share of the database";
     queued.completeExceptionally(
         new WeirException(
             ErrorCode.OVERLOADED,
-            "admission control: the database's concurrency limit is %d, and the queue is too long"
-                .formatted(limit.now()),
+            "admission control: " + cause + ", and the queue is too long",
             retryAfterHint.hint()));
   }
 
   /** Why requests of this priority are queueing. */
   private Reason reason(Priority priority) {
-    synchronized (lock) {
-      int most = limit.now();
-      if (inFlight >= most) {
-        return Reason.LIMIT;
-      }
-      if (inFlight >= priority.partOf(most)) {
-        return Reason.PART;
-      }
-      return priority == Priority.OTHER_REGION ? Reason.RAMP : Reason.CLIENT;
+    int most = limit.now();
+    if (inFlight >= most) {
+      return Reason.LIMIT;
     }
+    if (inFlight >= priority.partOf(most)) {
+      return Reason.PART;
+    }
+    return priority == Priority.OTHER_REGION ? Reason.RAMP : Reason.CLIENT;
   }
 }

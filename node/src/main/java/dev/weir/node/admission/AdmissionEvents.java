@@ -1,6 +1,9 @@
 package dev.weir.node.admission;
 
-/** Listener for requests that admission control refuses. Called on any thread; must not block. */
+/**
+ * Listener for requests that admission control holds back or refuses. Called on any thread; must
+ * not block.
+ */
 @FunctionalInterface
 public interface AdmissionEvents {
 
@@ -13,8 +16,13 @@ public interface AdmissionEvents {
     /** Traffic from remote regions grew faster than the ramp allows. */
     RAMP,
     /** The client has used its fair share. */
-    CLIENT
+    CLIENT,
+    /** The partition has used its share. */
+    PARTITION
   }
 
   void refused(Priority priority, Reason reason);
+
+  /** A request has found no place in its partition's share. */
+  default void held() {}
 }

@@ -13,7 +13,9 @@ public record AdmissionLimits(
 
   private static final ConfigKey<Integer> IN_FLIGHT =
       KEYS.number("limits.in-flight", 4_096, 1, 1_000_000, "requests")
-          .help("The most requests in flight in the node. Further requests get OVERLOADED.");
+          .help(
+              "The most requests in flight in the node. Further requests get OVERLOADED."
+                  + " Sixteen CQL requests count as one.");
   private static final ConfigKey<Boolean> ADAPTIVE =
       KEYS.flag("limits.adaptive", true)
           .help(

@@ -1,5 +1,6 @@
 package dev.weir.node.admission;
 
+import dev.weir.node.embedded.DatabaseException.Reason;
 import dev.weir.node.foundation.metrics.Metric;
 import dev.weir.node.foundation.metrics.MetricGroup;
 import io.micrometer.core.instrument.Counter;
@@ -38,7 +39,13 @@ public final class AdmissionMetrics implements AdmissionEvents {
           .label("reason", Reason.class)
           .help(
               "Requests shed by the concurrency limit, the priority's part of it, the ramp"
-                  + " for remote regions, or the client's share.");
+                  + " for remote regions, the client's share, or the partition's.");
+  private static final Metric HELD =
+      METRICS
+          .counter("weir.work.held")
+          .help(
+              "Requests that found their partition's share in use, also with cql.protect:"
+                  + " measure.");
   private static final Metric PRESSURE =
       METRICS
           .gauge("weir.work.pressure")
@@ -49,10 +56,12 @@ public final class AdmissionMetrics implements AdmissionEvents {
           .help("The share of the limit that remote regions may use, 0 to 1.");
 
   private final MeterRegistry registry;
+  private final Counter held;
   private final Map<Priority, Function<Reason, Counter>> refused = new EnumMap<>(Priority.class);
 
   public AdmissionMetrics(MeterRegistry registry) {
     this.registry = registry;
+    this.held = HELD.counter(registry);
     for (Priority priority : Priority.values()) {
       refused.put(priority, REFUSED.counters(registry, Reason.class, Metric.labelValue(priority)));
     }
@@ -77,5 +86,10 @@ public final class AdmissionMetrics implements AdmissionEvents {
   @Override
   public void refused(Priority priority, Reason reason) {
     Objects.requireNonNull(refused.get(priority)).apply(reason).increment();
+  }
+
+  @Override
+  public void held() {
+    held.increment();
   }
 }

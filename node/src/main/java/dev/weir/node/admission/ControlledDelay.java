@@ -7,11 +7,12 @@ import java.util.concurrent.TimeUnit;
  * been non-empty instead of its length.
  *
  * <ul>
- *   <li>Up to five seconds is a burst. A request may queue if it is expected to start in time. All
- *       may queue during the first second and the first thousand dequeues, because a cold node or
- *       database speeds up many times over.
- *   <li>Anything longer is overload, where a longer queue adds latency but no throughput. The
- *       expected wait must be within one second and a quarter of the request's remaining time.
+ *   <li>A request may queue if it is expected to start in time. All may queue during the first
+ *       second and the first thousand dequeues, because a cold node or database speeds up many
+ *       times over.
+ *   <li>A queue that has stood for five seconds and refuses requests is overloaded. A longer queue
+ *       then adds latency but no throughput. The expected wait must be within one second and a
+ *       quarter of the request's remaining time.
  * </ul>
  *
  * <p>Guarded by the lock of {@link AdmissionControl}.
@@ -26,7 +27,7 @@ final class ControlledDelay {
   private static final long CALM_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** Caps the wait of requests with distant deadlines. */
-  private static final long LONGEST_IN_BURST_NANOS = TimeUnit.SECONDS.toNanos(4);
+  private static final long LONGEST_IN_BURST_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final long LONGEST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -35,6 +36,9 @@ final class ControlledDelay {
 
   /** Weight of the latest sample in the mean database latency. */
   private static final double SMOOTHING = 0.05;
+
+  /** An overloaded queue refuses more than one in this many. */
+  private static final int REFUSED_ONE_IN = 100;
 
   private boolean known;
   private boolean nonEmpty;
@@ -48,6 +52,9 @@ final class ControlledDelay {
 
   /** Decaying count of recent dequeues. */
   private double dequeues;
+
+  /** Decays like {@link #dequeues}. */
+  private double refusals;
 
   private double dequeuesTookNanos;
   private double databaseNanos;
@@ -67,6 +74,7 @@ final class ControlledDelay {
         sinceNanos = nowNanos;
         count = 0;
         dequeues = 0;
+        refusals = 0;
         dequeuesTookNanos = 0;
       }
     }
@@ -76,10 +84,16 @@ final class ControlledDelay {
     if (nonEmpty) {
       double kept = Math.exp((lastDequeueNanos - nowNanos) / MEMORY_NANOS);
       count++;
+      refusals *= kept;
       dequeues = dequeues * kept + 1;
       dequeuesTookNanos = dequeuesTookNanos * kept + (nowNanos - lastDequeueNanos);
       lastDequeueNanos = nowNanos;
     }
+  }
+
+  /** Records a request that could not queue. */
+  void refused() {
+    refusals++;
   }
 
   /** Records a database latency. */
@@ -95,7 +109,7 @@ final class ControlledDelay {
       return leftNanos > 0;
     }
     long most =
-        nonEmptyNanos <= BURST_NANOS
+        nonEmptyNanos <= BURST_NANOS || refusals * REFUSED_ONE_IN <= dequeues
             ? Math.min(leftNanos * 3 / 4, LONGEST_IN_BURST_NANOS)
             : Math.min(leftNanos / 4, LONGEST_NANOS);
     double expected = (ahead + 1) * (dequeuesTookNanos + nowNanos - lastDequeueNanos);

@@ -18,13 +18,7 @@ import java.util.TreeSet;
  */
 final class FairQueue {
 
-  /** Idle clients whose mean answer size is remembered. */
-  private static final int MAX_IDLE = 1_024;
-
-  /** Limit on queued message bytes. Small requests are exempt. */
-  private static final long MAX_BYTES = 32 << 20;
-
-  private static final long SMALL_BYTES = 16 << 10;
+  private final int maxIdle;
 
   /** Clients with a request queued or in flight. */
   private final Map<Object, ClientQueue> clients = new LinkedHashMap<>();
@@ -34,7 +28,7 @@ final class FairQueue {
       new LinkedHashMap<>() {
         @Override
         protected boolean removeEldestEntry(Map.Entry<Object, ClientQueue> eldest) {
-          return size() > MAX_IDLE;
+          return size() > maxIdle;
         }
       };
 
@@ -50,9 +44,10 @@ final class FairQueue {
   private final ConcurrencyLimit limit;
   private long numbers;
   private int size;
-  private long bytes;
 
-  FairQueue(ConcurrencyLimit limit) {
+  /** Creates a queue that remembers the mean answer size of {@code maxIdle} idle clients. */
+  FairQueue(ConcurrencyLimit limit, int maxIdle) {
+    this.maxIdle = maxIdle;
     this.limit = limit;
   }
 
@@ -73,13 +68,9 @@ final class FairQueue {
     }
     client.waiting.addLast(request);
     size++;
-    bytes += request.bytes;
+
     offer(client);
     return Math.min(size - 1, client.waiting.size() * Math.max(1, ready.size()) - 1);
-  }
-
-  boolean hasMemoryFor(QueuedRequest<?> added) {
-    return added.bytes <= SMALL_BYTES || bytes <= MAX_BYTES;
   }
 
   private ClientQueue activate(Object client) {
@@ -98,7 +89,7 @@ final class FairQueue {
     ClientQueue client = clients.get(request.client);
     if (client != null && client.waiting.removeLastOccurrence(request)) {
       size--;
-      bytes -= request.bytes;
+
       retireIfIdle(client);
     }
   }
@@ -113,13 +104,26 @@ final class FairQueue {
     }
   }
 
+  /** The request that is next. Requires {@link #isReady}. */
+  QueuedRequest<?> peek() {
+    return ready.getFirst().waiting.getFirst();
+  }
+
+  /** Removes the request that is next. Its client keeps the turn. */
+  void skip() {
+    ClientQueue client = ready.getFirst();
+    client.waiting.removeFirst();
+    size--;
+    retireIfIdle(client);
+  }
+
   /** Dequeues the next request. Requires {@link #isReady}. */
   QueuedRequest<?> next() {
     ClientQueue client = ready.removeFirst();
     virtualTime = client.virtualTime;
     size--;
     QueuedRequest<?> request = client.begin();
-    bytes -= request.bytes;
+
     offer(client);
     return request;
   }
@@ -143,7 +147,6 @@ final class FairQueue {
       retireIfIdle(client);
     }
     size -= late.size() - before;
-    late.subList(before, late.size()).forEach(request -> bytes -= request.bytes);
   }
 
   /**
@@ -191,7 +194,9 @@ final class FairQueue {
      */
     boolean mayBegin(int limit) {
       return !waiting.isEmpty()
-          && (inFlight == 0 || (inFlight + 1) * meanBytes <= limit * BYTES_PER_REQUEST);
+          && (inFlight == 0
+              || waiting.getFirst().port == Port.CQL
+              || (inFlight + 1) * meanBytes <= limit * BYTES_PER_REQUEST);
     }
 
     /** Dequeues the next request and charges the client for it. */

@@ -11,12 +11,13 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /**
  * Limits unanswered requests to the database and to other nodes. Waiters cost no work and have
  * their own limits.
  */
-public final class InFlightLimitHandler implements RequestHandler {
+public final class InFlightLimitHandler implements RequestHandler, SharedStage {
 
   /** The retry-after time of a refusal. */
   static final Duration BACK_OFF = Duration.ofMillis(100);
@@ -24,6 +25,7 @@ public final class InFlightLimitHandler implements RequestHandler {
   private final RequestHandler next;
   private final int max;
   private final AtomicInteger inFlight = new AtomicInteger();
+  private final AtomicInteger statements = new AtomicInteger();
   private final AtomicInteger reentered = new AtomicInteger();
 
   public InFlightLimitHandler(RequestHandler next, int max) {
@@ -33,21 +35,37 @@ public final class InFlightLimitHandler implements RequestHandler {
 
   /** Requests in flight. */
   public int count() {
-    return inFlight.get();
+    return inFlight.get() + statements.get();
+  }
+
+  /** The requests of both ports, in native ones. */
+  private static int weighed(int requests, int statements) {
+    return requests + statements * Port.CQL.weight / Port.NATIVE.weight;
   }
 
   /** Whether a re-entered request has returned to a full node, or a request is being refused. */
   public boolean isExceeded() {
-    return inFlight.get() > max;
+    return weighed(inFlight.get(), statements.get()) > max;
   }
 
   @Override
   public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
-    if (inFlight.incrementAndGet() > max) {
-      inFlight.decrementAndGet();
+    return run(new NativeWork<>(request, call), () -> next.handle(request, call));
+  }
+
+  @Override
+  public <T> CompletionStage<T> run(Work<T> work, Supplier<CompletionStage<T>> rest) {
+    if (work.isDryRun()) {
+      return rest.get();
+    }
+    boolean isNative = work.port() == Port.NATIVE;
+    AtomicInteger count = isNative ? inFlight : statements;
+    int own = count.incrementAndGet();
+    if ((isNative ? weighed(own, statements.get()) : weighed(inFlight.get(), own)) > max) {
+      count.decrementAndGet();
       return refused();
     }
-    return next.handle(request, call).whenComplete((served, failure) -> inFlight.decrementAndGet());
+    return rest.get().whenComplete((answer, failure) -> count.decrementAndGet());
   }
 
   private <T> CompletionStage<T> refused() {

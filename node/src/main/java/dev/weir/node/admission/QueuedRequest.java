@@ -1,43 +1,57 @@
 package dev.weir.node.admission;
 
-import dev.weir.messages.Answer;
-import dev.weir.messages.Call;
-import dev.weir.messages.Request;
-import dev.weir.messages.Served;
-import dev.weir.node.foundation.requests.QueuedCaller;
+import dev.weir.node.admission.AdmissionEvents.Reason;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A request in admission control, and the future of its response.
+ * A request in admission control, and the future of its answer. Its fields change under the lock of
+ * {@link AdmissionControl}.
  *
- * @param <A> the answer type
+ * @param <T> its answer
  */
-final class QueuedRequest<A extends Answer> extends CompletableFuture<Served<A>> {
+final class QueuedRequest<T> extends CompletableFuture<T> {
 
-  final Request<A> request;
-  final Call call;
+  final Work<T> work;
+  final Supplier<CompletionStage<T>> rest;
+  final long key;
+  final Port port;
   final Priority priority;
   final Object client;
-
-  /** Estimated size. */
   final long bytes;
 
-  /** Whether it was dequeued too late. Set once, before another thread sees it. */
-  boolean late;
+  /** Set once it is to be refused. */
+  @Nullable Reason refusal;
 
-  /** Requests in flight when this one started, itself included. Set once, before it starts. */
+  /** The share in which it has a place. */
+  @Nullable PartitionShare share;
+
+  /** The queue that has held it back, since {@link #heldNanos}. */
+  @Nullable PartitionQueue heldBy;
+
+  long heldNanos;
+  long startedNanos;
+
+  /** Requests in flight when this one started, itself included; 0 while it has no slot. */
   int inFlight;
 
-  QueuedRequest(Request<A> request, Call call) {
-    this.request = request;
-    this.call = call;
-    this.priority = Priority.of(request, call);
-    this.client = QueuedCaller.clientOf(call.caller());
-    this.bytes = SizeEstimate.of(request);
+  /** The places of its share that were taken when it got one, its own included. */
+  int places;
+
+  QueuedRequest(Work<T> work, Supplier<CompletionStage<T>> rest) {
+    this.work = work;
+    this.rest = rest;
+    this.key = work.key();
+    this.port = work.port();
+    this.priority = work.priority();
+    this.client = work.caller();
+    this.bytes = work.bytes();
   }
 
   /** The time until the last caller stops waiting. */
   long leftNanos(long nowNanos) {
-    return call.caller().isGone() ? 0 : QueuedCaller.expiresAtNanos(call) - nowNanos;
+    return work.leftNanos(nowNanos);
   }
 }

@@ -12,4 +12,15 @@ public interface SharedStage {
    * @param rest runs the later stages; any thread may call it
    */
   <T> CompletionStage<T> run(Work<T> work, Supplier<CompletionStage<T>> rest);
+
+  /** Returns a stage that runs this one, and then {@code next}. */
+  default SharedStage then(SharedStage next) {
+    SharedStage first = this;
+    return new SharedStage() {
+      @Override
+      public <T> CompletionStage<T> run(Work<T> work, Supplier<CompletionStage<T>> rest) {
+        return first.run(work, () -> next.run(work, rest));
+      }
+    };
+  }
 }

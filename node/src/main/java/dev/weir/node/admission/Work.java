@@ -49,8 +49,19 @@ public interface Work<T> {
   /** The time until its last caller stops waiting. */
   long leftNanos(long nowNanos);
 
-  /** Whether its latency reflects the database's load. */
-  boolean isMeasured();
+  /** Whether its latency reflects the load of this region's database. */
+  boolean isMeasured(int region);
+
+  /** Whether other nodes have sent it here, whose other requests this node does not see. */
+  default boolean hasBystanders() {
+    return false;
+  }
+
+  /** Called when it reaches admission control. */
+  void onQueued();
+
+  /** Called when it leaves admission control for the database. */
+  default void onStarted(long nowNanos) {}
 
   /** Whether it only counts as held back, and neither waits nor is refused. */
   default boolean isDryRun() {

@@ -22,6 +22,7 @@ public record CqlConfig(
     NodeAddress listen,
     Optional<NodeAddress> advertise,
     Share share,
+    Protect protect,
     Set<String> tables,
     int connections,
     int databaseConnections,
@@ -35,6 +36,13 @@ public record CqlConfig(
 
   /** What the endpoint does with identical reads. */
   public enum Share {
+    OFF,
+    MEASURE,
+    ON
+  }
+
+  /** What the endpoint does with a load that would slow other partitions. */
+  public enum Protect {
     OFF,
     MEASURE,
     ON
@@ -56,6 +64,11 @@ public record CqlConfig(
           .help(
               "Whether identical reads share a query. With measure, every read goes to the"
                   + " database, and the node counts those that would have shared.");
+  private static final ConfigKey<Protect> PROTECT =
+      KEYS.oneOf("cql.protect", Protect.ON)
+          .help(
+              "Whether statements pass admission control, which keeps each partition to its share."
+                  + " With measure, none waits, and the node counts those beyond their share.");
   private static final ConfigKey<Set<String>> TABLES =
       KEYS.parsed(
               "cql.tables",
@@ -106,6 +119,7 @@ public record CqlConfig(
             listen.orElse(new NodeAddress("localhost", 0)),
             settings.get(ADVERTISE),
             settings.get(SHARE),
+            settings.get(PROTECT),
             settings.get(TABLES),
             settings.get(CONNECTIONS),
             settings.get(DATABASE_CONNECTIONS),

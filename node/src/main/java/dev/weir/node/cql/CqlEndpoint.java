@@ -5,6 +5,7 @@ import dev.weir.client.tls.Tls;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
+import dev.weir.node.admission.SharedStage;
 import dev.weir.node.cql.discovery.CqlMember;
 import dev.weir.node.cql.discovery.CqlTopology;
 import dev.weir.node.cql.discovery.OtherDataCenters;
@@ -93,6 +94,7 @@ public final class CqlEndpoint implements AutoCloseable {
       CqlConfig config,
       RegionView region,
       Database database,
+      SharedStage stages,
       ServerSecurity security,
       EventLoops loops,
       Instruments instruments,
@@ -124,6 +126,7 @@ public final class CqlEndpoint implements AutoCloseable {
             config,
             new DriverAccess(security, database),
             database,
+            stages,
             pools,
             () -> topology.orElseThrow(),
             prepared,

@@ -37,6 +37,10 @@ final class DriverRequest extends RequestProgress implements AnsweredRequest {
   private boolean fromApplication;
 
   private boolean redirected;
+
+  /** Whether admission control has held it, and so tells its start. */
+  private boolean queued;
+
   private @Nullable WeirException failure;
 
   DriverRequest(DecodedRequest decoded, CallerIdentity caller, long nowNanos) {
@@ -82,6 +86,12 @@ final class DriverRequest extends RequestProgress implements AnsweredRequest {
     }
   }
 
+  @Override
+  public void onQueued() {
+    super.onQueued();
+    queued = true;
+  }
+
   /** Leaves the request uncounted, because the driver sends it again as a matter of routine. */
   void redirect() {
     redirected = true;
@@ -90,7 +100,7 @@ final class DriverRequest extends RequestProgress implements AnsweredRequest {
   /** Tells the observers, if the request counts. */
   void end(@Nullable WeirException outcome, long nowNanos, RequestObservers observers) {
     failure = outcome;
-    if (inspected != null && waiter() == null) {
+    if (inspected != null && waiter() == null && !queued) {
       // A shared read has the times of its flight.
       onStarted(startedNanos);
     }

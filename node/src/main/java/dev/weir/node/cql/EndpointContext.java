@@ -1,6 +1,7 @@
 package dev.weir.node.cql;
 
 import dev.weir.messages.Ticker;
+import dev.weir.node.admission.SharedStage;
 import dev.weir.node.cql.discovery.CqlTopology;
 import dev.weir.node.cql.mirror.Mirror;
 import dev.weir.node.cql.statements.PreparedStatements;
@@ -15,6 +16,7 @@ record EndpointContext(
     CqlConfig config,
     DriverAccess access,
     Database database,
+    SharedStage stages,
     DatabasePools pools,
     Supplier<CqlTopology> topology,
     PreparedStatements prepared,

@@ -2,6 +2,7 @@ package dev.weir.node.cql;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.weir.node.cql.routing.PartitionKey;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -23,6 +23,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>A query that takes more than twice the usual time gets a successor beside it. A successor's
  * answer also serves the reads of the earlier queries, since they all arrived before it started.
  *
+ * <p>A query that waits in admission control has not started. It gets no successor, and takes all
+ * waiting reads along when it starts.
+ *
  * <p>Thread-safe. Each key has its own lock.
  *
  * @param <R> a read
@@ -49,7 +52,9 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
   static final class Flight<R> {
     private final Group<R> group;
     private final R leader;
-    private final long startedNanos;
+    private final boolean shared;
+    private long startedNanos;
+    private boolean queued;
     private List<R> reads;
 
     private Flight(Group<R> group, R leader, long startedNanos) {
@@ -57,6 +62,30 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
       this.leader = leader;
       this.startedNanos = startedNanos;
       this.reads = group.waiting;
+      this.shared = reads.size() > 1;
+    }
+
+    boolean isShared() {
+      return shared;
+    }
+
+    /** Reports that the query is unsent. A successor's answer would be too old for later reads. */
+    void onQueued() {
+      synchronized (group) {
+        queued = group.running.getLast().equals(this);
+      }
+    }
+
+    /** Call this before a query that has waited is sent. */
+    void onStarted(long nowNanos) {
+      synchronized (group) {
+        startedNanos = nowNanos;
+        if (queued) {
+          queued = false;
+          reads.addAll(group.waiting);
+          group.waiting = new ArrayList<>();
+        }
+      }
     }
   }
 
@@ -134,7 +163,9 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
   private void startIfDue(Group<R> group) {
     Flight<R> flight;
     synchronized (group) {
-      if (group.waiting.isEmpty() || group.running.size() == MAX_FLIGHTS) {
+      if (group.waiting.isEmpty()
+          || group.running.size() == MAX_FLIGHTS
+          || (!group.running.isEmpty() && group.running.getLast().queued)) {
         return;
       }
       long now = ticker.nanos();

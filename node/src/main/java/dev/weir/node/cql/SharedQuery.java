@@ -10,15 +10,34 @@ import java.util.Optional;
 
 /** The times and the span of a query that reads share. Other threads read it only after its end. */
 final class SharedQuery extends RequestProgress {
+  private final ReadCoalescer.Flight<?> flight;
   private int waiters;
 
-  SharedQuery(RequestProgress leader, long nowNanos) {
+  SharedQuery(RequestProgress leader, ReadCoalescer.Flight<?> flight, long nowNanos) {
     super(nowNanos);
-    onStarted(nowNanos);
+    this.flight = flight;
+    super.onStarted(nowNanos);
     RequestSpan parent = leader.span();
     if (parent != null) {
       traceAs(parent.startFlight());
     }
+  }
+
+  /** Whether it has started with more reads than its leader. Any thread may call. */
+  boolean servesOthers() {
+    return flight.isShared();
+  }
+
+  @Override
+  public void onQueued() {
+    super.onQueued();
+    flight.onQueued();
+  }
+
+  @Override
+  public void onStarted(long nowNanos) {
+    super.onStarted(nowNanos);
+    flight.onStarted(nowNanos);
   }
 
   void end(int errorCode, int served, long nowNanos) {

@@ -115,7 +115,7 @@ final class SharedReads {
           request.loop(),
           () -> {
             led = true;
-            var shared = new SharedQuery(request.read().progress(), ticker.nanos());
+            var shared = new SharedQuery(request.read().progress(), flight, ticker.nanos());
             query(
                 request.read().leading(shared),
                 answer -> {

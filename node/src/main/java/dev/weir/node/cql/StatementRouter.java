@@ -12,6 +12,7 @@ import dev.weir.node.cql.protocol.MalformedFrameException;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.protocol.StatementFrame;
+import dev.weir.node.cql.routing.PartitionKey;
 import dev.weir.node.cql.statements.CqlHandler;
 import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.statements.PreparedStatements;
@@ -57,7 +58,11 @@ final class StatementRouter {
             // Dates a write without a timestamp, so both databases of a copy get the same one.
             clock::stamp,
             // Repeats a write on a copy's target, once the source has given its last answer.
-            mirror::write));
+            mirror::write,
+            // Finds the partition once, for its share and for the choice of a replica.
+            this::findPartition,
+            // Takes the stages of RequestPipeline. Last, so a place is held only at the source.
+            this::protect));
   }
 
   /** A longer read is not shared, because its key would hold a second copy of it. */
@@ -95,6 +100,7 @@ final class StatementRouter {
   private final MirroredWrites mirror;
   private final TurnedReads turnedReads;
   private final WriteClock clock;
+  private final CqlWork.Origin origin;
   private final CqlHandler steps;
   private boolean servesApplication;
 
@@ -109,6 +115,7 @@ final class StatementRouter {
     this.mirror = new MirroredWrites(context.mirror());
     this.turnedReads = new TurnedReads(context.mirror(), loop, session::hasLogin);
     this.clock = new WriteClock(context.wall(), context.ticker());
+    this.origin = new CqlWork.Origin(context, session, upstream, loop);
     this.steps = buildSteps();
   }
 
@@ -252,6 +259,22 @@ final class StatementRouter {
     return request.isShareable()
         && request.frame().body().length <= MAX_SHARED_BYTES
         && context.config().shares(request.statement().table());
+  }
+
+  private void findPartition(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
+    next.handle(
+        request.isOnData()
+            ? request.withPartition(context.pools().partitions().of(request))
+            : request,
+        respond);
+  }
+
+  private void protect(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
+    if (context.config().protect() != CqlConfig.Protect.OFF && request.isOnData()) {
+      new CqlWork(origin, request).run(next, respond);
+    } else {
+      next.handle(request, respond);
+    }
   }
 
   private void send(CqlRequest request, Consumer<Frame> respond) {

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Submits one connection's requests to the pipeline and tracks them until they are answered. Event
  * loop only.
  */
-final class ConnectionRequests {
+final class ConnectionRequests implements CallerIdentity.Source {
 
   private static final Logger log = LoggerFactory.getLogger(ConnectionRequests.class);
 
@@ -45,7 +45,7 @@ final class ConnectionRequests {
   private final Channel channel;
   private final ResponseWriter writer;
   private final Runnable changed;
-  private CallerIdentity caller = new CallerIdentity("", "", "");
+  private volatile CallerIdentity caller = new CallerIdentity("", "", "");
   private int count;
 
   /** True during {@link #submit}, so that synchronous responses are deferred. */
@@ -64,7 +64,8 @@ final class ConnectionRequests {
     return count;
   }
 
-  CallerIdentity caller() {
+  @Override
+  public CallerIdentity caller() {
     return caller;
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.node.cql.CqlReport.Caller;
 import dev.weir.node.cql.CqlReport.Partition;
+import dev.weir.node.cql.routing.PartitionKey;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

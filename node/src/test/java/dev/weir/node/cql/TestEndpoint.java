@@ -6,12 +6,14 @@ import static org.awaitility.Awaitility.await;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.request.Startup;
 import dev.weir.node.NodeConfig;
+import dev.weir.node.admission.AdmissionControl;
 import dev.weir.node.cql.discovery.CqlMember;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.routing.Ring;
 import dev.weir.node.cql.upstream.Database;
 import dev.weir.node.embedded.SharedCassandra;
 import dev.weir.node.foundation.eventloops.EventLoops;
+import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.foundation.requests.RequestObservers;
 import dev.weir.node.foundation.requests.RetryBudget;
 import dev.weir.topology.NodeAddress;
@@ -28,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -52,6 +55,7 @@ final class TestEndpoint implements AutoCloseable {
   final AtomicLong nanos = new AtomicLong();
   final RetryBudget retries = new RetryBudget(10);
   final RequestObservers observers = new RequestObservers();
+  final AdmissionControl admission;
   final CqlEndpoint endpoint;
   final NodeAddress address;
   private final EventLoops loops = EventLoops.start("cql-test", 2);
@@ -70,6 +74,13 @@ final class TestEndpoint implements AutoCloseable {
     flags.put("cql.listen", "127.0.0.1:0");
     NodeConfig config = NodeConfig.read(Optional.empty(), Map.of(), flags);
     nodes.add(new Database.Node(new UUID(0, 1), relay.address(), "eu", "rack1", true));
+    admission =
+        AdmissionControl.withoutNativePort(
+            config.limits(),
+            config.store().connection().requestTimeout(),
+            new AdmissionControl.Dependencies(nanos::get, new Random(0), (_, _) -> {}));
+    PeriodicTask.schedule(
+        loops.group().next(), Duration.ZERO, Duration.ofMillis(20), admission::tick);
     endpoint =
         new CqlEndpoint(
             config.cql().orElseThrow(),
@@ -87,6 +98,7 @@ final class TestEndpoint implements AutoCloseable {
                 retries,
                 Ring.UNKNOWN,
                 config.rack()),
+            admission,
             config.security().load(InstantSource.system()),
             loops,
             new CqlEndpoint.Instruments(registry, observers, Optional.empty()),

@@ -40,7 +40,7 @@ final class LimitBugs {
         PlantedBug.of("in-flight-without-limit", "The node's in-flight limit is ignored.", "I11")
             .in(
                 NODE + "admission.InFlightLimitHandler",
-                "handle",
+                "run",
                 fieldGives("InFlightLimitHandler.max", ReplacementValue.of(Integer.MAX_VALUE)),
                 1),
         PlantedBug.of("budget-ignored", "The retry budget is ignored.", "I17")

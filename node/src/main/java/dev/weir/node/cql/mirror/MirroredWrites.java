@@ -97,12 +97,16 @@ public final class MirroredWrites {
           if (mirror.active().orElse(null) != active) {
             afterUnplanned(sent.frame(), request.keyspace(), arrivalNanos, answer);
             respond.accept(answer);
-          } else if (write.isEmpty() || WITHOUT_EFFECT.contains(answer.errorCode())) {
+          } else if (write.isEmpty() || isWithoutEffect(answer)) {
             respond.accept(answer);
           } else {
             repeat(active, write.orElseThrow(), request, sent, answer, respond);
           }
         });
+  }
+
+  private static boolean isWithoutEffect(Frame answer) {
+    return WITHOUT_EFFECT.contains(answer.errorCode()) || ErrorFrames.isShed(answer);
   }
 
   private static void runCounted(
@@ -124,7 +128,7 @@ public final class MirroredWrites {
   /** A plan may have started while the source ran the write. */
   private void afterUnplanned(Frame frame, String keyspace, long arrivalNanos, Frame answer) {
     MirrorPlan plan = mirror.active().map(Mirror.Active::plan).orElse(null);
-    if (plan == null || WITHOUT_EFFECT.contains(answer.errorCode())) {
+    if (plan == null || isWithoutEffect(answer)) {
       return;
     }
     Instant arrival = plan.wall().instant().minusNanos(mirror.ticker.nanos() - arrivalNanos);

@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 /** The errors that the endpoint itself sends. The code decides what a driver does next. */
 public final class ErrorFrames {
   private static final String PREFIX = "Weir: ";
+  private static final String SHED = PREFIX + "overloaded, not run: ";
   private static final int MAX_TEXT = 1_000;
 
   /** Outside the range of stream ids, so no frame of a database has it. */
@@ -65,6 +66,19 @@ public final class ErrorFrames {
   public static Frame outcomeUnknown(Frame request, String reason) {
     Frame error = error(request.version(), ErrorCode.SERVER_ERROR, PREFIX + reason);
     return new Frame(error.versionByte(), 0, NO_STREAM, error.opcode(), error.body());
+  }
+
+  /**
+   * The request had no effect, and would only wait on another node too. After OVERLOADED, drivers
+   * would try them all. They pass this code to the application, as for ScyllaDB's rate limit.
+   */
+  public static Frame shed(Frame request, String partition, String reason) {
+    return error(request.version(), ErrorCode.CONFIG_ERROR, SHED + partition + ": " + reason);
+  }
+
+  /** Whether an answer comes from {@link #shed}, on this node or another. */
+  public static boolean isShed(Frame answer) {
+    return answer.errorCode() == ErrorCode.CONFIG_ERROR && answer.errorText().startsWith(SHED);
   }
 
   /** Whether an answer comes from {@link #outcomeUnknown}. */

@@ -4,6 +4,7 @@ import com.datastax.oss.driver.api.core.metadata.schema.ColumnMetadata;
 import com.datastax.oss.driver.internal.core.metadata.token.Murmur3Token;
 import com.datastax.oss.driver.internal.core.metadata.token.Murmur3TokenFactory;
 import com.datastax.oss.driver.internal.core.util.RoutingKey;
+import com.datastax.oss.protocol.internal.ProtocolConstants.DataType;
 import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
 import dev.weir.node.cql.protocol.StatementFrame.Value;
 import dev.weir.node.cql.statements.PreparedStatements;
@@ -84,6 +85,27 @@ record KeyPlan(
   }
 
   Optional<Long> token(List<Value> values) {
+    return key(values)
+        .map(RoutingKey::compose)
+        .filter(ByteBuffer::hasRemaining)
+        .map(key -> ((Murmur3Token) MURMUR3.hash(key)).getValue());
+  }
+
+  /** Names the partition, or else the statement with this text. */
+  PartitionKey name(List<Value> values, String text) {
+    String qualified = table.isEmpty() ? "" : keyspace + "." + table;
+    List<PartitionKey.Component> named = new ArrayList<>();
+    for (ByteBuffer part : key(values).orElse(new ByteBuffer[0])) {
+      int type =
+          columns.isEmpty() ? DataType.BLOB : columns.get(named.size()).getType().getProtocolCode();
+      named.add(PartitionKey.Component.of(type, part));
+    }
+    return named.isEmpty()
+        ? PartitionKey.ofText(qualified, text)
+        : new PartitionKey(qualified, "", named);
+  }
+
+  private Optional<ByteBuffer[]> key(List<Value> values) {
     List<Component> sources = json.map(insert -> byDocument(insert, values)).orElse(components);
     ByteBuffer[] parts = new ByteBuffer[sources.size()];
     for (int i = 0; i < parts.length; i++) {
@@ -93,10 +115,7 @@ record KeyPlan(
       }
       parts[i] = part.orElseThrow();
     }
-    ByteBuffer key = RoutingKey.compose(parts);
-    return key.hasRemaining()
-        ? Optional.of(((Murmur3Token) MURMUR3.hash(key)).getValue())
-        : Optional.empty();
+    return Optional.of(parts);
   }
 
   private List<Component> byDocument(RowAccess insert, List<Value> values) {

@@ -3,11 +3,13 @@ package dev.weir.node.cql.routing;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MalformedFrameException;
 import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.protocol.RequestStatements.Part;
 import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.statements.CqlTokenizer;
+import dev.weir.node.cql.statements.Partition;
 import dev.weir.node.cql.statements.PreparedStatements;
 import java.util.Optional;
 import java.util.function.Function;
@@ -47,18 +49,10 @@ public final class Partitions {
    * several partitions, computed keys, system tables, CDC logs and malformed requests.
    */
   public Optional<Partition> of(CqlRequest request) {
-    if (!request.frame().hasStatements()) {
-      return Optional.empty();
-    }
-    RequestStatements statements;
-    try {
-      statements = new RequestStatements(request.frame());
-    } catch (MalformedFrameException _) {
-      return Optional.empty();
-    }
-    if (statements.parts().isEmpty()) {
-      return Optional.empty();
-    }
+    return statementsOf(request).flatMap(statements -> of(statements, request));
+  }
+
+  private Optional<Partition> of(RequestStatements statements, CqlRequest request) {
     Part first = statements.parts().getFirst();
     return planOf(first, request)
         .flatMap(plan ->
@@ -71,6 +65,46 @@ public final class Partitions {
                         plan.conditional()
                             || isSerial(statements)
                             || hasLaterCondition(statements, request))));
+  }
+
+  /** Empty unless the request has a readable statement. */
+  private static Optional<RequestStatements> statementsOf(CqlRequest request) {
+    try {
+      return Optional.of(request.frame())
+          .filter(Frame::hasStatements)
+          .map(RequestStatements::new)
+          .filter(statements -> !statements.parts().isEmpty());
+    } catch (MalformedFrameException _) {
+      return Optional.empty();
+    }
+  }
+
+  /** Hashes {@link CqlRequest#partition}, or else the first statement. All nodes agree on it. */
+  public long hashOf(CqlRequest request) {
+    Partition found = request.partition().orElse(null);
+    return found != null
+        ? found.token() ^ (31L * found.keyspace().hashCode() + found.table().hashCode())
+        : ((long) request.keyspace().hashCode() << Integer.SIZE)
+            ^ statementsOf(request)
+                .map(all -> textOf(all.parts().getFirst()))
+                .orElse("")
+                .hashCode();
+  }
+
+  /** Names what {@link #hashOf} hashes. */
+  public PartitionKey nameOf(CqlRequest request) {
+    Optional<Part> first = statementsOf(request).map(all -> all.parts().getFirst());
+    String text = first.map(this::textOf).orElse("");
+    return first
+        .flatMap(part -> planOf(part, request).map(plan -> plan.name(part.values(), text)))
+        .orElseGet(() -> PartitionKey.ofText("", text));
+  }
+
+  private String textOf(Part part) {
+    return part.id()
+        .flatMap(prepared::find)
+        .map(PreparedStatements.Entry::text)
+        .orElse(part.text());
   }
 
   private static boolean isSerial(RequestStatements statements) {

@@ -3,6 +3,7 @@ package dev.weir.node.cql.routing;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.statements.Partition;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
  * @param parameters present for a QUERY or EXECUTE
  * @param prepared present for an EXECUTE
  * @param progress that of the request, or of the shared query that it leads
+ * @param partition empty until it has been looked for, and if it cannot be told
  */
 public record CqlRequest(
     Frame frame,
@@ -25,7 +26,8 @@ public record CqlRequest(
     String keyspace,
     Optional<StatementFrame> parameters,
     Optional<PreparedStatements.Entry> prepared,
-    RequestProgress progress) {
+    RequestProgress progress,
+    Optional<Partition> partition) {
   private static final Set<String> VERBS =
       Set.of(
           "select",
@@ -42,6 +44,16 @@ public record CqlRequest(
           "list",
           "describe");
   private static final Pattern TABLE = Pattern.compile("\\w+\\.\\w+");
+
+  public CqlRequest(
+      Frame frame,
+      Statement statement,
+      String keyspace,
+      Optional<StatementFrame> parameters,
+      Optional<PreparedStatements.Entry> prepared,
+      RequestProgress progress) {
+    this(frame, statement, keyspace, parameters, prepared, progress, Optional.empty());
+  }
 
   /** Returns a request that is neither a QUERY nor an EXECUTE. */
   public static CqlRequest other(
@@ -69,12 +81,25 @@ public record CqlRequest(
             keyspace,
             parameters.map(_ -> new StatementFrame(rewritten)),
             prepared,
-            progress);
+            progress,
+            partition);
   }
 
   /** Returns the same request as the leader of a shared query. */
   public CqlRequest leading(RequestProgress flight) {
-    return new CqlRequest(frame, statement, keyspace, parameters, prepared, flight);
+    return new CqlRequest(frame, statement, keyspace, parameters, prepared, flight, partition);
+  }
+
+  public CqlRequest withPartition(Optional<Partition> found) {
+    return new CqlRequest(frame, statement, keyspace, parameters, prepared, progress, found);
+  }
+
+  /** Whether it reads or writes the users' tables. */
+  public boolean isOnData() {
+    return kind() == RequestKind.WRITE
+        || (kind() == RequestKind.READ
+            && frame.hasStatements()
+            && !Statement.isSystemTable(statement.table()));
   }
 
   /**

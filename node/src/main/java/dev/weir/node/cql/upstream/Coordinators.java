@@ -1,10 +1,10 @@
 package dev.weir.node.cql.upstream;
 
 import dev.weir.messages.Ticker;
-import dev.weir.node.cql.routing.Partition;
 import dev.weir.node.cql.routing.Replica;
 import dev.weir.node.cql.routing.Sharding;
 import dev.weir.node.cql.routing.Tablets;
+import dev.weir.node.cql.statements.Partition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

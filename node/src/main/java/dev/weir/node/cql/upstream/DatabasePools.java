@@ -3,9 +3,7 @@ package dev.weir.node.cql.upstream;
 import dev.weir.messages.Ticker;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.RequestKind;
-import dev.weir.node.cql.routing.Partition;
 import dev.weir.node.cql.routing.Partitions;
-import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
@@ -184,8 +182,8 @@ public final class DatabasePools implements AutoCloseable {
   }
 
   /** Finds a request's partition in this database. */
-  public Optional<Partition> partitionOf(CqlRequest request) {
-    return partitions.of(request);
+  public Partitions partitions() {
+    return partitions;
   }
 
   /** The number of pooled connections. */

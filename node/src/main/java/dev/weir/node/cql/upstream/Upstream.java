@@ -6,9 +6,7 @@ import com.datastax.oss.protocol.internal.request.Register;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestKind;
-import dev.weir.node.cql.routing.Partition;
 import dev.weir.node.cql.statements.CqlRequest;
-import dev.weir.node.cql.statements.Statement;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
@@ -79,24 +77,17 @@ public final class Upstream {
     switch (frame.opcode()) {
       case Opcode.STARTUP, Opcode.AUTH_RESPONSE -> logIn(frame, callback);
       case Opcode.REGISTER -> register(frame, callback);
-      default -> {
-        boolean onData =
-            request.kind() == RequestKind.WRITE
-                || (request.kind() == RequestKind.READ
-                    && frame.hasStatements()
-                    && !Statement.isSystemTable(request.statement().table()));
-        Optional<Partition> partition = onData ? pools.partitionOf(request) : Optional.empty();
-        call(
-            joined(),
-            new UpstreamRequest(
-                frame,
-                request.kind(),
-                request.keyspace(),
-                partition,
-                !onData,
-                () -> isAbandoned(request)),
-            callback);
-      }
+      default ->
+          call(
+              joined(),
+              new UpstreamRequest(
+                  frame,
+                  request.kind(),
+                  request.keyspace(),
+                  request.partition(),
+                  !request.isOnData(),
+                  () -> isAbandoned(request)),
+              callback);
     }
   }
 
@@ -253,6 +244,11 @@ public final class Upstream {
 
   private LoginPool joined() {
     return Objects.requireNonNull(pool, "the login comes first");
+  }
+
+  /** Whether the driver has disconnected. Any thread may call. */
+  public boolean isGone() {
+    return owner.isGone();
   }
 
   /** Equal for two drivers exactly if they use one pool. */

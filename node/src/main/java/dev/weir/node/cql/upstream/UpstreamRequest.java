@@ -4,7 +4,7 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.protocol.RequestStatements;
-import dev.weir.node.cql.routing.Partition;
+import dev.weir.node.cql.statements.Partition;
 import dev.weir.node.cql.statements.RowAccess;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;

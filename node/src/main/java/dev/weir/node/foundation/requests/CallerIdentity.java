@@ -30,4 +30,10 @@ public record CallerIdentity(String name, String subject, String host) {
         + " at "
         + host;
   }
+
+  /** A connection that knows its caller. */
+  public interface Source {
+    /** Any thread may call. */
+    CallerIdentity caller();
+  }
 }

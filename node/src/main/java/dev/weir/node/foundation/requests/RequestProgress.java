@@ -73,6 +73,7 @@ public abstract class RequestProgress implements QueuedCaller {
   @Override
   public void onQueued() {
     route().queued = true;
+    route().admitted = false;
   }
 
   @Override

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.datastax.oss.protocol.internal.request.Query;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestKind;
-import dev.weir.node.cql.routing.Partition;
+import dev.weir.node.cql.statements.Partition;
 import dev.weir.node.foundation.requests.RetryBudget;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package dev.weir.node.cql;
+package dev.weir.node.cql.routing;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.DataType;
 import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
@@ -15,12 +15,12 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * Names the partition of a read, for the report.
+ * Names the partition of a request, for reports and errors.
  *
  * @param statement the start of the text, if the partition key is not among the variables;
  *     otherwise empty
  */
-record PartitionKey(String table, String statement, List<Component> components) {
+public record PartitionKey(String table, String statement, List<Component> components) {
   private static final int MAX_TEXT = 400;
   private static final int MAX_VALUE_BYTES = 128;
   private static final int MAX_VALUES = 8;
@@ -31,7 +31,7 @@ record PartitionKey(String table, String statement, List<Component> components) 
    * @param type a {@link DataType}
    * @param bytes the first {@value #MAX_VALUE_BYTES} bytes
    */
-  record Component(int type, ByteBuffer bytes) {
+  public record Component(int type, ByteBuffer bytes) {
     /** Copies the value, so that the report keeps no request in memory. */
     static Component of(int type, ByteBuffer value) {
       byte[] bytes = new byte[Math.min(value.remaining(), MAX_VALUE_BYTES)];
@@ -71,7 +71,7 @@ record PartitionKey(String table, String statement, List<Component> components) 
    *
    * @param variables the partition key's variables; empty if unknown
    */
-  static PartitionKey of(
+  public static PartitionKey of(
       Statement statement, List<ColumnSpec> variables, List<StatementFrame.Value> values) {
     List<Component> components = new ArrayList<>(variables.size());
     for (ColumnSpec variable : variables) {
@@ -92,7 +92,12 @@ record PartitionKey(String table, String statement, List<Component> components) 
             .toList());
   }
 
-  String describe() {
+  /** Names a statement whose key cannot be told. */
+  static PartitionKey ofText(String table, String text) {
+    return new PartitionKey(table, text.substring(0, Math.min(text.length(), MAX_TEXT)), List.of());
+  }
+
+  public String describe() {
     String values =
         components.stream().map(Component::describe).collect(Collectors.joining(", ", "(", ")"));
     return (statement.replaceAll("\\s+", " ") + (components.isEmpty() ? "" : " " + values)).strip();

@@ -1,4 +1,4 @@
-package dev.weir.node.cql.routing;
+package dev.weir.node.cql.statements;
 
 /**
  * The partition that a request reaches.

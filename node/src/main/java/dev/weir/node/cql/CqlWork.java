@@ -1,0 +1,204 @@
+package dev.weir.node.cql;
+
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.WeirException;
+import dev.weir.node.admission.Port;
+import dev.weir.node.admission.Priority;
+import dev.weir.node.admission.Work;
+import dev.weir.node.cql.protocol.ErrorFrames;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.RequestKind;
+import dev.weir.node.cql.routing.PartitionKey;
+import dev.weir.node.cql.statements.CqlHandler;
+import dev.weir.node.cql.statements.CqlRequest;
+import dev.weir.node.cql.upstream.Upstream;
+import dev.weir.node.foundation.eventloops.EventLoops;
+import io.netty.channel.EventLoop;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A statement on its way through the stages that both ports share. They call from any thread; the
+ * statement is sent and answered on its connection's event loop.
+ */
+final class CqlWork implements Work<Frame> {
+
+  private static final Logger log = LoggerFactory.getLogger(CqlWork.class);
+
+  /** The connection that a statement came over. */
+  record Origin(
+      EndpointContext context, DriverSession session, Upstream upstream, EventLoop loop) {}
+
+  /** An error frame as the stages see it. The driver gets the frame unchanged. */
+  @SuppressWarnings("serial") // It never leaves the process.
+  private static final class ErrorAnswer extends WeirException {
+    private final Frame frame;
+
+    ErrorAnswer(WeirException meaning, Frame frame) {
+      super(meaning.code(), meaning.getMessage());
+      this.frame = frame;
+    }
+  }
+
+  private final Origin origin;
+  private final CqlRequest request;
+  private final long key;
+  private final long deadlineNanos;
+  private volatile boolean reachedAdmission;
+
+  /** Whether it has been sent or answered. */
+  private boolean left;
+
+  private boolean waited;
+
+  CqlWork(Origin origin, CqlRequest request) {
+    this.origin = origin;
+    this.request = request;
+    this.key = origin.context().pools().partitions().hashOf(request);
+    // A read may have waited for its own driver to take earlier answers.
+    long fromNanos =
+        isWrite() ? request.progress().arrivedNanos() : origin.context().ticker().nanos();
+    this.deadlineNanos = fromNanos + origin.context().config().requestTimeout().toNanos();
+  }
+
+  /** Runs the stages, and then {@code next} unless one of them answers. */
+  void run(CqlHandler next, Consumer<Frame> respond) {
+    var _ =
+        origin
+            .context()
+            .stages()
+            .run(this, () -> send(next))
+            .whenComplete((answer, failure) ->
+                EventLoops.runOn(origin.loop(), () -> respond(answer, failure, respond)));
+    // Only here is it certain that no node has the statement yet, so that reads may still join it.
+    if (reachedAdmission && !left) {
+      waited = true;
+      request.progress().onQueued();
+    }
+  }
+
+  private CompletionStage<Frame> send(CqlHandler next) {
+    var answer = new CompletableFuture<Frame>();
+    EventLoops.runOn(
+        origin.loop(),
+        () -> {
+          left = true;
+          if (waited) {
+            request.progress().onStarted(origin.context().ticker().nanos());
+          }
+          try {
+            next.handle(request, frame -> complete(answer, frame));
+          } catch (RuntimeException e) {
+            answer.completeExceptionally(e);
+          }
+        });
+    return answer;
+  }
+
+  private void complete(CompletableFuture<Frame> answer, Frame frame) {
+    WeirException meaning = CqlFailures.of(frame.errorCode(), request.kind());
+    if (meaning == null) {
+      answer.complete(frame);
+    } else {
+      answer.completeExceptionally(new ErrorAnswer(meaning, frame));
+    }
+  }
+
+  private void respond(Frame answer, @Nullable Throwable failure, Consumer<Frame> respond) {
+    left = true;
+    try {
+      respond.accept(failure == null ? answer : frameOf(WeirException.of(failure)));
+    } catch (RuntimeException e) {
+      log.error("cannot answer a CQL request", e);
+    }
+  }
+
+  private Frame frameOf(WeirException failure) {
+    if (failure instanceof ErrorAnswer error) {
+      return error.frame;
+    }
+    if (failure.code() == ErrorCode.OVERLOADED) {
+      return ErrorFrames.shed(request.frame(), name().toString(), failure.getMessage());
+    }
+    log.error("a CQL request failed in the node", failure);
+    return ErrorFrames.outcomeUnknown(request.frame(), failure.getMessage());
+  }
+
+  @Override
+  public Port port() {
+    return Port.CQL;
+  }
+
+  @Override
+  public long key() {
+    return key;
+  }
+
+  @Override
+  public Name name() {
+    PartitionKey partition = origin.context().pools().partitions().nameOf(request);
+    return new Name(partition.table(), partition.describe());
+  }
+
+  @Override
+  public boolean isWrite() {
+    return request.kind() == RequestKind.WRITE;
+  }
+
+  @Override
+  public boolean isRepeatable() {
+    return request.kind().isRepeatable();
+  }
+
+  /** A lower priority could starve, and no driver can ask for one. */
+  @Override
+  public Priority priority() {
+    return Priority.HOME;
+  }
+
+  @Override
+  public Object caller() {
+    return origin.session();
+  }
+
+  @Override
+  public String callerName() {
+    return origin.session().caller();
+  }
+
+  @Override
+  public long bytes() {
+    return request.frame().body().length;
+  }
+
+  @Override
+  public long bytesOf(Frame answer) {
+    return answer.body().length;
+  }
+
+  @Override
+  public long leftNanos(long nowNanos) {
+    boolean servesOthers = request.progress() instanceof SharedQuery query && query.servesOthers();
+    return origin.upstream().isGone() && !servesOthers ? 0 : deadlineNanos - nowNanos;
+  }
+
+  /** Without samples, a load of conditions or scans would keep the limit at its first value. */
+  @Override
+  public boolean isMeasured(int region) {
+    return true;
+  }
+
+  @Override
+  public boolean isDryRun() {
+    return origin.context().config().protect() == CqlConfig.Protect.MEASURE;
+  }
+
+  @Override
+  public void onQueued() {
+    reachedAdmission = true;
+  }
+}
