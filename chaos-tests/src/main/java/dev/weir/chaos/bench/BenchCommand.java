@@ -14,6 +14,7 @@ import dev.weir.node.operations.logging.LogSetup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -92,12 +93,13 @@ public final class BenchCommand extends CommandGroup {
           "A target is met or missed if the ratio's confidence interval lies on one side of it, and"
               + " otherwise undecided. Exits with 1 if an estimate misses its target, or a side"
               + " does not carry a load. If a request fails or gets a wrong answer, exits with 1"
-              + " and prints no figures.",
+              + " and prints no figures; bystander and overload count failures instead.",
       footer = {
         "  weir bench run storm",
         "  weir bench run cold --rate 500 -o json",
         "  weir bench run cold,append,edit --save results",
         "  weir bench run cql --case hot,hop",
+        "  weir bench run bystander --case rest,cursors --side direct,endpoint",
         "  weir bench run import --messages 200000 --rounds 5 --concurrency 64",
         "  weir bench run flights --operations 1000000 --rounds 5 -o json",
         "  weir bench run failover --drill database-killed,link-cut",
@@ -129,12 +131,20 @@ public final class BenchCommand extends CommandGroup {
     private @Nullable Integer rounds;
 
     @Option(
+        names = "--round-millis",
+        paramLabel = "N",
+        description =
+            "The length of a round in the scenarios with warm-up rounds, except idle (default: by"
+                + " scenario).")
+    private @Nullable Integer roundMillis;
+
+    @Option(
         names = "--warm-up",
         paramLabel = "N",
         description =
             "The most warm-up rounds per side in storm, watched, fanout, spread, cold, append,"
-                + " edit, poll, scale, cql and copy; in idle, the rounds of 10 s to wait (default:"
-                + " by scenario).")
+                + " edit, poll, scale, cql, bystander and copy; in idle, the rounds of 10 s to wait"
+                + " (default: by scenario).")
     private @Nullable Integer warmUp;
 
     @Option(
@@ -173,8 +183,19 @@ public final class BenchCommand extends CommandGroup {
         paramLabel = "CASE",
         split = ",",
         description =
-            "Cases of the cql scenario: unshared, hot, writes, measure, hop (default: all).")
-    private List<String> cases = CqlScenario.caseNames();
+            "Cases of cql: unshared, hot, writes, measure, protect, partitions, hop. Of bystander:"
+                + " rest, scan, page, cursors, tombstones, writers, conditions, bulk. Of overload:"
+                + " native, ports (default: all).")
+    private List<String> cases = List.of();
+
+    @Option(
+        names = "--side",
+        paramLabel = "SIDE",
+        split = ",",
+        description =
+            "Sides of the bystander scenario: direct, endpoint, shared, client, off (default:"
+                + " all).")
+    private List<String> sides = List.of();
 
     @Option(
         names = "--node-jvm",
@@ -202,12 +223,14 @@ public final class BenchCommand extends CommandGroup {
           new BenchOptions(
               messages == null ? OptionalInt.empty() : OptionalInt.of(messages),
               rounds == null ? OptionalInt.empty() : OptionalInt.of(positive(rounds)),
+              Optional.ofNullable(roundMillis).map(millis -> Duration.ofMillis(positive(millis))),
               warmUp == null ? OptionalInt.empty() : OptionalInt.of(positive(warmUp)),
               positive(concurrency),
               rate == null ? OptionalDouble.empty() : OptionalDouble.of(positive(rate)),
               operations,
               drills,
               cases,
+              sides,
               nodeJvm,
               Optional.ofNullable(dsBulk),
               Optional.ofNullable(save),
@@ -235,7 +258,7 @@ public final class BenchCommand extends CommandGroup {
     private static int positive(int number) {
       if (number < 1) {
         throw WeirException.invalid(
-            "--rounds, --warm-up, --concurrency and --rate must be at least 1; got %d"
+            "--rounds, --round-millis, --warm-up, --concurrency and --rate must be at least 1; got %d"
                 .formatted(number));
       }
       return number;

@@ -28,6 +28,8 @@ final class BenchScenarios {
           sideBySide("poll", ReadScenarios::poll, "1,000 pollers of one channel, at different ids"),
           new Entry("cql", new CqlScenario(), "one driver, with and without the CQL endpoint"),
           new Entry(
+              "bystander", BystanderScenario::run, "reads of other partitions beside a hot one"),
+          new Entry(
               "copy", new CopyScenario(), "weir copy against DSBulk; a frozen or full target"),
           new Entry("scale", new ScaleScenario(), "cost of more channels, connections and ranges"),
           new Entry("idle", new IdleScenario(), "CPU and wake-ups of nodes without requests"),

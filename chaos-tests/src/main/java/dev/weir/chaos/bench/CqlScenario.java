@@ -10,12 +10,13 @@ import dev.weir.chaos.bench.load.ClosedLoopLoad;
 import dev.weir.chaos.bench.load.Contender;
 import dev.weir.chaos.bench.load.LoadGenerator;
 import dev.weir.chaos.bench.load.OpenLoopLoad;
+import dev.weir.chaos.bench.load.RequestSender;
 import dev.weir.chaos.bench.load.RoundPlan;
 import dev.weir.chaos.bench.load.RoundResult;
 import dev.weir.chaos.bench.report.BenchReport;
+import dev.weir.chaos.bench.report.MeasuredRatio;
 import dev.weir.chaos.bench.report.ResultTable;
 import dev.weir.chaos.bench.rival.ChatApplication;
-import dev.weir.messages.WeirException;
 import dev.weir.node.cli.command.CommandContext;
 import java.io.IOException;
 import java.time.Duration;
@@ -42,6 +43,8 @@ final class CqlScenario implements BenchScenario {
           new Case("hot", Run::hot),
           new Case("writes", Run::writes),
           new Case("measure", Run::measureMode),
+          new Case("protect", Run::protect),
+          new Case("partitions", Run::partitions),
           new Case("hop", Run::hop));
 
   private static final RoundPlan SATURATED = new RoundPlan(6, Duration.ofSeconds(2), 10);
@@ -51,6 +54,11 @@ final class CqlScenario implements BenchScenario {
   /** For a load whose code an earlier load has warmed. */
   private static final RoundPlan WARM = new RoundPlan(6, Duration.ofSeconds(2), 1);
 
+  /** Many short rounds, because the difference is smaller than the machine's drift. */
+  private static final RoundPlan FINE = new RoundPlan(50, Duration.ofMillis(600), 40);
+
+  private static final int PARTITIONS = 1_000_000;
+  private static final int HEAP_SAMPLES = 5;
   private static final int READERS = 1_000;
   private static final int FEW_READERS = 30;
   private static final int CHANNELS = 2_000;
@@ -60,23 +68,12 @@ final class CqlScenario implements BenchScenario {
   /** This multiple of the callers keeps every thread of both sides busy. */
   private static final int SATURATION = 4;
 
-  static List<String> caseNames() {
-    return CASES.stream().map(Case::name).toList();
-  }
-
   @Override
   public int run(CommandContext context, BenchOptions options) throws IOException {
-    for (String name : options.cases()) {
-      if (!caseNames().contains(name)) {
-        throw WeirException.invalid(
-            "no case '%s'; there are %s".formatted(name, String.join(", ", caseNames())));
-      }
-    }
+    List<Case> cases = options.casesOf(CASES, Case::name);
     try (CqlSetup setup = new CqlSetup(context, options)) {
       Run run = new Run(context, options, setup);
-      CASES.stream()
-          .filter(each -> options.cases().contains(each.name()))
-          .forEach(each -> each.body().accept(run));
+      cases.forEach(each -> each.body().accept(run));
       return BenchScenario.report(context, options, run.report());
     }
   }
@@ -176,6 +173,42 @@ final class CqlScenario implements BenchScenario {
               each -> each.microsPerAnswer(each.cpu().total()),
               atMost(1.03));
       setup.stop(off, measure);
+    }
+
+    /** The cost of {@code cql.protect: on}, again on two new nodes. */
+    void protect() {
+      setup.fill(CHANNELS);
+      Endpoint off = setup.start(Map.of("cql.protect", "off"));
+      Endpoint on = setup.start(Map.of("cql.protect", "on"));
+      Load reads = unsharedReads();
+      Load load = new Load(reads.label(), FINE, reads.generator(), reads.request());
+      new Comparison(load, setup.through("protect off", off), setup.through("protect on", on))
+          .ratios.judge(
+              "protect_cost", "node CPU per read", ReportBuilder::nodeMicros, atMost(1.05));
+      setup.stop(off, on);
+    }
+
+    /** The node's heap while it reads a million partitions. The first fifth fills its buffers. */
+    void partitions() {
+      AtomicLong read = new AtomicLong();
+      RequestSender reads = _ -> sharing.application().readEmpty(-read.incrementAndGet());
+      List<Double> heap = new ArrayList<>();
+      List<List<Object>> rows = new ArrayList<>();
+      for (int sample = 0; sample <= HEAP_SAMPLES; sample++) {
+        reads.sendAll(
+            sample == 0 ? 0 : PARTITIONS / HEAP_SAMPLES, SATURATION * options.concurrency());
+        heap.add(setup.liveMegabytes(sharing));
+        rows.add(List.of(read.get(), heap.getLast()));
+        BenchScenario.progress(context)
+            .accept("%d partitions: %.1f MB".formatted(read.get(), heap.getLast()));
+      }
+      report.add(new ResultTable("heap", List.of("partitions", "live_megabytes"), rows));
+      report.add(
+          MeasuredRatio.single(
+              "partitions_heap",
+              "live heap, after 1,000,000 partitions ÷ after 200,000",
+              heap.getLast() / heap.get(1),
+              1.1));
     }
 
     /**

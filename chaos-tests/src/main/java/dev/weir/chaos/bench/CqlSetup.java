@@ -3,13 +3,16 @@ package dev.weir.chaos.bench;
 import com.datastax.oss.driver.api.core.CqlSession;
 import dev.weir.chaos.bench.load.Contender;
 import dev.weir.chaos.bench.load.CpuTime;
+import dev.weir.chaos.bench.load.InvalidMeasurementException;
 import dev.weir.chaos.bench.load.RequestSender;
 import dev.weir.chaos.bench.rival.ChatApplication;
 import dev.weir.chaos.cluster.Freeze;
+import dev.weir.chaos.cluster.NodeMetrics;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.node.cli.command.CommandContext;
 import dev.weir.node.embedded.CassandraMember;
+import dev.weir.topology.NodeAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -43,6 +46,8 @@ final class CqlSetup implements AutoCloseable {
     }
   }
 
+  static final String DATABASE = SideBySideSetup.DATABASE + ":" + CassandraMember.CQL_PORT;
+
   private static final int FIRST_CQL_PORT = 9_170;
   private static final int FILL_CONCURRENCY = 4;
 
@@ -57,15 +62,18 @@ final class CqlSetup implements AutoCloseable {
   CqlSetup(CommandContext context, BenchOptions options) throws IOException {
     region = BenchRegion.startDatabase(PLAN, context, options);
     try {
-      direct = connect(PLAN.databaseAddress(), CassandraMember.CQL_PORT);
+      direct = connect(DATABASE, 1);
     } catch (RuntimeException e) {
       region.close();
       throw e;
     }
   }
 
-  private ChatApplication connect(String host, int port) {
-    return new ChatApplication(new InetSocketAddress(host, port), PLAN.region().name());
+  /** Opens an application at HOST:PORT. The caller closes it. Blocks. */
+  static ChatApplication connect(String address, int connections) {
+    NodeAddress server = NodeAddress.parse(address);
+    return new ChatApplication(
+        new InetSocketAddress(server.host(), server.port()), PLAN.region().name(), connections);
   }
 
   /** Fills those of the first channels that are still empty. */
@@ -83,7 +91,7 @@ final class CqlSetup implements AutoCloseable {
 
   /** Starts a node with this value of {@code cql.share}. Blocks until it is ready. */
   Endpoint start(String share) {
-    return start(share, PLAN.databaseAddress() + ":" + CassandraMember.CQL_PORT);
+    return start(share, DATABASE);
   }
 
   /** Starts a node whose database is at this address, which may be another endpoint's. */
@@ -102,7 +110,7 @@ final class CqlSetup implements AutoCloseable {
     Map<String, String> settings = new HashMap<>(more);
     settings.put("cql.listen", address);
     region.startIsolated(node, settings);
-    endpoints.add(new Endpoint(node, address, connect(host, port)));
+    endpoints.add(new Endpoint(node, address, connect(address, 1)));
     return endpoints.getLast();
   }
 
@@ -125,8 +133,28 @@ final class CqlSetup implements AutoCloseable {
     return new Side(name, all.stream().map(Endpoint::application).toList(), meter(all));
   }
 
+  /** Covers every node. */
+  CpuTime.Meter meter() {
+    return meter(endpoints);
+  }
+
   private CpuTime.Meter meter(List<Endpoint> used) {
     return region.meter(used.stream().map(Endpoint::node).toList());
+  }
+
+  /** Returns the heap that a node uses after a full garbage collection. Blocks. */
+  double liveMegabytes(Endpoint endpoint) {
+    region.cluster().faults().collectGarbage(endpoint.node().id());
+    double bytes = NodeMetrics.of(endpoint.node()).sum("jvm_memory_used_bytes{area=\"heap\"");
+    if (bytes == 0) {
+      throw new InvalidMeasurementException(endpoint.node().id() + " sent no metrics");
+    }
+    return bytes / (1 << 20);
+  }
+
+  /** Returns the application that goes past Weir. */
+  ChatApplication direct() {
+    return direct;
   }
 
   /** Returns the session that goes past Weir. */

@@ -1,5 +1,7 @@
 package dev.weir.chaos.bench.load;
 
+import dev.weir.chaos.cluster.Eventually;
+import dev.weir.messages.Ticker;
 import java.time.Duration;
 import java.util.List;
 
@@ -10,6 +12,8 @@ import java.util.List;
 public record CpuTime(long clientNanos, long nodeNanos, long databaseNanos) {
 
   static final CpuTime ZERO = new CpuTime(0, 0, 0);
+
+  private static final Duration IDLE_SAMPLE = Duration.ofMillis(100);
 
   /**
    * Reads the CPU time of the processes.
@@ -33,6 +37,17 @@ public record CpuTime(long clientNanos, long nodeNanos, long databaseNanos) {
           nanos(ProcessHandle.current().pid()),
           nodes.stream().mapToLong(CpuTime::nanos).sum(),
           nanos(database));
+    }
+
+    /**
+     * Whether the processes use under a third of a processor, compilers aside. Blocks for 100 ms.
+     */
+    public boolean isIdle(Ticker ticker) {
+      long compilers = compilerNanos();
+      CpuTime before = read();
+      Eventually.sleep(IDLE_SAMPLE, ticker);
+      long used = read().since(before).total();
+      return used - (compilerNanos() - compilers) < IDLE_SAMPLE.toNanos() / 3;
     }
 
     /** Returns the part spent on JIT compilation. */

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class ChatApplication implements AutoCloseable {
 
   private static final int PAGE = 50;
+  private static final int MAX_STREAMS = 32_000;
 
   /** More than a page, as in any active channel. */
   private static final int MESSAGES = 60;
@@ -59,7 +60,7 @@ public final class ChatApplication implements AutoCloseable {
    *
    * @throws InvalidMeasurementException if the driver finds any server besides the contact point
    */
-  public ChatApplication(InetSocketAddress contactPoint, String datacenter) {
+  public ChatApplication(InetSocketAddress contactPoint, String datacenter, int connections) {
     session =
         CqlSession.builder()
             .addContactPoint(contactPoint)
@@ -68,6 +69,12 @@ public final class ChatApplication implements AutoCloseable {
                 BareDriver.settings()
                     .withString(DefaultDriverOption.REQUEST_CONSISTENCY, "LOCAL_QUORUM")
                     .withBoolean(DefaultDriverOption.REQUEST_DEFAULT_IDEMPOTENCE, true)
+                    .withInt(DefaultDriverOption.CONNECTION_POOL_LOCAL_SIZE, connections)
+                    // A queue in the driver would put a bystander behind the crowd.
+                    .withString(
+                        DefaultDriverOption.REQUEST_THROTTLER_CLASS, "PassThroughRequestThrottler")
+                    .withInt(DefaultDriverOption.CONNECTION_MAX_REQUESTS, MAX_STREAMS)
+                    .withBoolean(DefaultDriverOption.REQUEST_LOG_WARNINGS, false)
                     // A run opens and closes many sessions.
                     .withInt(DefaultDriverOption.SESSION_LEAK_THRESHOLD, 0)
                     .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
@@ -152,6 +159,13 @@ public final class ChatApplication implements AutoCloseable {
     return read(channel, ChatApplication::bytesMatch);
   }
 
+  /** Reads a channel that has no messages. */
+  public CompletionStage<Void> readEmpty(long channel) {
+    return session
+        .executeAsync(newest.bind(channel, READ_BUCKET, PAGE))
+        .thenAccept(page -> requireRows(channel, page, 0));
+  }
+
   private static boolean valuesMatch(Row row, long channel, int message) {
     return row.getLong(0) == id(channel, message)
         && row.getLong(1) == AUTHOR
@@ -168,11 +182,15 @@ public final class ChatApplication implements AutoCloseable {
     return cell != null && cell.remaining() == Long.BYTES && cell.getLong(cell.position()) == value;
   }
 
-  private static void check(long channel, AsyncResultSet page, RowCheck rows) {
-    if (page.remaining() != PAGE) {
+  static void requireRows(long channel, AsyncResultSet page, int rows) {
+    if (page.remaining() != rows) {
       throw new IllegalStateException(
-          "channel %d returned %d rows instead of %d".formatted(channel, page.remaining(), PAGE));
+          "channel %d returned %d rows instead of %d".formatted(channel, page.remaining(), rows));
     }
+  }
+
+  private static void check(long channel, AsyncResultSet page, RowCheck rows) {
+    requireRows(channel, page, PAGE);
     int n = MESSAGES;
     for (Row row : page.currentPage()) {
       n--;

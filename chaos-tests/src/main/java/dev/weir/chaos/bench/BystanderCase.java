@@ -1,0 +1,73 @@
+package dev.weir.chaos.bench;
+
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The loads of the bystander scenario. Reads come first, because writes leave compactions behind.
+ */
+enum BystanderCase {
+  /** The bystander without a crowd. */
+  REST,
+  /** A scan of the whole table by token ranges, without a bystander. */
+  SCAN,
+  /** All callers read the same page. */
+  PAGE,
+  /** Each caller reads at its own cursor. */
+  CURSORS,
+  /** Each caller reads at its own cursor, above 20,000 tombstones. */
+  TOMBSTONES,
+  /** All callers insert into one partition. */
+  WRITERS,
+  /** All callers edit one row under a condition. */
+  CONDITIONS,
+  /** Inserts into one partition, without a bystander. */
+  BULK;
+
+  /** The way of the crowd and the bystander to the database. */
+  enum Side {
+    /** The driver without Weir. */
+    DIRECT,
+    /** The driver through the endpoint; the bystander has its own connection. */
+    ENDPOINT,
+    /** The driver through the endpoint; the bystander uses the crowd's connections. */
+    SHARED,
+    /** The Java client on Weir's own tables. */
+    CLIENT,
+    /** An endpoint with {@code cql.protect: off}, which shows the cost of the hop alone. */
+    OFF;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  List<Side> sides() {
+    return switch (this) {
+      case REST -> List.of(Side.DIRECT, Side.ENDPOINT, Side.CLIENT);
+      case PAGE, TOMBSTONES -> List.of(Side.DIRECT, Side.ENDPOINT, Side.SHARED, Side.CLIENT);
+      case CURSORS, WRITERS -> List.of(Side.values());
+      case CONDITIONS -> List.of(Side.DIRECT, Side.ENDPOINT, Side.SHARED);
+      case SCAN, BULK -> List.of(Side.DIRECT, Side.ENDPOINT, Side.OFF);
+    };
+  }
+
+  int callers() {
+    return switch (this) {
+      case REST -> 0;
+      case SCAN -> 16;
+      case BULK -> 128;
+      case PAGE, CURSORS, TOMBSTONES, WRITERS, CONDITIONS -> 1_000;
+    };
+  }
+
+  boolean isAlone() {
+    return this == SCAN || this == BULK;
+  }
+
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,162 @@
+package dev.weir.chaos.bench;
+
+import dev.weir.chaos.bench.BystanderCase.Side;
+import dev.weir.chaos.bench.load.CrowdRound;
+import dev.weir.chaos.bench.load.LatencyHistogram;
+import dev.weir.chaos.bench.load.RoundResult;
+import dev.weir.chaos.bench.report.BenchReport;
+import dev.weir.chaos.bench.report.MeasuredRatio;
+import dev.weir.chaos.bench.report.ResultTable;
+import dev.weir.chaos.bench.report.Threshold;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The figures and targets of the bystander scenario. A ratio is left out unless both its sides ran.
+ */
+final class BystanderReport {
+
+  private static final double P99_OF_DIRECT = 0.05;
+  private static final double P99_OF_REST = 5;
+  private static final Threshold CROWD_THROUGHPUT = Threshold.atLeast(0.8);
+  private static final Threshold THROUGHPUT_ALONE = Threshold.atLeast(0.9);
+
+  private final List<List<Object>> bystanders = new ArrayList<>();
+  private final List<List<Object>> crowds = new ArrayList<>();
+  private final List<MeasuredRatio> ratios = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
+  private List<CrowdRound> atRest = List.of();
+  private long bystanderFailures;
+
+  /** Adds a case. The case at rest must come first. */
+  void add(BystanderCase load, Map<Side, List<CrowdRound>> results) {
+    List<CrowdRound> direct = results.getOrDefault(Side.DIRECT, List.of());
+    if (load == BystanderCase.REST) {
+      atRest = direct;
+    }
+    results.forEach((side, rounds) -> {
+      CrowdRound total = CrowdRound.total(rounds);
+      addRows(load, side, total);
+      if (side == Side.DIRECT || side == Side.OFF) {
+        return;
+      }
+      bystanderFailures += total.failures().size();
+      if (load.isAlone()) {
+        ratios.add(
+            MeasuredRatio.single(
+                load + "_failures", load + ": failures, " + side, total.crowd().errors(), 0));
+      } else if (load != BystanderCase.REST && !direct.isEmpty()) {
+        judgeLatency(load, side, rounds, direct);
+      }
+    });
+    if (load.sides().contains(Side.OFF)) {
+      judgeThroughput(load, Side.DIRECT, results);
+      judgeThroughput(load, Side.OFF, results);
+    }
+  }
+
+  private void addRows(BystanderCase load, Side side, CrowdRound total) {
+    if (!load.isAlone()) {
+      RoundResult bystander = total.bystander();
+      bystanders.add(
+          List.of(
+              load.toString(),
+              side.toString(),
+              bystander.latencies().millis(50),
+              bystander.latencies().millis(99),
+              bystander.latenciesFromSend().millis(99),
+              total.onset().latencies().millis(99),
+              total.failures().size()));
+    }
+    RoundResult crowd = total.crowd();
+    if (load.callers() > 0) {
+      crowds.add(
+          List.of(
+              load.toString(),
+              side.toString(),
+              crowd.perSecond(),
+              crowd.latencies().millis(50),
+              crowd.latencies().millis(99),
+              crowd.errors()));
+    }
+    if (!total.failures().isEmpty()) {
+      warn("%s, %s: the bystander got %s".formatted(load, side, total.failures().getFirst()));
+    }
+    if (crowd.errors() > 0) {
+      warn("%s, %s: the crowd got %s".formatted(load, side, crowd.firstError()));
+    }
+  }
+
+  /** Either of two bounds suffices, so the report shows the higher one. */
+  private void judgeLatency(
+      BystanderCase load, Side side, List<CrowdRound> rounds, List<CrowdRound> direct) {
+    boolean byRest = P99_OF_REST * p99(atRest) > P99_OF_DIRECT * p99(direct);
+    ratios.add(
+        MeasuredRatio.ofPercentile(
+            "%s_%s_p99".formatted(load, side),
+            "%s: bystander's p99, %s ÷ direct%s".formatted(load, side, byRest ? " at rest" : ""),
+            latencies(rounds),
+            latencies(byRest ? atRest : direct),
+            99,
+            Threshold.atMost(byRest ? P99_OF_REST : P99_OF_DIRECT)));
+  }
+
+  private void judgeThroughput(
+      BystanderCase load, Side baseline, Map<Side, List<CrowdRound>> results) {
+    List<CrowdRound> top = results.get(Side.ENDPOINT);
+    List<CrowdRound> bottom = results.get(baseline);
+    if (top != null && bottom != null) {
+      ratios.add(
+          MeasuredRatio.of(
+              "%s_throughput_%s".formatted(load, baseline),
+              "%s: throughput, endpoint ÷ %s".formatted(load, baseline),
+              throughputs(top),
+              throughputs(bottom),
+              load.isAlone() ? THROUGHPUT_ALONE : CROWD_THROUGHPUT));
+    }
+  }
+
+  private static double p99(List<CrowdRound> rounds) {
+    return LatencyHistogram.merged(latencies(rounds)).millis(99);
+  }
+
+  private static List<LatencyHistogram> latencies(List<CrowdRound> rounds) {
+    return rounds.stream().map(round -> round.bystander().latencies()).toList();
+  }
+
+  private static List<Double> throughputs(List<CrowdRound> rounds) {
+    return rounds.stream().map(round -> round.crowd().perSecond()).toList();
+  }
+
+  void warn(String warning) {
+    warnings.add(warning);
+  }
+
+  BenchReport build() {
+    List<MeasuredRatio> all = new ArrayList<>(ratios);
+    if (!bystanders.isEmpty()) {
+      all.add(
+          MeasuredRatio.single(
+              "failures", "bystander's failures on protected sides", bystanderFailures, 0));
+    }
+    List<ResultTable> tables =
+        List.of(
+            new ResultTable(
+                "bystander",
+                List.of(
+                    "load",
+                    "side",
+                    "p50_millis",
+                    "p99_millis",
+                    "p99_from_send_millis",
+                    "onset_p99_millis",
+                    "bystander_failures"),
+                bystanders),
+            new ResultTable(
+                "crowd",
+                List.of("load", "side", "per_second", "p50_millis", "p99_millis", "crowd_failures"),
+                crowds));
+    return new BenchReport("bystander", all, tables, warnings);
+  }
+}

@@ -1,0 +1,116 @@
+package dev.weir.chaos.bench;
+
+import dev.weir.chaos.bench.BystanderCase.Side;
+import dev.weir.chaos.bench.load.AlternatingRounds;
+import dev.weir.chaos.bench.load.ClosedLoopLoad;
+import dev.weir.chaos.bench.load.Contender;
+import dev.weir.chaos.bench.load.CrowdRound;
+import dev.weir.chaos.bench.load.OpenLoopLoad;
+import dev.weir.chaos.bench.load.RequestSender;
+import dev.weir.chaos.bench.load.RoundPlan;
+import dev.weir.chaos.bench.load.SideOrder;
+import dev.weir.chaos.cluster.Eventually;
+import dev.weir.messages.Ticker;
+import dev.weir.messages.WeirException;
+import dev.weir.node.cli.command.CommandContext;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Measures what a crowd on one partition does to a bystander that reads other partitions. */
+final class BystanderScenario {
+
+  private static final RoundPlan PLAN = new RoundPlan(7, Duration.ofMillis(1_250), 8);
+  private static final double BYSTANDER_RATE = 200;
+  private static final Duration DRAIN_LIMIT = Duration.ofSeconds(15);
+
+  /** These run the same code as the whole crowd, and leave a shorter backlog. */
+  private static final int WARMING_CALLERS = 128;
+
+  private final BystanderReport report = new BystanderReport();
+  private final CqlSetup processes;
+  private final BystanderSetup setup;
+  private final RoundPlan plan;
+  private final OpenLoopLoad pace;
+  private final Ticker ticker;
+  private final Consumer<String> progress;
+
+  private BystanderScenario(
+      CommandContext context, BenchOptions options, CqlSetup processes, BystanderSetup setup) {
+    this.processes = processes;
+    this.setup = setup;
+    plan = options.plan(PLAN);
+    pace = new OpenLoopLoad(options.perSecond().orElse(BYSTANDER_RATE));
+    ticker = context.ticker();
+    progress = BenchScenario.progress(context);
+  }
+
+  static int run(CommandContext context, BenchOptions options) throws IOException {
+    List<Side> sides = options.sidesOf(List.of(Side.values()));
+    Map<BystanderCase, List<Side>> cases = new EnumMap<>(BystanderCase.class);
+    for (BystanderCase load : options.casesOf(List.of(BystanderCase.values()), Object::toString)) {
+      cases.put(load, load.sides().stream().filter(sides::contains).toList());
+    }
+    cases.values().removeIf(List::isEmpty);
+    if (cases.isEmpty()) {
+      throw WeirException.invalid(
+          "the cases %s have none of the sides %s; leave out --side"
+              .formatted(options.cases(), sides));
+    }
+    try (var processes = new CqlSetup(context, options);
+        var setup = new BystanderSetup(processes, context.clock())) {
+      var scenario = new BystanderScenario(context, options, processes, setup);
+      scenario.warmUp(cases.values().stream().flatMap(List::stream).distinct().toList());
+      cases.forEach(scenario::measure);
+      return BenchScenario.report(context, options, scenario.report.build());
+    }
+  }
+
+  private void warmUp(List<Side> sides) {
+    List<Contender> bystanders =
+        sides.stream()
+            .map(side -> new Contender(side.toString(), setup.route(side).bystander()))
+            .toList();
+    progress.accept("warming up");
+    var rounds = new AlternatingRounds(plan, _ -> processes.meter(), () -> 0, ticker, progress);
+    rounds.warmUp("bystander", pace, bystanders);
+    rounds.warnings().forEach(report::warn);
+  }
+
+  private void measure(BystanderCase load, List<Side> sides) {
+    setup.fill(load);
+    Map<Side, List<CrowdRound>> results = new EnumMap<>(Side.class);
+    sides.forEach(side -> runRound(load, side, Math.min(WARMING_CALLERS, load.callers())));
+    for (int round = 0; round < plan.rounds(); round++) {
+      List<String> words = new ArrayList<>();
+      for (Side side : SideOrder.of(sides, round)) {
+        CrowdRound result = runRound(load, side, load.callers());
+        results.computeIfAbsent(side, _ -> new ArrayList<>()).add(result);
+        words.add(
+            "%s %.0f/s".formatted(side, result.crowd().perSecond())
+                + (load.isAlone()
+                    ? ""
+                    : " p99 %.1f ms".formatted(result.bystander().latencies().millis(99))));
+      }
+      progress.accept("%s, round %d: %s".formatted(load, round + 1, String.join("; ", words)));
+    }
+    report.add(load, results);
+  }
+
+  private CrowdRound runRound(BystanderCase load, Side side, int callers) {
+    // The database goes on with statements that it has answered with a timeout.
+    if (!Eventually.holdsWithin(DRAIN_LIMIT, () -> processes.meter().isIdle(ticker), ticker)) {
+      report.warn("%s, %s: a round started beside a busy process".formatted(load, side));
+    }
+    BystanderSetup.Route route = setup.route(side);
+    ClosedLoopLoad loop = new ClosedLoopLoad(callers);
+    RequestSender crowd = route.crowd().apply(load);
+    return load.isAlone()
+        ? CrowdRound.alone(loop, crowd, plan.window(), ticker)
+        : CrowdRound.run(loop, crowd, pace, route.bystander(), plan.window(), ticker);
+  }
+}

@@ -1,0 +1,187 @@
+package dev.weir.chaos.bench;
+
+import dev.weir.chaos.bench.BystanderCase.Side;
+import dev.weir.chaos.bench.load.RequestSender;
+import dev.weir.chaos.bench.rival.ChatApplication;
+import dev.weir.chaos.bench.rival.CrowdStatements;
+import dev.weir.client.Channel;
+import dev.weir.client.ClientConfig;
+import dev.weir.client.WeirClient;
+import dev.weir.messages.Body;
+import dev.weir.messages.DeleteBulk;
+import dev.weir.messages.Message;
+import dev.weir.messages.MessageId;
+import dev.weir.messages.Slice;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.stream.Gatherers;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/** The data, connections and requests of the bystander scenario. The node has its defaults. */
+final class BystanderSetup implements AutoCloseable {
+
+  private static final int CONNECTIONS = 50;
+  private static final int QUIET_CHANNELS = 500;
+  private static final int PAGE = FilledChannels.PAGE;
+  private static final int TOMBSTONES = 20_000;
+  private static final int FILL_CONCURRENCY = 32;
+
+  /** More than the callers, so that concurrent reads differ. */
+  private static final int CURSORS = 4_000;
+
+  private static final String TEXT = FilledChannels.content(0);
+
+  /** A side's requests. */
+  record Route(RequestSender bystander, Function<BystanderCase, RequestSender> crowd) {}
+
+  private final CqlSetup setup;
+  private final InstantSource clock;
+  private final CqlSetup.Endpoint endpoint;
+  private final Map<Side, Route> routes = new EnumMap<>(Side.class);
+  private final Map<String, ChatApplication> crowds = new HashMap<>();
+  private final List<WeirClient> clients = new ArrayList<>();
+  private final AtomicLong written = new AtomicLong();
+
+  /** The crowds' messages have consecutive ids from this one on. */
+  private final long firstId;
+
+  /** Starts the node, and fills the bystander's partitions. Blocks. */
+  BystanderSetup(CqlSetup setup, InstantSource clock) {
+    this.setup = setup;
+    this.clock = clock;
+    endpoint = setup.start(Map.of());
+    firstId = MessageId.floor(clock.millis()).value();
+    setup.fill(QUIET_CHANNELS);
+  }
+
+  /** Opens a side's connections at the first call, which blocks. */
+  Route route(Side side) {
+    return routes.computeIfAbsent(side, this::open);
+  }
+
+  private Route open(Side side) {
+    return switch (side) {
+      case DIRECT -> driverRoute(setup.direct(), CqlSetup.DATABASE);
+      case ENDPOINT -> driverRoute(endpoint.application(), endpoint.address());
+      case SHARED -> driverRoute(crowd(endpoint.address()), endpoint.address());
+      case CLIENT -> clientRoute();
+      case OFF -> {
+        CqlSetup.Endpoint off = setup.start(Map.of("cql.protect", "off"));
+        yield driverRoute(off.application(), off.address());
+      }
+    };
+  }
+
+  private ChatApplication crowd(String address) {
+    return crowds.computeIfAbsent(address, _ -> CqlSetup.connect(address, CONNECTIONS));
+  }
+
+  private Route driverRoute(ChatApplication bystander, String address) {
+    CrowdStatements crowd = new CrowdStatements(crowd(address));
+    return new Route(n -> bystander.readBytes(n % QUIET_CHANNELS), load -> statements(crowd, load));
+  }
+
+  private RequestSender statements(CrowdStatements crowd, BystanderCase load) {
+    long channel = channel(load);
+    return switch (load) {
+      case REST, PAGE, CURSORS, TOMBSTONES -> n -> crowd.readBefore(channel, cursor(load, n), PAGE);
+      case WRITERS, BULK -> _ -> crowd.store(channel, written.incrementAndGet(), TEXT);
+      case CONDITIONS -> n -> crowd.editIf(channel, firstId, FilledChannels.content(n));
+      case SCAN -> crowd::scan;
+    };
+  }
+
+  private Route clientRoute() {
+    ClientConfig config =
+        ClientConfig.of(List.of(endpoint.node().listen())).withCallbacks(Runnable::run);
+    WeirClient bystander = connect(config.withName("bystander"));
+    List<WeirClient> crowd =
+        Stream.generate(() -> connect(config.withName("crowd"))).limit(CONNECTIONS).toList();
+    FilledChannels quiet = new FilledChannels("quiet", QUIET_CHANNELS, PAGE, clock);
+    quiet.store(bystander, bystander::call);
+    ExpectedPage expected = quiet.newestPage();
+    return new Route(
+        n ->
+            quiet
+                .read(bystander, n, bystander.call())
+                .thenAccept(page -> expected.check(page.messages(), n)),
+        load ->
+            RequestSender.spreadOver(
+                crowd.stream().map(client -> requests(client, load)).toList()));
+  }
+
+  private WeirClient connect(ClientConfig config) {
+    clients.add(WeirClient.connect(config));
+    return clients.getLast();
+  }
+
+  private RequestSender requests(WeirClient client, BystanderCase load) {
+    Channel channel = client.channel(channel(load));
+    if (load == BystanderCase.WRITERS) {
+      return _ -> channel.appendAsync(FilledChannels.AUTHOR, TEXT);
+    }
+    return n ->
+        channel
+            .pageAsync(Slice.before(new MessageId(cursor(load, n))), PAGE)
+            .thenAccept(page -> {
+              if (!page.partial() && page.messages().size() != PAGE) {
+                throw new IllegalStateException(
+                    "a page has %d messages".formatted(page.messages().size()));
+              }
+            });
+  }
+
+  private static long channel(BystanderCase load) {
+    return QUIET_CHANNELS + load.ordinal();
+  }
+
+  private long cursor(BystanderCase load, long number) {
+    return firstId + PAGE + deleted(load) + (load == BystanderCase.PAGE ? 0 : number % CURSORS);
+  }
+
+  private static int deleted(BystanderCase load) {
+    return load == BystanderCase.TOMBSTONES ? TOMBSTONES : 0;
+  }
+
+  /** Fills the crowd's partition, and its channel if the client's side is open. Blocks. */
+  void fill(BystanderCase load) {
+    long channel = channel(load);
+    int kept = PAGE + (load == BystanderCase.CURSORS ? CURSORS : 0);
+    List<List<Long>> deletions = batches(kept, deleted(load));
+    CrowdStatements direct = new CrowdStatements(setup.direct());
+    RequestSender stores = n -> direct.store(channel, firstId + n, TEXT);
+    stores.sendAll(kept, FILL_CONCURRENCY);
+    RequestSender deletes = n -> direct.delete(channel, deletions.get((int) n));
+    deletes.sendAll(deletions.size(), 1);
+    if (!clients.isEmpty()) {
+      Channel own = clients.getFirst().channel(channel);
+      for (List<Long> ids : batches(0, kept + deleted(load))) {
+        own.appendAll(
+            ids.stream()
+                .map(id -> Message.created(new MessageId(id), FilledChannels.AUTHOR, Body.of(TEXT)))
+                .toList());
+      }
+      deletions.forEach(ids -> own.deleteAll(ids.stream().map(MessageId::new).toList()));
+    }
+  }
+
+  private List<List<Long>> batches(int from, int count) {
+    return LongStream.range(firstId + from, firstId + from + count)
+        .boxed()
+        .gather(Gatherers.windowFixed(DeleteBulk.MAX_IDS))
+        .toList();
+  }
+
+  @Override
+  public void close() {
+    clients.forEach(WeirClient::close);
+    crowds.values().forEach(ChatApplication::close);
+  }
+}

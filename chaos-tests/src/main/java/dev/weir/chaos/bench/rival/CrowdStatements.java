@@ -1,0 +1,78 @@
+package dev.weir.chaos.bench.rival;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
+import com.datastax.oss.driver.api.core.cql.PreparedStatement;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The statements of a crowd on the table of a {@link ChatApplication}. Readers count their rows
+ * without decoding them, so that the driver's threads stay free for other requests.
+ */
+public final class CrowdStatements {
+
+  /** A scan reads the ring in 128 ranges. */
+  private static final int RANGE_BITS = Long.SIZE - 7;
+
+  private static final int SCAN_PAGE = 250;
+  private static final String ROW = " WHERE channel_id = ? AND bucket = 0 AND message_id";
+
+  private final CqlSession session;
+  private final PreparedStatement store;
+  private final PreparedStatement delete;
+  private final PreparedStatement before;
+  private final PreparedStatement condition;
+  private final PreparedStatement range;
+
+  /** Prepares the statements. Blocks. */
+  public CrowdStatements(ChatApplication application) {
+    session = application.session();
+    String select = "SELECT message_id, author_id, content FROM chat.messages";
+    String update = "UPDATE chat.messages SET author_id = 7, content = ?" + ROW + " = ?";
+    store = session.prepare(update);
+    condition = session.prepare(update + " IF author_id = 7");
+    delete = session.prepare("DELETE FROM chat.messages" + ROW + " IN ?");
+    before = session.prepare(select + ROW + " < ? LIMIT ?");
+    range =
+        session.prepare(
+            select + " WHERE token(channel_id, bucket) >= ? AND token(channel_id, bucket) <= ?");
+  }
+
+  public CompletionStage<AsyncResultSet> store(long channel, long id, String content) {
+    return session.executeAsync(store.bind(content, channel, id));
+  }
+
+  /** Leaves a tombstone for each id. */
+  public CompletionStage<AsyncResultSet> delete(long channel, List<Long> ids) {
+    return session.executeAsync(delete.bind(channel, ids));
+  }
+
+  /** Reads the messages below an id. Fails unless the page is full. */
+  public CompletionStage<Void> readBefore(long channel, long id, int limit) {
+    return session
+        .executeAsync(before.bind(channel, id, limit))
+        .thenAccept(page -> ChatApplication.requireRows(channel, page, limit));
+  }
+
+  /** Edits a stored message under a condition that holds. */
+  public CompletionStage<AsyncResultSet> editIf(long channel, long id, String content) {
+    return session.executeAsync(condition.bind(content, channel, id).setIdempotent(false));
+  }
+
+  /** Reads all pages of a token range. Consecutive numbers cover the table again and again. */
+  public CompletionStage<AsyncResultSet> scan(long number) {
+    long first = number << RANGE_BITS;
+    long last = first + (1L << RANGE_BITS) - 1;
+    return session
+        .executeAsync(range.bind(first, last).setPageSize(SCAN_PAGE))
+        .thenCompose(CrowdStatements::lastPage);
+  }
+
+  private static CompletionStage<AsyncResultSet> lastPage(AsyncResultSet page) {
+    return page.hasMorePages()
+        ? page.fetchNextPage().thenCompose(CrowdStatements::lastPage)
+        : CompletableFuture.completedFuture(page);
+  }
+}
