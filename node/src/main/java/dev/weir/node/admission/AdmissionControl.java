@@ -286,9 +286,9 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
     return waits;
   }
 
-  /** Queues a request that has waited for its place. */
+  /** Queues a request that has waited for its place. It waits again only if crowds fill the slots. */
   private void awaitSlot(QueuedRequest<?> placed) {
-    queues.get(placed.priority.ordinal()).add(placed);
+    queues.get(placed.priority.ordinal()).add(placed, partitions.crowdPlaces() <= limit.now() / 2);
   }
 
   private boolean isContended() {

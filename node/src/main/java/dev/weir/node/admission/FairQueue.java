@@ -61,12 +61,15 @@ final class FairQueue {
   }
 
   /** Adds a request and returns an upper bound on the number of requests ahead of it. */
-  int add(QueuedRequest<?> request) {
+  int add(QueuedRequest<?> request) { return add(request, false); }
+
+/** The same, and with {@code first} ahead of its client's other requests. */
+int add(QueuedRequest<?> request, boolean first) {
     ClientQueue client = clients.computeIfAbsent(request.client, this::activate);
     if (client.waiting.isEmpty()) {
       client.virtualTime = Math.max(client.virtualTime, virtualTime);
     }
-    client.waiting.addLast(request);
+    if (first) { client.waiting.addFirst(request); } else { client.waiting.addLast(request); }
     size++;
 
     offer(client);

@@ -87,19 +87,21 @@ final class PartitionShare {
       int count = Math.min(answers, MAX_SAMPLES);
       Arrays.sort(samples, 0, count);
       medianNanos = samples[count / 2];
-      adapt(most);
+      // The true median most likely lies between these ranks.
+int margin = (int) Math.sqrt(count / 2.0);
+adapt(samples[count / 2 - margin], samples[(count - 1) / 2 + margin], most);
       answers = 0;
       used = false;
     }
   }
 
-  private void adapt(int most) {
+  private void adapt(long lowNanos, long highNanos, int most) {
     // The smallest share measures the best latency again, because the statements may have changed.
     boolean measuring = places() == LEAST_PLACES || bestNanos == 0;
-    bestNanos = measuring ? medianNanos : Math.min(bestNanos, medianNanos);
+    bestNanos = measuring ? highNanos : Math.min(bestNanos, highNanos);
     double allowed = Math.max(DELAY_NANOS, bestNanos / (double) DELAY_ONE_IN);
     boolean unaffected = !measuring && medianNanos - bestNanos < allowed / 4;
-    double factor = unaffected ? 2 : (bestNanos + allowed) / Math.max(1, medianNanos);
+    double factor = unaffected ? 2 : (bestNanos + allowed) / Math.max(1, lowNanos);
     places = Math.clamp(places * Math.clamp(factor, 0.5, used ? 2 : 1), LEAST_PLACES, most);
   }
 

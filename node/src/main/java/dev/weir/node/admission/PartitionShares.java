@@ -38,7 +38,7 @@ final class PartitionShares {
   private final Set<PartitionShare> holding = new LinkedHashSet<>();
 
   private volatile Set<Long> heldKeys = Set.of();
-  private long latestKey;
+  private int crowdPlaces; private long latestKey;
   private long latestNanos;
 
   /** The latest arrival for a partition other than {@link #latestKey}. */
@@ -131,7 +131,7 @@ final class PartitionShares {
     }
     share.taken--;
     if (request.heldBy != null) {
-      request.heldBy.ended(request, bytes);
+      request.heldBy.ended(request, bytes); crowdPlaces--;
     }
     if (share.queue != null) {
       fill(share, share.queue, nowNanos, placed);
@@ -147,7 +147,7 @@ final class PartitionShares {
       Consumer<QueuedRequest<?>> placed) {
     while (queue.isReady() && hasPlace(share, nowNanos)) {
       QueuedRequest<?> next = queue.next(nowNanos);
-      share.take(next, nowNanos);
+      share.take(next, nowNanos); crowdPlaces++;
       placed.accept(next);
     }
   }
@@ -184,7 +184,10 @@ final class PartitionShares {
     }
   }
 
-  boolean isHeld(long key) {
+  /** The places of requests that have waited for them. */
+int crowdPlaces() { return crowdPlaces; }
+
+boolean isHeld(long key) {
     return heldKeys.contains(key);
   }
 

@@ -196,8 +196,9 @@ class AdmissionControlTest {
     assertRefused(ask(hasFour));
     answerOneIn(2, 1_600);
     assertThat(work.waiting(Priority.HOME)).isEqualTo(1_400);
-    assertRefused(ask(unmeasured));
-    answerOneIn(2, 1_150);
+    assertThat(ask(unmeasured)).as("a queue that serves all is no overload").isNotDone();
+begun(hasFour, 200);
+assertRefused(ask(unmeasured)); answerOneIn(2, 1_150);
     assertRefused(ask(unmeasured.within(new Deadline(nowNanos + 1_000 * MILLI))));
     assertThat(ask(unmeasured)).isNotDone();
   }

@@ -73,7 +73,9 @@ class ReadCoalescerTest {
     Random random = new Random(1);
     Set<FakeRead> open = new HashSet<>();
     for (int i = 0; i < 20_000 || !running.isEmpty(); i++) {
-      if (i < 20_000 && random.nextInt(3) > 0) {
+      if (!running.isEmpty() && random.nextInt(4) == 0) {
+  holdBack(random.nextInt(running.size()), () -> open.add(read()));
+} else if (i < 20_000 && random.nextInt(3) > 0) {
         open.add(read());
         pass(random.nextInt(20) == 0 ? 500 : 1);
       } else if (!running.isEmpty()) {
@@ -88,7 +90,12 @@ class ReadCoalescerTest {
     assertThat(coalescer.keys()).isZero();
   }
 
-  private FakeRead read() {
+  /** Lets a query wait in admission control. */
+private void holdBack(int index, Runnable meanwhile) {
+ Started held = running.get(index); held.flight().onQueued(); meanwhile.run(); held.flight().onStarted(now);
+ running.set(index, new Started(held.leader(), held.flight(), step++)); }
+
+private FakeRead read() {
     FakeRead read = new FakeRead();
     coalescer.submit("key", read);
     return read;

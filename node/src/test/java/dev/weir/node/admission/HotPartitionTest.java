@@ -1,0 +1,255 @@
+package dev.weir.node.admission;
+
+import java.util.ArrayList;
+import dev.weir.topology.ChannelId;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import dev.weir.messages.Deadline;
+import java.time.Duration;
+import dev.weir.messages.Get;
+import java.util.List;
+import dev.weir.messages.MessageId;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.weir.messages.Call;
+import java.util.function.LongSupplier;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A crowd and a bystander in virtual time, with real admission control. */
+class HotPartitionTest {
+
+  private static final long HOT = -1;
+  private static final Get GET = new Get(new ChannelId(1), MessageId.of(1, 0, 0, 0));
+  private static final Call CALL = Call.by(new Deadline(0));
+
+  private SimulatedDatabase database;
+  private AdmissionControl admission;
+  private SharedStage stages;
+  private Port port = Port.CQL;
+  private boolean dryRun;
+  private long coldKeys;
+
+  HotPartitionTest() {
+    database(2, 2);
+  }
+
+  private void database(int servers, double millis) {
+    database = new SimulatedDatabase(servers, millis * 1e6, new SplittableRandom(1));
+    admission = AdmissionControl.withoutNativePort(
+        new AdmissionLimits(4_096, true, 32, 1, 0), Duration.ofSeconds(2),
+        new AdmissionControl.Dependencies(database::nowNanos, new Random(1), (_, _) -> {}));
+    stages = new InFlightLimitHandler(admission, 4_096).then(admission);
+    every(20, admission::tick);
+  }
+
+  private void every(double millis, Runnable task) {
+    database.after(millis * 1e6, () -> { task.run(); every(millis, task); });
+  }
+
+  private record FakeWork(Port port, long key, String caller, long deadlineNanos, boolean isDryRun) implements Work<Object> {
+    @Override public Name name() { return new Name("chat.messages", "(" + key + ")"); }
+    @Override public boolean isWrite() { return false; }
+    @Override public boolean isRepeatable() { return true; }
+    @Override public Priority priority() { return Priority.HOME; }
+    @Override public String callerName() { return caller; }
+    @Override public long bytes() { return 100; }
+    @Override public long bytesOf(Object answer) { return 100; }
+    @Override public long leftNanos(long nowNanos) { return deadlineNanos - nowNanos; }
+    @Override public boolean isMeasured(int region) { return true; }
+    @Override public void onQueued() {}
+  }
+
+  /** The requests of one kind, and what became of them. */
+  private final class Load {
+    private final String connection;
+    private final LongSupplier keys;
+    private final List<Double> millis = new ArrayList<>();
+    private final List<Double> refusedMillis = new ArrayList<>();
+    private Supplier<CompletionStage<Object>> query = () -> database.handle(GET, CALL).handle((_, _) -> "any answer");
+    private int started;
+    private boolean stopped;
+
+    Load(String connection, LongSupplier keys) {
+      this.connection = connection;
+      this.keys = keys;
+    }
+
+    void ask(Consumer<Boolean> then) {
+      if (stopped) { return; }
+      long begun = database.nowNanos();
+      var work = new FakeWork(port, keys.getAsLong(), connection, begun + 10_000_000_000L, dryRun);
+      stages.run(work, () -> { started++; return query.get(); })
+          .whenComplete((_, failure) -> {
+            (failure == null ? millis : refusedMillis).add((database.nowNanos() - begun) / 1e6);
+            then.accept(failure == null);
+          });
+    }
+
+    Load closedLoop(int callers) {
+      for (int i = 0; i < callers; i++) {
+        ask(served -> database.after(served ? 0 : 1e9, () -> closedLoop(1)));
+      }
+      return this;
+    }
+
+    Load perSecond(int requests) {
+      every(1_000.0 / requests, () -> ask(_ -> {}));
+      return this;
+    }
+
+    double p99() {
+      return millis.stream().sorted().toList().get(millis.size() * 99 / 100);
+    }
+  }
+
+  private Load hot() { return new Load("shop", () -> HOT); }
+
+  private Load cold() { return new Load("shop", () -> ++coldKeys); }
+
+  private Load bystander(int perSecond) {
+    Load load = cold().perSecond(perSecond);
+    database.pass(2);
+    return load;
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void crowd_isServedWithoutErrors_andSparesABystanderOnItsConnection(Port either) {
+    port = either;
+    Load bystander = bystander(200);
+    double atRest = bystander.p99();
+
+    Load crowd = hot().closedLoop(2_000);
+    database.pass(10);
+
+    assertThat(bystander.p99()).isLessThan(4 * atRest);
+    assertThat(bystander.refusedMillis.size()).isZero();
+    assertThat(crowd.refusedMillis.size()).isZero();
+    assertThat(crowd.millis.size()).isGreaterThan(7_500);
+    HeldPartition held = admission.held().getFirst();
+    assertThat(held.name()).hasToString("chat.messages (-1)");
+    assertThat(held.callers()).containsOnlyKeys("shop");
+    assertThat(held.spared()).isBetween(1_990L, 2_010L);
+    assertThat(held.meanWait().toMillis()).isBetween(2_000L, 3_000L);
+  }
+
+  @Test
+  void expensiveStatements_getFewerPlacesThanCheapOnes() {
+    assertThat(placesAt(40, 20)).isLessThan(9);
+    assertThat(placesAt(0.2, 1)).isGreaterThan(20);
+  }
+
+  private double placesAt(double millis, double seconds) {
+    database(2, millis);
+    bystander(5);
+    hot().closedLoop(150);
+    List<Integer> places = new ArrayList<>();
+    every(50, () -> places.add(admission.held().getFirst().places()));
+    database.pass(seconds);
+    return places.stream().mapToInt(each -> each).average().orElseThrow();
+  }
+
+  /** Its latency varies widely, but not with the load. */
+  @Test
+  void partitionOfADistantDatabase_getsWhatItAsksFor() {
+    database(1_000, 80);
+    bystander(20);
+
+    Load crowd = hot().perSecond(500);
+    database.pass(30);
+
+    assertThat(crowd.refusedMillis.size()).isZero();
+    assertThat(crowd.millis.size()).isGreaterThan(14_500);
+  }
+
+  @Test
+  void partitionAlone_getsAllSlots_andMakesWayForANewcomer() {
+    hot().closedLoop(3_000);
+    database.pass(3);
+    assertThat(admission.count()).isGreaterThanOrEqualTo(admission.limit());
+    assertThat(admission.held()).isEmpty();
+
+    Load newcomer = cold().closedLoop(1);
+    database.pass(0.5);
+    assertThat(newcomer.millis).isNotEmpty();
+
+    newcomer.stopped = true;
+    database.pass(3);
+    assertThat(admission.count()).isGreaterThanOrEqualTo(admission.limit());
+  }
+
+  @Test
+  void callersOfAHotPartition_takeTurns() {
+    bystander(20);
+    hot().closedLoop(2_000);
+
+    Load modest = new Load("blog", () -> HOT).perSecond(50);
+    database.pass(4);
+
+    assertThat(modest.p99()).isLessThan(100);
+  }
+
+  @Test
+  void requestsThatCannotBeServedInTime_areRefusedAtOnce_andDoNotRun() {
+    Load bystander = bystander(100);
+    Load crowd = hot().perSecond(2_700);
+    database.pass(11);
+    crowd.stopped = true;
+    database.pass(2);
+
+    assertThat(crowd.refusedMillis).isNotEmpty().allMatch(millis -> millis == 0);
+    assertThat(crowd.started).isEqualTo(crowd.millis.size()).isGreaterThan(9_500);
+    assertThat(crowd.millis.getLast()).as("overload shortens the queue").isLessThan(1_500);
+    assertThat(bystander.refusedMillis.size()).isZero();
+  }
+
+  @Test
+  void crowdBesideALoadThatFillsAllSlots_hasNoErrors() {
+    Load many = cold().closedLoop(500);
+    Load crowd = hot().closedLoop(500);
+    database.pass(15);
+
+    assertThat(many.refusedMillis.size()).isZero();
+    assertThat(crowd.refusedMillis.size()).isZero();
+  }
+
+  @Test
+  void burstOfStatements_exceedsTheNativeLimit_andLeavesNothingBehind() {
+    database(20, 2);
+    Load burst = cold().closedLoop(10_000);
+    Load crowd = hot().closedLoop(100);
+    burst.stopped = true;
+    crowd.stopped = true;
+    database.pass(65);
+
+    assertThat(burst.millis).hasSize(10_000);
+    assertThat(admission.shares() + admission.count() + admission.waiting()).isZero();
+  }
+
+  @Test
+  void statementsAtAFrozenReplica_leaveTheirSlotsToOthers() {
+    Load bystander = bystander(200);
+    cold().perSecond(200).query = CompletableFuture::new;
+    database.pass(5);
+
+    assertThat(bystander.millis.size()).isGreaterThan(1_390);
+  }
+
+  @Test
+  void dryRun_onlyCounts() {
+    dryRun = true;
+    bystander(20);
+
+    Load crowd = hot().closedLoop(100);
+
+    assertThat(crowd.started).isEqualTo(100);
+    assertThat(admission.count()).isZero();
+    assertThat(admission.held().getFirst().held()).isEqualTo(96);
+  }
+}

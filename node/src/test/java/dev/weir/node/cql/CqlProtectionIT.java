@@ -1,0 +1,123 @@
+package dev.weir.node.cql;
+
+import java.util.ArrayList;
+import org.junit.jupiter.api.BeforeAll;
+import java.nio.ByteBuffer;
+import org.junit.jupiter.params.provider.CsvSource;
+import java.time.Duration;
+import com.datastax.oss.protocol.internal.request.Execute;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.admission.HeldPartition;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import com.datastax.oss.protocol.internal.request.Query;
+import org.junit.jupiter.api.Test;
+import static dev.weir.node.cql.RawDriver.cell;
+import static dev.weir.node.cql.TestEndpoint.direct;
+import static dev.weir.node.cql.TestEndpoint.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
+import java.util.function.IntFunction;
+
+/** What a driver sees of a partition's share. The relay holds the answers, so places stay taken. */
+class CqlProtectionIT {
+
+  private static final int PLACES = 4;
+  private static final ByteBuffer KEY = ByteBuffer.allocate(4).putInt(0, 1);
+
+  @BeforeAll
+  static void createTables() throws IOException {
+    direct(TestEndpoint.schema("guard"));
+    direct("INSERT INTO guard.t (k, v) VALUES (2, 'calm')"); direct("CREATE TABLE guard.likes (k int PRIMARY KEY, n counter)");
+  }
+
+  /** Sends one statement more than the share holds, on the streams from 0. */
+  private static void crowd(TestEndpoint weir, RawDriver driver, IntFunction<String> text) throws IOException {
+    List<Execute> crowd = new ArrayList<>();
+    for (int i = 0; i <= PLACES; i++) {
+      crowd.add(driver.prepare(text.apply(i), KEY));
+    }
+    driver.query("SELECT v FROM guard.t WHERE k = 2");
+    weir.relay.hold();
+    for (int i = 0; i <= PLACES; i++) {
+      driver.send(i, crowd.get(i));
+    }
+    driver.sync();
+  }
+
+  private static String read(int number) {
+    return "SELECT v FROM guard.t WHERE k = ? LIMIT " + (number + 1);
+  }
+
+  private static String write(int number) {
+    return "UPDATE guard.likes SET n = n + %d WHERE k = ?".formatted(number < PLACES ? 1 : 100);
+  }
+
+  private static long likes() throws IOException { return RawDriver.rows(direct("SELECT sum(n) FROM guard.likes")).getFirst().getFirst().getLong();
+  }
+
+  @Test
+  void identicalReadsThatWait_takeOnePlace_andSeeEarlierWrites() throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      RawDriver driver = weir.connect();
+      Execute same = driver.prepare(read(PLACES), KEY);
+      crowd(weir, driver, CqlProtectionIT::read);
+      direct("UPDATE guard.t SET v = 'late' WHERE k = 1");
+      weir.pass(Duration.ofMillis(100));
+      driver.send(5, same);
+      driver.send(6, same);
+      driver.send(7, new Query("SELECT v FROM guard.t WHERE k = 2"));
+      driver.sync();
+
+      assertThat(weir.admission.waiting()).isEqualTo(1);
+      assertThat(weir.admission.count()).as("the bystander runs").isEqualTo(PLACES + 1);
+      weir.relay.release();
+      assertThat(cell(driver.receive(8).get(6))).isEqualTo("late");
+      assertThat(weir.metric("reads.joined")).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void writeThatRunsOutOfTime_isRefusedByName_andHasNotRun() throws IOException { long before = likes();
+    try (var weir = new TestEndpoint(Map.of("cql.request-timeout", "1s"))) {
+      RawDriver driver = weir.connect();
+      crowd(weir, driver, CqlProtectionIT::write);
+      weir.pass(Duration.ofMillis(990));
+
+      Frame refusal = driver.receive();
+      weir.relay.release();
+      driver.receive(PLACES);
+
+      assertThat(refusal.errorCode()).isEqualTo(ErrorCode.CONFIG_ERROR);
+      assertThat(refusal.errorText()).startsWith("Weir: overloaded, not run: guard.likes (0x00000001)");
+      assertThat(likes()).isEqualTo(before + PLACES);
+    }
+  }
+
+  @Test
+  void heldWrite_endsWithItsDriver() throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      RawDriver driver = weir.connect();
+      crowd(weir, driver, CqlProtectionIT::write);
+
+      driver.disconnect();
+
+      eventually(() -> weir.admission.held().getFirst().refused() == 1);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"measure, 1", "off, 0"})
+  void withoutProtection_nothingWaits(String protect, int reported) throws IOException {
+    long before = likes();
+    try (var weir = new TestEndpoint(Map.of("cql.protect", protect))) {
+      crowd(weir, weir.connect(), CqlProtectionIT::write);
+
+      eventually(() -> likes() == before + PLACES + 100);
+      assertThat(weir.admission.held()).hasSize(reported).allMatch(HeldPartition::dryRun);
+    }
+  }
+}
