@@ -9,6 +9,7 @@ import dev.weir.node.cql.discovery.CqlMember;
 import dev.weir.node.cql.routing.DriverRing;
 import dev.weir.node.cql.routing.Ring;
 import dev.weir.node.cql.upstream.Database;
+import dev.weir.node.cql.upstream.PeerPools;
 import dev.weir.node.failover.bridge.RegionBridge;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.requests.RetryBudget;
@@ -22,6 +23,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,7 +50,8 @@ record CqlEndpointFactory(
             config.advertise().map(NodeAddress::host),
             core.membership()::isDraining,
             this::others,
-            this::remote);
+            this::remote,
+            this::peers);
     StoreConnection connection = store.connection();
     String datacenter = connection.localDatacenter();
     var ring = new DriverRing(store::metadata, datacenter);
@@ -122,11 +125,22 @@ record CqlEndpointFactory(
         .toList();
   }
 
-  private List<CqlMember> others() {
+  private Stream<OwnershipStatus.MemberStatus> otherEndpoints() {
     return core.membership().status().members().stream()
         .filter(each ->
-            each.cql().isPresent() && !each.member().node().equals(config.identity().node()))
-        .map(this::member)
+            each.cql().isPresent() && !each.member().node().equals(config.identity().node()));
+  }
+
+  private List<CqlMember> others() {
+    return otherEndpoints().map(this::member).toList();
+  }
+
+  private List<Database.Node> peers() {
+    return otherEndpoints()
+        .filter(each -> member(each).state() == CqlMember.State.SERVING)
+        .map(each ->
+            PeerPools.node(
+                each.member().node(), each.member().address().host(), member(each).address()))
         .toList();
   }
 

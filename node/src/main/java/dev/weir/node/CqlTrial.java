@@ -61,7 +61,12 @@ public final class CqlTrial implements AutoCloseable {
       observers.add(metrics);
       var alone =
           new CqlEndpoint.RegionView(
-              config.identity().node(), Optional.empty(), () -> false, List::of, List::of);
+              config.identity().node(),
+              Optional.empty(),
+              () -> false,
+              List::of,
+              List::of,
+              List::of);
       var retries = new RetryBudget(config.failover().retryCredit());
       var ring = new DriverRing(topology::metadata, datacenter);
       admission =

@@ -32,6 +32,7 @@ import dev.weir.node.failover.MultiRegionWrites;
 import dev.weir.node.failover.RegionTarget;
 import dev.weir.node.failover.overrides.RegionOverrides;
 import dev.weir.node.foundation.requests.RetryBudget;
+import dev.weir.node.ownership.route.HotKeys;
 import dev.weir.node.ownership.route.OwnerRouting;
 import dev.weir.node.ownership.route.RoutingMetrics;
 import dev.weir.node.store.Store;
@@ -188,7 +189,8 @@ final class RequestPipeline implements RequestHandler, SharedStage, AutoCloseabl
         membership::table,
         metrics::routed,
         budget,
-        () -> stage(InFlightLimitHandler.class).isExceeded());
+        () -> stage(InFlightLimitHandler.class).isExceeded(),
+        new HotKeys(key -> stage(AdmissionControl.class).isHeld(key), ticker));
   }
 
   private RequestHandler multiRegionWrites(RequestHandler next) {
@@ -284,6 +286,7 @@ final class RequestPipeline implements RequestHandler, SharedStage, AutoCloseabl
     ticks.add(stage(CatchUpRepair.class)::tick);
     ticks.add(remotes::tick);
     ticks.add(hotChannels::tick);
+    ticks.add(stage(OwnerRouting.class)::tick);
     ticks.add(
         new DatabaseIsolationDetector(stage(Failover.class), membership, slowCall, ticker)::tick);
     for (RequestHandler stage : stages) {

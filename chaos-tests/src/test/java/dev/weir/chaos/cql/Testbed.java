@@ -138,17 +138,23 @@ final class Testbed implements AutoCloseable {
   /** Starts a lone node as a process with the default limits, and returns its endpoint. */
   NodeAddress startProcess(List<String> jvm, Map<String, String> settings) {
     NodePlan plan = node("eu", plans.size() + 1);
+    startProcesses(List.of(plan), jvm, settings);
+    return ReplicatedRegion.endpoint(plan);
+  }
+
+  /** Starts a region's nodes as processes with the default limits. */
+  NodeGroup startProcesses(List<NodePlan> group, List<String> jvm, Map<String, String> settings) {
     Map<String, String> all = loginSettings();
     all.put("warm-up", "0s");
     all.putAll(settings);
     DatabaseSpec spec = cassandra().spec();
     List<String> members =
         spec.members().stream().map(member -> advertised(member).host()).toList();
-    var region = new RegionPlan(new Region("eu"), 0, members, Optional.empty(), List.of(plan), all);
-    plans.add(plan);
+    var region = new RegionPlan(new Region("eu"), 0, members, Optional.empty(), group, all);
+    plans.addAll(group);
     processes.add(new NodeGroup(region, jvm, spec.directory()));
     processes.getLast().start();
-    return ReplicatedRegion.endpoint(plan);
+    return processes.getLast();
   }
 
   /** Returns the JVM flags of an installed node. */

@@ -1,7 +1,6 @@
 package dev.weir.node.cql;
 
 import com.datastax.oss.protocol.internal.Message;
-import dev.weir.client.tls.Tls;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
@@ -13,6 +12,7 @@ import dev.weir.node.cql.mirror.Mirror;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.cql.upstream.Database;
 import dev.weir.node.cql.upstream.DatabasePools;
+import dev.weir.node.cql.upstream.PeerPools;
 import dev.weir.node.foundation.auth.ServerSecurity;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
@@ -27,7 +27,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -58,13 +57,15 @@ public final class CqlEndpoint implements AutoCloseable {
    * @param host the host that drivers connect to, if the endpoint listens on a wildcard address
    * @param others the region's other nodes that have an endpoint
    * @param remote the other regions' endpoints that are not leaving
+   * @param peers the endpoints of the {@code others} that serve, for hops
    */
   public record RegionView(
       NodeId self,
       Optional<String> host,
       BooleanSupplier draining,
       Supplier<List<CqlMember>> others,
-      Supplier<List<CqlMember>> remote) {}
+      Supplier<List<CqlMember>> remote,
+      Supplier<List<Database.Node>> peers) {}
 
   /**
    * What the endpoint reports to.
@@ -75,7 +76,7 @@ public final class CqlEndpoint implements AutoCloseable {
       MeterRegistry registry, RequestObservers observers, Optional<SlowdownEstimate> slowdown) {}
 
   private final RegionView region;
-  private final Optional<Tls> tls;
+
   private final EventLoops loops;
   private final EndpointContext context;
   private final long startedNanos;
@@ -101,7 +102,7 @@ public final class CqlEndpoint implements AutoCloseable {
       Ticker ticker,
       InstantSource wall) {
     this.region = region;
-    this.tls = security.cqlTls();
+
     this.loops = loops;
     this.startedNanos = ticker.nanos();
     this.connectionPermits = new Semaphore(config.connections());
@@ -121,13 +122,15 @@ public final class CqlEndpoint implements AutoCloseable {
     var pools = new DatabasePools(database, limits, prepared, counts, loops, ticker);
     CqlMetrics.POOLED.observe(instruments.registry(), pools::connections);
     CqlMetrics.NODES_LEFT.observe(instruments.registry(), pools::nodesLeft);
+    var access = new DriverAccess(security, database);
     this.context =
         new EndpointContext(
             config,
-            new DriverAccess(security, database),
+            access,
             database,
             stages,
             pools,
+            new PeerPools(pools, region.peers(), access.towardsPeers()),
             () -> topology.orElseThrow(),
             prepared,
             new Mirror(prepared, loops, ticker),
@@ -297,6 +300,7 @@ public final class CqlEndpoint implements AutoCloseable {
     forEachConnection(connection -> DriverConnection.abort(connection.channel()));
     context.mirror().stop();
     context.pools().close();
+    context.peers().close();
     handshakes.close();
   }
 
@@ -337,10 +341,7 @@ public final class CqlEndpoint implements AutoCloseable {
               });
       connections.add(connection);
       channel.pipeline().addLast(connection);
-      tls.ifPresent(some ->
-          channel
-              .pipeline()
-              .addFirst(new SslHandler(some.welcoming(), false, handshakes.of(channel))));
+      context.access().encrypt(channel, handshakes);
     }
   }
 }

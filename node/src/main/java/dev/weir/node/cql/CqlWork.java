@@ -4,15 +4,17 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admission.Port;
 import dev.weir.node.admission.Priority;
-import dev.weir.node.admission.Work;
 import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.routing.PartitionKey;
 import dev.weir.node.cql.statements.CqlHandler;
 import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.upstream.Upstream;
 import dev.weir.node.foundation.eventloops.EventLoops;
+import dev.weir.node.ownership.route.RoutedWork;
+import dev.weir.topology.NodeId;
 import io.netty.channel.EventLoop;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,13 +27,12 @@ import org.slf4j.LoggerFactory;
  * A statement on its way through the stages that both ports share. They call from any thread; the
  * statement is sent and answered on its connection's event loop.
  */
-final class CqlWork implements Work<Frame> {
+final class CqlWork implements RoutedWork<Frame> {
 
   private static final Logger log = LoggerFactory.getLogger(CqlWork.class);
 
   /** The connection that a statement came over. */
-  record Origin(
-      EndpointContext context, DriverSession session, Upstream upstream, EventLoop loop) {}
+  record Origin(EndpointContext context, Upstream upstream, EventLoop loop) {}
 
   /** An error frame as the stages see it. The driver gets the frame unchanged. */
   @SuppressWarnings("serial") // It never leaves the process.
@@ -46,6 +47,8 @@ final class CqlWork implements Work<Frame> {
 
   private final Origin origin;
   private final CqlRequest request;
+  private final HopFrames.Caller caller;
+  private final boolean forwarded;
   private final long key;
   private final long deadlineNanos;
   private volatile boolean reachedAdmission;
@@ -55,7 +58,9 @@ final class CqlWork implements Work<Frame> {
 
   private boolean waited;
 
-  CqlWork(Origin origin, CqlRequest request) {
+  CqlWork(Origin origin, CqlRequest request, HopFrames.Caller caller, boolean forwarded) {
+    this.caller = caller;
+    this.forwarded = forwarded;
     this.origin = origin;
     this.request = request;
     this.key = origin.context().pools().partitions().hashOf(request);
@@ -124,8 +129,42 @@ final class CqlWork implements Work<Frame> {
     if (failure.code() == ErrorCode.OVERLOADED) {
       return ErrorFrames.shed(request.frame(), name().toString(), failure.getMessage());
     }
-    log.error("a CQL request failed in the node", failure);
+    if (failure.code() != ErrorCode.CONNECTION_LOST) {
+      log.error("a CQL request failed in the node", failure);
+    }
     return ErrorFrames.outcomeUnknown(request.frame(), failure.getMessage());
+  }
+
+  @Override
+  public boolean mayHop() {
+    return request.partition().isPresent()
+        && origin.upstream().mayHop()
+        && bytes() + HopFrames.MAX_ADDED_BYTES <= origin.context().config().requestBytes();
+  }
+
+  @Override
+  public boolean isForwarded() {
+    return forwarded;
+  }
+
+  @Override
+  public int requests() {
+    return request.progress() instanceof SharedQuery query ? query.firstReads() : 1;
+  }
+
+  @Override
+  public CompletionStage<Frame> sendTo(NodeId peer) {
+    var answer = new CompletableFuture<Frame>();
+    EventLoops.runOn(
+        origin.loop(),
+        () -> origin.upstream().hop(origin.context().peers(), peer, request, caller, answer));
+    return answer.thenApply(frame -> {
+      request.progress().onSentToPeer(peer);
+      if (HopFrames.isJoined(frame) && request.progress() instanceof SharedQuery query) {
+        query.onJoinedAtOwner();
+      }
+      return HopFrames.forDriver(frame);
+    });
   }
 
   @Override
@@ -162,12 +201,12 @@ final class CqlWork implements Work<Frame> {
 
   @Override
   public Object caller() {
-    return origin.session();
+    return caller;
   }
 
   @Override
   public String callerName() {
-    return origin.session().caller();
+    return caller.name();
   }
 
   @Override

@@ -115,7 +115,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     events = new DriverEvents(session, codec, channel.eventLoop());
     upstream = new Upstream(context.pools(), channel.eventLoop(), this);
     router = new StatementRouter(context, session, upstream, channel.eventLoop());
-    requests = new RequestQueue(context, writer, this::route, this::respond);
+    requests = new RequestQueue(context, session, writer, this::route, this::respond);
     timer = PeriodicTask.schedule(channel.eventLoop(), TICK, TICK, this::tick);
   }
 
@@ -211,7 +211,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   private boolean refuse(Frame header, Refusal reason, WeirException failure, Frame error) {
     if (admitted && channel.isOpen()) {
       long now = context.ticker().nanos();
-      new DriverRequest(DecodedRequest.of(header), session.identity(), now)
+      new DriverRequest(DecodedRequest.of(header), session, now)
           .end(failure, now, context.observers());
     }
     context.metrics().refused(reason);
@@ -230,7 +230,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     if (admitted && !closing) {
       stalledTicks = 0;
     }
-    var arrived = new DriverRequest(decoded, session.identity(), context.ticker().nanos());
+    var arrived = new DriverRequest(decoded, session, context.ticker().nanos());
     if (admitted && request.hasStatements()) {
       arrived.startSpan(context.observers());
     }
@@ -321,7 +321,11 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     return denial;
   }
 
+  /** A peer's connection is always read, because one crowd must not hold up other partitions. */
   private boolean hasRoom() {
+    if (admitted && session.isPeer()) {
+      return true;
+    }
     return requests.size() < context.config().inFlight()
         && requestBytes < context.config().bufferBytes() / BUFFER_PARTS;
   }

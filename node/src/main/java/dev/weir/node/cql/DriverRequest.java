@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class DriverRequest extends RequestProgress implements AnsweredRequest {
   private final DecodedRequest decoded;
   private final CallerIdentity caller;
+  private final boolean fromNode;
 
   /** Null until the request's turn, which comes at {@link #startedNanos}. */
   private @Nullable CqlRequest inspected;
@@ -43,10 +44,11 @@ final class DriverRequest extends RequestProgress implements AnsweredRequest {
 
   private @Nullable WeirException failure;
 
-  DriverRequest(DecodedRequest decoded, CallerIdentity caller, long nowNanos) {
+  DriverRequest(DecodedRequest decoded, DriverSession session, long nowNanos) {
     super(nowNanos);
     this.decoded = decoded;
-    this.caller = caller;
+    this.caller = session.identity();
+    this.fromNode = session.isPeer();
     this.fromApplication = frame().hasStatements() || frame().opcode() == Opcode.PREPARE;
   }
 
@@ -97,7 +99,7 @@ final class DriverRequest extends RequestProgress implements AnsweredRequest {
     redirected = true;
   }
 
-  /** Tells the observers, if the request counts. */
+  /** Tells the observers, if the request counts. A peer's request counts at that peer. */
   void end(@Nullable WeirException outcome, long nowNanos, RequestObservers observers) {
     failure = outcome;
     if (inspected != null && waiter() == null && !queued) {
@@ -106,7 +108,7 @@ final class DriverRequest extends RequestProgress implements AnsweredRequest {
     }
     onEnded(nowNanos);
     RequestSpan span = span();
-    if (!redirected && (fromApplication || isConnectionFailure())) {
+    if (!redirected && !fromNode && (fromApplication || isConnectionFailure())) {
       observers.answered(this);
     } else if (span != null) {
       span.endRequest(this);
@@ -158,7 +160,7 @@ final class DriverRequest extends RequestProgress implements AnsweredRequest {
 
   @Override
   public boolean fromNode() {
-    return false;
+    return fromNode;
   }
 
   @Override

@@ -8,6 +8,7 @@ import com.datastax.oss.protocol.internal.response.result.SetKeyspace;
 import dev.weir.node.cql.discovery.DriverKind;
 import dev.weir.node.cql.protocol.DriverCodec;
 import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.protocol.MalformedFrameException;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.upstream.Login;
@@ -45,7 +46,7 @@ final class DriverSession {
   }
 
   /** Turns the database's SUPPORTED frame into the endpoint's. */
-  static Frame supported(int version, Frame answer) {
+  static Frame supported(int version, Frame answer, boolean servesHops) {
     if (answer.opcode() != Opcode.SUPPORTED) {
       return answer;
     }
@@ -54,13 +55,18 @@ final class DriverSession {
     options.keySet().removeIf(DriverSession::isHidden);
     options.put(COMPRESSION, DriverCodec.COMPRESSIONS);
     options.replace("PROTOCOL_VERSIONS", DriverCodec.VERSIONS);
+    if (servesHops) {
+      options.put(HopFrames.OPTION, List.of(""));
+    }
     return MessageCodec.encode(version, new Supported(options));
   }
 
   /** ScyllaDB's other extensions lead drivers past the endpoint, or change the layout of frames. */
   private static boolean isHidden(String option) {
     return !Login.PASSED_EXTENSIONS.contains(option)
-        && (option.toUpperCase(Locale.ROOT).startsWith("SCYLLA_") || option.startsWith("TABLETS_"));
+        && (option.toUpperCase(Locale.ROOT).startsWith("SCYLLA_")
+            || option.startsWith("TABLETS_")
+            || option.equals(HopFrames.OPTION));
   }
 
   /** Whether the database has accepted the handshake. */
@@ -90,6 +96,18 @@ final class DriverSession {
 
   DriverKind driver() {
     return driver;
+  }
+
+  /**
+   * Whether STARTUP has marked the connection as another node's. {@link DriverAccess} checks it.
+   */
+  boolean isPeer() {
+    return driver == DriverKind.PEER;
+  }
+
+  /** This connection as admission control knows it, here and at an owner. */
+  HopFrames.Caller asCaller() {
+    return new HopFrames.Caller(hashCode(), caller);
   }
 
   boolean wants(String eventType) {
@@ -123,8 +141,11 @@ final class DriverSession {
   private Frame startup(Frame request) {
     Map<String, String> options = request.message().readStringMap();
     options.keySet().removeIf(COMPRESSION::equalsIgnoreCase);
+    driver =
+        options.containsKey(HopFrames.OPTION)
+            ? DriverKind.PEER
+            : DriverKind.of(options.getOrDefault("DRIVER_NAME", ""));
     options.keySet().removeIf(DriverSession::isHidden);
-    driver = DriverKind.of(options.getOrDefault("DRIVER_NAME", ""));
     String name = options.getOrDefault("APPLICATION_NAME", "");
     identity = new CallerIdentity(name, "", host);
     caller =

@@ -7,6 +7,7 @@ import dev.weir.node.cql.mirror.Mirror;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.cql.upstream.Database;
 import dev.weir.node.cql.upstream.DatabasePools;
+import dev.weir.node.cql.upstream.PeerPools;
 import dev.weir.node.foundation.requests.RequestObservers;
 import java.time.InstantSource;
 import java.util.function.Supplier;
@@ -18,6 +19,7 @@ record EndpointContext(
     Database database,
     SharedStage stages,
     DatabasePools pools,
+    PeerPools peers,
     Supplier<CqlTopology> topology,
     PreparedStatements prepared,
     Mirror mirror,

@@ -52,7 +52,7 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
   static final class Flight<R> {
     private final Group<R> group;
     private final R leader;
-    private final boolean shared;
+    private final int firstReads;
     private long startedNanos;
     private boolean queued;
     private List<R> reads;
@@ -62,11 +62,11 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
       this.leader = leader;
       this.startedNanos = startedNanos;
       this.reads = group.waiting;
-      this.shared = reads.size() > 1;
+      this.firstReads = reads.size();
     }
 
-    boolean isShared() {
-      return shared;
+    int firstReads() {
+      return firstReads;
     }
 
     /** Reports that the query is unsent. A successor's answer would be too old for later reads. */

@@ -12,8 +12,9 @@ final class ReadKey {
    *
    * @param login names the pool, and so the credentials and the options that change results
    * @param keyspace empty before the first USE
+   * @param forwarded whether the query serves a peer, and so takes no hop and no copy's target
    */
-  record Scope(String login, String keyspace) {}
+  record Scope(String login, String keyspace, boolean forwarded) {}
 
   private final Scope scope;
   private final int version;
@@ -29,7 +30,8 @@ final class ReadKey {
     // Arrays.hashCode collides on consecutive binary numbers, which most keys are.
     CRC32C checksum = new CRC32C();
     checksum.update(body);
-    this.hash = (int) checksum.getValue() ^ scope.hashCode();
+    // ForwardedReads needs one hash for a read, whether it is forwarded or not.
+    this.hash = (int) checksum.getValue() ^ scope.login().hashCode() ^ scope.keyspace().hashCode();
   }
 
   int bytes() {

@@ -32,6 +32,7 @@ final class RequestQueue {
 
   private final CqlConfig config;
   private final BufferBudget buffers;
+  private final DriverSession session;
   private final Ticker ticker;
   private final FrameWriter writer;
   private final Function<DriverRequest, StatementRouter.Route> router;
@@ -61,6 +62,7 @@ final class RequestQueue {
    */
   RequestQueue(
       EndpointContext context,
+      DriverSession session,
       FrameWriter writer,
       Function<DriverRequest, StatementRouter.Route> router,
       BiConsumer<DriverRequest, Frame> respond) {
@@ -68,6 +70,7 @@ final class RequestQueue {
     this.buffers = context.buffers();
     this.ticker = context.ticker();
     this.writer = writer;
+    this.session = session;
     this.router = router;
     this.respond = respond;
     this.laggedNanos = ticker.nanos();
@@ -116,7 +119,7 @@ final class RequestQueue {
       return false;
     }
     return !blocked
-        && running < config.inFlight()
+        && (running < config.inFlight() || session.isPeer())
         && running * answerBytes < config.bufferBytes() / WINDOW_PARTS;
   }
 

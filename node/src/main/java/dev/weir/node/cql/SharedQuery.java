@@ -12,6 +12,7 @@ import java.util.Optional;
 final class SharedQuery extends RequestProgress {
   private final ReadCoalescer.Flight<?> flight;
   private int waiters;
+  private boolean joinedAtOwner;
 
   SharedQuery(RequestProgress leader, ReadCoalescer.Flight<?> flight, long nowNanos) {
     super(nowNanos);
@@ -25,7 +26,20 @@ final class SharedQuery extends RequestProgress {
 
   /** Whether it has started with more reads than its leader. Any thread may call. */
   boolean servesOthers() {
-    return flight.isShared();
+    return firstReads() > 1;
+  }
+
+  int firstReads() {
+    return flight.firstReads();
+  }
+
+  void onJoinedAtOwner() {
+    joinedAtOwner = true;
+  }
+
+  /** Whether the partition's owner has answered it from another read's query. */
+  boolean hasJoinedAtOwner() {
+    return joinedAtOwner;
   }
 
   @Override

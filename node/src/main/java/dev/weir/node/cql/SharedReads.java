@@ -3,6 +3,7 @@ package dev.weir.node.cql;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import dev.weir.messages.Ticker;
 import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.statements.CqlHandler;
 import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.foundation.eventloops.EventLoops;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs shareable reads through the {@link ReadCoalescer}, hands out their answers, and counts them.
@@ -24,13 +26,14 @@ final class SharedReads {
   /**
    * A shareable read. Its functions run on {@code loop}.
    *
+   * @param counts null for a peer's read, which that peer counts
    * @param next runs the read in its login's pool
    * @param respond answers the driver
    */
   record Request(
       CqlRequest read,
       ReadKey key,
-      HotPartitions.Counts counts,
+      HotPartitions.@Nullable Counts counts,
       EventLoop loop,
       CqlHandler next,
       Consumer<Frame> respond) {}
@@ -40,6 +43,7 @@ final class SharedReads {
   private final Optional<SlowdownEstimate> slowdown;
   private final Ticker ticker;
   private final ReadCoalescer<Waiter> coalescer;
+  private final ForwardedReads forwarded;
   private final SharingEstimate estimate = new SharingEstimate();
 
   SharedReads(
@@ -51,6 +55,7 @@ final class SharedReads {
     this.metrics = metrics;
     this.slowdown = slowdown;
     this.ticker = ticker;
+    this.forwarded = new ForwardedReads(ticker);
     this.coalescer = new ReadCoalescer<>(ticker);
   }
 
@@ -63,6 +68,21 @@ final class SharedReads {
     } else {
       coalescer.submit(request.key(), waiter);
     }
+  }
+
+  /** Like {@link #share}, for a peer's read. */
+  void shareForwarded(Request request) {
+    if (measuring) {
+      request.next().handle(request.read(), request.respond());
+    } else {
+      forwarded.add(request.key());
+      coalescer.submit(request.key(), new Waiter(request));
+    }
+  }
+
+  /** Whether a peer has lately sent the same read. */
+  boolean isForwardedToo(ReadKey key) {
+    return forwarded.contains(key);
   }
 
   /** The state of one read. Only its own event loop changes it. */
@@ -143,16 +163,18 @@ final class SharedReads {
     }
 
     private void deliver(SharedQuery shared, Frame answer) {
-      if (!led) {
+      if (!led || shared.hasJoinedAtOwner()) {
         countJoined();
       }
       shared.serve(request.read().progress(), led);
-      request.respond().accept(answer);
+      request.respond().accept(led || request.counts() != null ? answer : HopFrames.joined(answer));
     }
 
     private void countJoined() {
-      metrics.joined.increment();
-      request.counts().countJoined();
+      if (request.counts() != null) {
+        metrics.joined.increment();
+        request.counts().countJoined();
+      }
     }
   }
 }

@@ -8,6 +8,7 @@ import dev.weir.node.cql.mirror.MirroredWrites;
 import dev.weir.node.cql.mirror.TurnedReads;
 import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.protocol.MalformedFrameException;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.protocol.RequestStatements;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Everything that the endpoint does with a request of one connection. Start reading here: {@link
@@ -62,7 +64,17 @@ final class StatementRouter {
             // Finds the partition once, for its share and for the choice of a replica.
             this::findPartition,
             // Takes the stages of RequestPipeline. Last, so a place is held only at the source.
-            this::protect));
+            protect(session::asCaller, false)));
+  }
+
+  /** The steps of a peer's statement. That peer has dated it, counted it and served the copy. */
+  private CqlHandler stepsOfOwner(HopFrames.Caller caller) {
+    return link(
+        List.of(
+            preparation::askForAlterableColumns,
+            this::shareForwardedRead,
+            this::findPartition,
+            protect(() -> caller, true)));
   }
 
   /** A longer read is not shared, because its key would hold a second copy of it. */
@@ -115,7 +127,7 @@ final class StatementRouter {
     this.mirror = new MirroredWrites(context.mirror());
     this.turnedReads = new TurnedReads(context.mirror(), loop, session::hasLogin);
     this.clock = new WriteClock(context.wall(), context.ticker());
-    this.origin = new CqlWork.Origin(context, session, upstream, loop);
+    this.origin = new CqlWork.Origin(context, upstream, loop);
     this.steps = buildSteps();
   }
 
@@ -123,36 +135,46 @@ final class StatementRouter {
   Route route(DriverRequest request) {
     try {
       Frame frame = session.admit(request.frame());
-      return switch (frame.opcode()) {
-        case Opcode.QUERY -> {
-          String text = frame.message().readLongString();
-          yield statement(
-              request, frame, Statement.of(text, keyspaceOf(request)), Optional.empty());
-        }
-        case Opcode.EXECUTE -> {
-          ByteBuffer id = StatementFrame.preparedId(frame);
-          yield preparation
-              .find(id)
-              .map(entry -> statement(request, frame, entry.statement(), Optional.of(entry)))
-              .orElseGet(() -> unprepared(request, id));
-        }
-        case Opcode.BATCH ->
-            preparation
-                .unknownIn(frame)
-                .map(id -> unprepared(request, id))
-                .orElseGet(() -> other(request, frame, RequestKind.WRITE));
-        case Opcode.PREPARE -> {
-          var _ = frame.message().readLongString(); // Refuses a truncated text.
-          yield other(request, frame, RequestKind.READ);
-        }
-        case Opcode.OPTIONS -> other(request, frame, RequestKind.READ);
-        default -> other(request, frame, RequestKind.SESSION);
-      };
+      return session.isPeer() ? inspectForwarded(request, frame) : inspect(request, frame);
     } catch (MalformedFrameException | IllegalArgumentException e) {
       context.metrics().refused(CqlMetrics.Refusal.MALFORMED);
       return Route.answering(
           request, ErrorFrames.malformed(request.frame(), String.valueOf(e.getMessage())));
     }
+  }
+
+  private Route inspect(DriverRequest request, Frame frame) {
+    return switch (frame.opcode()) {
+      case Opcode.QUERY -> {
+        String text = frame.message().readLongString();
+        yield statement(request, frame, Statement.of(text, keyspaceOf(request)), Optional.empty());
+      }
+      case Opcode.EXECUTE -> {
+        ByteBuffer id = StatementFrame.preparedId(frame);
+        yield preparation
+            .find(id)
+            .map(entry -> statement(request, frame, entry.statement(), Optional.of(entry)))
+            .orElseGet(() -> unprepared(request, id));
+      }
+      case Opcode.BATCH ->
+          preparation
+              .unknownIn(frame)
+              .map(id -> unprepared(request, id))
+              .orElseGet(() -> other(request, frame, RequestKind.WRITE));
+      case Opcode.PREPARE -> {
+        var _ = frame.message().readLongString(); // Refuses a truncated text.
+        yield other(request, frame, RequestKind.READ);
+      }
+      case Opcode.OPTIONS -> other(request, frame, RequestKind.READ);
+      default -> other(request, frame, RequestKind.SESSION);
+    };
+  }
+
+  private Route inspectForwarded(DriverRequest request, Frame frame) {
+    HopFrames.Unwrapped plain = HopFrames.unwrap(frame, session.asCaller());
+    Route route = inspect(request, plain.frame());
+    boolean runsOnData = route.handler().equals(steps) && route.request().isOnData();
+    return runsOnData ? new Route(route.request(), stepsOfOwner(plain.caller())) : route;
   }
 
   /** False for a driver's control connection, which reads only system tables. */
@@ -190,11 +212,12 @@ final class StatementRouter {
       return;
     }
     Frame options = request.frame();
+    boolean servesHops = context.config().protect() == CqlConfig.Protect.ON;
     respondDecoded(
         request,
         upstream
             .supported(options)
-            .thenApply(answer -> DriverSession.supported(options.version(), answer)),
+            .thenApply(answer -> DriverSession.supported(options.version(), answer, servesHops)),
         respond);
   }
 
@@ -251,8 +274,33 @@ final class StatementRouter {
         request.prepared().map(PreparedStatements.Entry::partitionKey).orElse(List.of());
     PartitionKey partition = PartitionKey.of(statement, variables, parameters.values());
     HotPartitions.Counts counts = context.hotPartitions().countRead(partition, session.caller());
-    var key = new ReadKey(new ReadKey.Scope(upstream.loginKey(), request.keyspace()), parameters);
-    context.sharedReads().share(new SharedReads.Request(request, key, counts, loop, next, respond));
+    ReadKey key = keyOf(request, false);
+    CqlHandler query = next;
+    if (context.sharedReads().isForwardedToo(key) && context.mirror().turnedPercent() == 0) {
+      // The read joins those of the peers, so that the region has one query.
+      key = keyOf(request, true);
+      query = link(List.of(this::findPartition, protect(session::asCaller, true)));
+    }
+    context
+        .sharedReads()
+        .share(new SharedReads.Request(request, key, counts, loop, query, respond));
+  }
+
+  private void shareForwardedRead(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
+    if (mayShare(request)) {
+      context
+          .sharedReads()
+          .shareForwarded(
+              new SharedReads.Request(request, keyOf(request, true), null, loop, next, respond));
+    } else {
+      next.handle(request, respond);
+    }
+  }
+
+  private ReadKey keyOf(CqlRequest read, boolean forwarded) {
+    return new ReadKey(
+        new ReadKey.Scope(upstream.loginKey(), read.keyspace(), forwarded),
+        read.parameters().orElseThrow());
   }
 
   private boolean mayShare(CqlRequest request) {
@@ -269,12 +317,14 @@ final class StatementRouter {
         respond);
   }
 
-  private void protect(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
-    if (context.config().protect() != CqlConfig.Protect.OFF && request.isOnData()) {
-      new CqlWork(origin, request).run(next, respond);
-    } else {
-      next.handle(request, respond);
-    }
+  private Step protect(Supplier<HopFrames.Caller> caller, boolean forwarded) {
+    return (request, next, respond) -> {
+      if (context.config().protect() != CqlConfig.Protect.OFF && request.isOnData()) {
+        new CqlWork(origin, request, caller.get(), forwarded).run(next, respond);
+      } else {
+        next.handle(request, respond);
+      }
+    };
   }
 
   private void send(CqlRequest request, Consumer<Frame> respond) {

@@ -16,6 +16,7 @@ import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
 import dev.weir.node.foundation.requests.RetryBudget;
+import dev.weir.node.ownership.route.HotKeys;
 import dev.weir.node.ownership.route.OwnerRouting;
 import dev.weir.node.ownership.route.OwnerRouting.PeerCalls;
 import dev.weir.topology.ChannelId;
@@ -95,7 +96,8 @@ class InFlightLimitHandlerTest {
             () -> Optional.of(table),
             outcome -> {},
             new RetryBudget(0),
-            () -> false);
+            () -> false,
+            new HotKeys(_ -> false, () -> 0));
     InFlightLimitHandler limit = new InFlightLimitHandler(ownerRouting, 10);
     back.set(limit.reentryAt(limit));
     List<CompletableFuture<?>> taken = new ArrayList<>();

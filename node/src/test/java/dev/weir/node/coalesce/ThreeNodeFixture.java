@@ -8,6 +8,7 @@ import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
 import dev.weir.node.foundation.requests.RetryBudget;
+import dev.weir.node.ownership.route.HotKeys;
 import dev.weir.node.ownership.route.OwnerRouting;
 import dev.weir.node.ownership.route.OwnerRouting.PeerCalls;
 import dev.weir.topology.Member;
@@ -55,7 +56,8 @@ final class ThreeNodeFixture {
               () -> Optional.of(tables.get(self)),
               outcome -> {},
               new RetryBudget(0),
-              () -> false);
+              () -> false,
+              new HotKeys(_ -> false, () -> 0));
       OwnershipView ownership = new OwnershipView(self, () -> Optional.of(tables.get(self)));
       nodes.put(self, design.sharing(ownerRouting, TwoRegionFixture.HOME, ownership));
     }

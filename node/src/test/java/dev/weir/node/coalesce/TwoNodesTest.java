@@ -12,6 +12,7 @@ import dev.weir.messages.Served;
 import dev.weir.messages.Token;
 import dev.weir.messages.Tokens;
 import dev.weir.node.foundation.requests.RetryBudget;
+import dev.weir.node.ownership.route.HotKeys;
 import dev.weir.node.ownership.route.OwnerRouting;
 import dev.weir.node.ownership.route.OwnerRouting.PeerCalls;
 import dev.weir.topology.Epoch;
@@ -53,7 +54,8 @@ class TwoNodesTest {
               () -> table(self),
               outcome -> {},
               new RetryBudget(0),
-              () -> false);
+              () -> false,
+              new HotKeys(_ -> false, () -> 0));
       nodes.put(
           self,
           new Coalescer(

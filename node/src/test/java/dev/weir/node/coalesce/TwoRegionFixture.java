@@ -7,6 +7,7 @@ import dev.weir.messages.Request;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.node.foundation.requests.RetryBudget;
+import dev.weir.node.ownership.route.HotKeys;
 import dev.weir.node.ownership.route.OwnerRouting;
 import dev.weir.node.ownership.route.OwnerRouting.PeerCalls;
 import dev.weir.topology.Epoch;
@@ -82,7 +83,8 @@ final class TwoRegionFixture {
             () -> Optional.of(tables.get(self)),
             outcome -> {},
             new RetryBudget(0),
-            () -> false);
+            () -> false,
+            new HotKeys(_ -> false, () -> 0));
     nodes.put(self, design.sharing(ownerRouting, region, ownership));
   }
 

@@ -42,7 +42,9 @@ class DriverSessionTest {
                     none)));
     Frame startup = RawDriver.frame(new Startup(Map.of(MARK, "", "TABLETS_ROUTING_V1", "")));
 
-    assertThat(MessageCodec.decode(DriverSession.supported(4, supported), Supported.class).options)
+    assertThat(
+            MessageCodec.decode(DriverSession.supported(4, supported, false), Supported.class)
+                .options)
         .containsOnlyKeys(MARK, RATE_LIMIT, "COMPRESSION");
     assertThat(new DriverSession("host").admit(startup).message().readStringMap())
         .containsOnlyKeys(MARK, "CQL_VERSION");

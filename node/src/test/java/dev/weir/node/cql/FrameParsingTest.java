@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 class FrameParsingTest {
   private static final ByteBuffer VALUE = ByteBuffer.wrap(new byte[] {1, 2, 3});
-  private static final ReadKey.Scope SCOPE = new ReadKey.Scope("login", "chat");
+  private static final ReadKey.Scope SCOPE = new ReadKey.Scope("login", "chat", false);
 
   private static Frame execute(int consistency, long timestamp) {
     return RawDriver.frame(
@@ -119,7 +119,8 @@ class FrameParsingTest {
                         "SCYLLA_SHARD_AWARE_PORT",
                         List.of("19042"),
                         "TABLETS_ROUTING_V1",
-                        List.of("")))));
+                        List.of("")))),
+            false);
     Frame requested =
         new DriverSession("host")
             .admit(

@@ -16,8 +16,14 @@ import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.foundation.requests.RequestObservers;
 import dev.weir.node.foundation.requests.RetryBudget;
+import dev.weir.node.ownership.route.HotKeys;
+import dev.weir.node.ownership.route.OwnerRouting;
+import dev.weir.topology.Epoch;
+import dev.weir.topology.Member;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;
+import dev.weir.topology.RangeTable;
+import dev.weir.topology.Region;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -44,6 +50,8 @@ import javax.net.SocketFactory;
  * it.
  */
 final class TestEndpoint implements AutoCloseable {
+  static final NodeId OWNER = new NodeId("owner");
+
   final DatabaseRelay relay;
 
   /** Unknown to the endpoint until {@link #listSpare}. */
@@ -51,6 +59,8 @@ final class TestEndpoint implements AutoCloseable {
 
   final List<CqlMember> others = new CopyOnWriteArrayList<>();
   final List<CqlMember> remote = new CopyOnWriteArrayList<>();
+  final List<Database.Node> peers = new CopyOnWriteArrayList<>();
+  final List<OwnerRouting.RouteOutcome> routes = new CopyOnWriteArrayList<>();
   final AtomicBoolean draining = new AtomicBoolean();
   final AtomicLong nanos = new AtomicLong();
   final RetryBudget retries = new RetryBudget(10);
@@ -89,7 +99,8 @@ final class TestEndpoint implements AutoCloseable {
                 Optional.empty(),
                 draining::get,
                 () -> List.copyOf(others),
-                () -> List.copyOf(remote)),
+                () -> List.copyOf(remote),
+                () -> List.copyOf(peers)),
             new Database(
                 "eu",
                 () -> nodes,
@@ -98,13 +109,33 @@ final class TestEndpoint implements AutoCloseable {
                 retries,
                 Ring.UNKNOWN,
                 config.rack()),
-            admission,
+            routing().then(admission),
             config.security().load(InstantSource.system()),
             loops,
             new CqlEndpoint.Instruments(registry, observers, Optional.empty()),
             nanos::get,
             InstantSource.system());
     address = endpoint.start();
+  }
+
+  /** Every partition is hot, and belongs to the first of the {@link #peers}. */
+  private OwnerRouting routing() {
+    var table =
+        RangeTable.ofOne(
+            new Region("eu"),
+            new Epoch(1, OWNER),
+            new Member(OWNER, new NodeAddress("127.0.0.1", 1)),
+            1);
+    return new OwnerRouting(
+        new NodeId("self"),
+        null,
+        null,
+        null,
+        () -> Optional.of(table).filter(_ -> !peers.isEmpty()),
+        routes::add,
+        retries,
+        () -> false,
+        new HotKeys(_ -> true, nanos::get));
   }
 
   /** Runs statements on the shared database, past any endpoint, and returns the last answer. */

@@ -9,6 +9,8 @@ public enum DriverKind {
   /** Closes a removed node's connections at once, and repeats their running writes elsewhere. */
   PYTHON,
   JAVA,
+  /** Another Weir node, whose connection carries the hops of many drivers. */
+  PEER,
   OTHER;
 
   /** Whether it repeats the same requests after SERVER_ERROR as after a lost connection. */

@@ -118,7 +118,7 @@ public final class Mirror {
     return active;
   }
 
-  int turnedPercent() {
+  public int turnedPercent() {
     return turnedPercent;
   }
 

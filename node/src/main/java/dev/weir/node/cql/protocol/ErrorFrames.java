@@ -81,6 +81,13 @@ public final class ErrorFrames {
     return answer.errorCode() == ErrorCode.CONFIG_ERROR && answer.errorText().startsWith(SHED);
   }
 
+  /** Restores the mark of {@link #outcomeUnknown} on another node's answer. */
+  static Frame received(Frame answer) {
+    return answer.errorCode() == ErrorCode.SERVER_ERROR && answer.errorText().startsWith(PREFIX)
+        ? outcomeUnknown(answer, answer.errorText().substring(PREFIX.length()))
+        : answer;
+  }
+
   /** Whether an answer comes from {@link #outcomeUnknown}. */
   public static boolean isOutcomeUnknown(Frame answer) {
     return answer.stream() == NO_STREAM;

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A read counts against a node only if another node then serves it, because the statement may be
  * at fault. Runs on the event loop that creates it.
  */
-public final class Call {
+public final class Call implements DatabasePools.Running {
 
   static final String NOT_TAKEN = "no database node took the request within cql.request-timeout";
 
@@ -309,7 +309,8 @@ public final class Call {
     return true;
   }
 
-  void tick() {
+  @Override
+  public void tick() {
     if (done) {
       return;
     }

@@ -48,6 +48,7 @@ final class Coordinator {
   /** The connections that have finished their handshake, and are open. */
   final AtomicInteger connections = new AtomicInteger();
 
+  private final String noun;
   private final Ticker ticker;
   private final ProbingBreaker breaker;
   private final LongAdder timedNanos = new LongAdder();
@@ -64,7 +65,8 @@ final class Coordinator {
   private volatile long slowNanos = Long.MAX_VALUE;
   private int slowSeconds;
 
-  Coordinator(Database.Node node, Ticker ticker) {
+  Coordinator(Database.Node node, String noun, Ticker ticker) {
+    this.noun = noun;
     this.node = node;
     this.ticker = ticker;
     breaker = new ProbingBreaker(ticker, THRESHOLD, FIRST_REST, MAX_REST);
@@ -226,6 +228,6 @@ final class Coordinator {
 
   @Override
   public String toString() {
-    return "database node " + node.address().getHostString();
+    return noun + " " + node.address().getHostString();
   }
 }

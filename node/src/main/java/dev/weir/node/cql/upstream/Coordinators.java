@@ -8,6 +8,7 @@ import dev.weir.node.cql.statements.Partition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -25,13 +26,16 @@ final class Coordinators {
   private static final int OTHER_RACK = 1;
 
   private final Database database;
+  private final String noun;
   private final Ticker ticker;
   private final Tablets tablets = new Tablets();
   private volatile Map<UUID, Coordinator> byId = Map.of();
   private volatile List<Coordinator> all = List.of();
   private long secondNanos;
 
-  Coordinators(Database database, Ticker ticker) {
+  /** Logs and errors put the {@code noun} before a node's host. */
+  Coordinators(Database database, String noun, Ticker ticker) {
+    this.noun = noun;
     this.database = database;
     this.ticker = ticker;
     this.secondNanos = ticker.nanos();
@@ -46,6 +50,10 @@ final class Coordinators {
     return all;
   }
 
+  Optional<Coordinator> find(UUID hostId) {
+    return Optional.ofNullable(byId.get(hostId));
+  }
+
   boolean contains(Coordinator node) {
     return node.equals(byId.get(node.node().hostId()));
   }
@@ -57,7 +65,7 @@ final class Coordinators {
       if (node.datacenter().equals(database.datacenter())) {
         Coordinator known = byId.get(node.hostId());
         if (known == null || !known.node().address().equals(node.address())) {
-          known = new Coordinator(node, ticker);
+          known = new Coordinator(node, noun, ticker);
         }
         known.update(node);
         latest.put(node.hostId(), known);

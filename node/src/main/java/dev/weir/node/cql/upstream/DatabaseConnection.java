@@ -39,11 +39,18 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
   /** Smaller answers need no reservation, because the number of connections bounds them. */
   private static final int LARGE_ANSWER_BYTES = 16 * 1024;
 
-  /** Requests that see no byte from the database for this long trigger a heartbeat. */
-  private static final Duration SUSPICIOUS_SILENCE = Duration.ofMillis(500);
+  /**
+   * How long a node may be silent.
+   *
+   * @param suspicious requests that see no byte for this long trigger a heartbeat
+   * @param frozen a node that ignores a heartbeat for this long is left
+   */
+  private record Patience(Duration suspicious, Duration frozen) {
+    static final Patience DATABASE = new Patience(Duration.ofMillis(500), Duration.ofMillis(750));
 
-  /** A node that ignores a heartbeat for this long is left. */
-  private static final Duration FROZEN = Duration.ofMillis(750);
+    /** A hop has no hedge, so this leaves its read half of the drivers' timeout of 2 s. */
+    static final Patience PEER = new Patience(Duration.ofMillis(100), Duration.ofMillis(550));
+  }
 
   /**
    * A delay counts only after this many ticks, because this event loop may have stalled.
@@ -85,7 +92,7 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
   private int overdueTicks;
   private @Nullable Exchange heartbeat;
   private boolean heard;
-  private boolean frozen;
+  private volatile boolean frozen;
   private boolean closed;
 
   /** The latest protocol error on stream 0, which says why the database closes the connection. */
@@ -161,6 +168,7 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
    * @param stuck whether a login or a change of keyspace has timed out, which closes it too
    */
   void tick(boolean loggedIn, boolean stuck) {
+    Patience patience = pools.leadToPeers() ? Patience.PEER : Patience.DATABASE;
     long silence = pools.nanos() - silentSinceNanos;
     boolean asked = heartbeat != null || !heard;
     boolean ignored = asked && silence > pools.limits().requestTimeout().toNanos() / 2;
@@ -171,15 +179,20 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
               ? "it does not answer a heartbeat"
               : "its login or keyspace is unknown after a timeout");
     } else if (asked) {
-      if (++silentTicks >= MIN_TICKS && silence > FROZEN.toNanos()) {
+      if (++silentTicks >= MIN_TICKS && silence > patience.frozen().toNanos()) {
         frozen = heard;
-        node.onSilence(FROZEN);
+        node.onSilence(patience.frozen());
       }
     } else if (loggedIn
-        && silence > (inFlight.isEmpty() ? IDLE_HEARTBEAT : SUSPICIOUS_SILENCE).toNanos()) {
+        && silence > (inFlight.isEmpty() ? IDLE_HEARTBEAT : patience.suspicious()).toNanos()) {
       restartSilence();
       heartbeat = ask(MessageCodec.encode(version, Options.INSTANCE), _ -> heartbeat = null);
     }
+  }
+
+  /** Any thread may call. */
+  boolean isFrozen() {
+    return frozen;
   }
 
   boolean isClosed() {

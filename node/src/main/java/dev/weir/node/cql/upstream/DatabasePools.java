@@ -33,7 +33,10 @@ public final class DatabasePools implements AutoCloseable {
   private static final Duration TICK = Duration.ofMillis(100);
   private static final Duration SWEEP = Duration.ofSeconds(1);
 
-  /** At the limit, a connection that has been idle for this long makes room. */
+  /**
+   * At the limit, a connection that has been idle for this long makes room. One to a peer always
+   * closes.
+   */
   private static final Duration UNUSED = Duration.ofMinutes(1);
 
   /**
@@ -57,14 +60,20 @@ public final class DatabasePools implements AutoCloseable {
   /** What the pools report. */
   public record Counts(Runnable onRepeatedRead, Runnable onLostConnection) {}
 
+  /** A request that its event loop checks regularly. */
+  interface Running {
+    void tick();
+  }
+
   /** The state of one event loop, which only that loop uses. */
-  record Local(EventLoop loop, int lane, Set<Call> calls, RandomGenerator random) {
+  record Local(EventLoop loop, int lane, Set<Running> calls, RandomGenerator random) {
     private void tick() {
-      List.copyOf(calls).forEach(Call::tick);
+      List.copyOf(calls).forEach(Running::tick);
     }
   }
 
   private final Database database;
+  private final boolean toPeers;
   private final Limits limits;
   private final PreparedStatements prepared;
   private final Counts counts;
@@ -95,14 +104,27 @@ public final class DatabasePools implements AutoCloseable {
       Counts counts,
       EventLoops loops,
       Ticker ticker) {
+    this(database, false, limits, prepared, counts, loops, ticker);
+  }
+
+  private DatabasePools(
+      Database database,
+      boolean toPeers,
+      Limits limits,
+      PreparedStatements prepared,
+      Counts counts,
+      EventLoops loops,
+      Ticker ticker) {
     this.database = database;
+    this.toPeers = toPeers;
     this.limits = limits;
     this.prepared = prepared;
     this.counts = counts;
     this.loops = loops;
     this.ticker = ticker;
     arrivingBytes = new Semaphore(limits.answerBytes());
-    coordinators = new Coordinators(database, ticker);
+    coordinators =
+        new Coordinators(database, toPeers ? "the CQL endpoint of" : "database node", ticker);
     connector = new DatabaseConnector(database, loops.transport(), limits.requestTimeout(), ticker);
     partitions = new Partitions(database.ring(), prepared);
     var seeds = new SplittableRandom(ticker.nanos());
@@ -114,6 +136,16 @@ public final class DatabasePools implements AutoCloseable {
     }
     timers.add(PeriodicTask.schedule(loops.loop(0), TICK, TICK, coordinators::refresh));
     timers.add(PeriodicTask.schedule(loops.loop(0), SWEEP, SWEEP, this::sweep));
+  }
+
+  /** Returns pools with the same limits and statements that lead to other Weir nodes. */
+  DatabasePools towards(Database peers) {
+    return new DatabasePools(
+        peers, true, limits, prepared, new Counts(() -> {}, () -> {}), loops, ticker);
+  }
+
+  boolean leadToPeers() {
+    return toPeers;
   }
 
   /** Returns a login's pool, which stays open until each user has left. */
@@ -164,7 +196,7 @@ public final class DatabasePools implements AutoCloseable {
 
   private void sweep() {
     admitted.removeIf(PooledConnection::isRetired);
-    if (isFull()) {
+    if (toPeers || isFull()) {
       admitted.stream()
           .filter(each -> each.idleNanos() > UNUSED.toNanos())
           .forEach(PooledConnection::retire);

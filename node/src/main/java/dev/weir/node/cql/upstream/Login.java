@@ -4,6 +4,7 @@ import com.datastax.oss.protocol.internal.request.AuthResponse;
 import com.datastax.oss.protocol.internal.request.Startup;
 import dev.weir.node.cql.protocol.BodyReader;
 import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.protocol.MalformedFrameException;
 import dev.weir.node.cql.protocol.MessageCodec;
 import java.nio.ByteBuffer;
@@ -35,6 +36,18 @@ public record Login(int version, List<Frame> steps, boolean complete) {
         .map(some -> new AuthResponse(ByteBuffer.wrap(BodyReader.bytesOf(some))))
         .ifPresent(response -> steps.add(MessageCodec.encode(version, response)));
     return new Login(version, steps, true);
+  }
+
+  /**
+   * Returns this login with the mark of a hop, and without the name of one driver's application.
+   */
+  Login asHop() {
+    Map<String, String> options = steps.getFirst().message().readStringMap();
+    options.put(HopFrames.OPTION, "");
+    options.put("APPLICATION_NAME", "weir");
+    List<Frame> marked = new ArrayList<>(steps);
+    marked.set(0, MessageCodec.encode(version, new Startup(options)));
+    return new Login(version, marked, true);
   }
 
   /** Only SASL PLAIN, with its two separators, surely means the same on a second connection. */

@@ -48,13 +48,13 @@ public final class LoginPool {
   /** Guarded by {@link #pools}. */
   int users;
 
-  private final Login login;
+  final Login login;
 
   /** Changes are guarded by this, as are the next three fields. */
   private final Map<Group, List<PooledConnection>> groups = new ConcurrentHashMap<>();
 
   private OptionalLong rejectedNanos = OptionalLong.empty();
-  private boolean sealed;
+  private volatile boolean sealed;
   private volatile boolean closed;
 
   private final Map<Preparing, CompletableFuture<Frame>> preparing = new ConcurrentHashMap<>();
@@ -106,7 +106,7 @@ public final class LoginPool {
     int shards = group.node().sharding().map(Sharding::shards).orElse(DatabasePools.MAX_LANES);
     if (usable.size() < (group.control() ? 1 : TRIES_PER_SHARD * shards)
         && usable.stream().noneMatch(each -> each.lane() == lane)
-        && (usable.isEmpty() || !failed)
+        && (!failed || (usable.isEmpty() && !pools.leadToPeers()))
         && mayLogIn()) {
       var opened = new PooledConnection(pools, login, group.node(), lane, loop, this::onRejected);
       if (!login.complete()
@@ -131,7 +131,9 @@ public final class LoginPool {
     boolean resting =
         rejectedNanos.isPresent()
             && pools.nanos() - rejectedNanos.getAsLong() < AFTER_REJECTION.toNanos();
-    return !closed && !sealed && !(resting && connections().anyMatch(PooledConnection::isReady));
+    return !closed
+        && !sealed
+        && !(resting && (pools.leadToPeers() || connections().anyMatch(PooledConnection::isReady)));
   }
 
   /** Returns any open connection to an accepted node, even if it has to change its keyspace. */
@@ -187,7 +189,7 @@ public final class LoginPool {
     add(new Group(only.node, "", true), only);
   }
 
-  synchronized boolean isSealed() {
+  boolean isSealed() {
     return sealed;
   }
 

@@ -10,6 +10,7 @@ import com.datastax.oss.protocol.internal.response.Supported;
 import com.datastax.oss.protocol.internal.response.result.SetKeyspace;
 import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.routing.Sharding;
@@ -41,6 +42,7 @@ final class PooledConnection implements DatabaseConnection.Listener {
 
   private static final Logger log = LoggerFactory.getLogger(PooledConnection.class);
   private static final Duration TICK = Duration.ofMillis(250);
+  private static final Duration PEER_TICK = Duration.ofMillis(100);
 
   /** A connection with more streams than this whose senders have given up is replaced. */
   private static final int MAX_ORPHANS = 8_192;
@@ -131,6 +133,11 @@ final class PooledConnection implements DatabaseConnection.Listener {
     return retired;
   }
 
+  /** Whether its node ignores a heartbeat on it. */
+  boolean isFrozen() {
+    return socket.isFrozen();
+  }
+
   /** 0 while it has requests or subscribers. */
   long idleNanos() {
     return idle && subscribers.isEmpty() ? pools.nanos() - usedNanos : 0;
@@ -182,7 +189,8 @@ final class PooledConnection implements DatabaseConnection.Listener {
       return;
     }
     sentNanos = pools.nanos();
-    timer = PeriodicTask.schedule(loop, TICK, TICK, this::tick);
+    Duration tick = pools.leadToPeers() ? PEER_TICK : TICK;
+    timer = PeriodicTask.schedule(loop, tick, tick, this::tick);
     socket.onConnecting();
     pools
         .connector()
@@ -204,6 +212,10 @@ final class PooledConnection implements DatabaseConnection.Listener {
     }
     supported = Optional.of(answer);
     Map<String, List<String>> options = MessageCodec.decode(answer, Supported.class).options;
+    if (pools.leadToPeers() && !options.containsKey(HopFrames.OPTION)) {
+      socket.close("it serves no hop, because it is older or its cql.protect is not on");
+      return;
+    }
     // Version 3 has no custom payload, in which a tablet arrives.
     offersTablets = options.containsKey(Tablets.OPTION) && login.version() > Frame.LOWEST_VERSION;
     Optional<Sharding> sharding = Sharding.of(options);
@@ -248,6 +260,9 @@ final class PooledConnection implements DatabaseConnection.Listener {
   }
 
   private void reject(String reason) {
+    if (pools.leadToPeers()) {
+      log.info("{} rejects the login of a hop: {}", node, reason);
+    }
     rejection = Optional.of(reason);
     onRejected.run();
     close(reason);

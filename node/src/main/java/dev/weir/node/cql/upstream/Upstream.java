@@ -4,10 +4,12 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.EventType;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.request.Register;
 import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.foundation.eventloops.EventLoops;
+import dev.weir.topology.NodeId;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +56,9 @@ public final class Upstream {
   /** Null until the login has a connection to keep. */
   private @Nullable LoginPool pool;
 
+  /** The same login's connections to peers; null before the first hop. */
+  private @Nullable LoginPool hops;
+
   /** The connection that brings the driver's events, and the home node at its REGISTER. */
   private @Nullable PooledConnection events;
 
@@ -89,6 +94,37 @@ public final class Upstream {
                   () -> isAbandoned(request)),
               callback);
     }
+  }
+
+  /** Whether the login can be replayed at a peer. */
+  public boolean mayHop() {
+    return !joined().isSealed();
+  }
+
+  /** Lets a peer serve a request. The answer fails as {@code RoutedWork.sendTo} describes. */
+  public void hop(
+      PeerPools peers,
+      NodeId peer,
+      CqlRequest request,
+      HopFrames.Caller caller,
+      CompletableFuture<Frame> answer) {
+    // A shared query can outlive its leader's connection, which then must join no pool.
+    if (hops == null && !closed) {
+      hops = peers.join(joined().login);
+    }
+    if (hops == null) {
+      answer.completeExceptionally(Hop.NOT_RUN);
+      return;
+    }
+    var wrapped =
+        new UpstreamRequest(
+            HopFrames.wrap(request.frame(), caller),
+            request.kind(),
+            request.keyspace(),
+            Optional.empty(),
+            false,
+            () -> isAbandoned(request));
+    Hop.start(hops, PeerPools.hostId(peer), wrapped, answer);
   }
 
   /** A write's time counts from its arrival, wherever it has waited since. */
@@ -277,6 +313,9 @@ public final class Upstream {
     unsubscribe();
     if (pool != null) {
       pools.leave(pool);
+    }
+    if (hops != null) {
+      hops.pools.leave(hops);
     }
   }
 }

@@ -7,6 +7,8 @@ import dev.weir.messages.Request;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
+import dev.weir.node.admission.SharedStage;
+import dev.weir.node.admission.Work;
 import dev.weir.node.foundation.requests.QueuedCaller;
 import dev.weir.node.foundation.requests.RequestProgress;
 import dev.weir.node.foundation.requests.RetryBudget;
@@ -19,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -34,8 +37,19 @@ import java.util.function.Supplier;
  *   <li>If the owner reports a database failure, the request is retried on the standby. The owner
  *       may be the only node that has lost the database.
  * </ol>
+ *
+ * <p>CQL drivers cannot aim at owners, so their statements hop only while their partition is
+ * {@linkplain HotKeys hot}. Step 4 is left to the driver. A request that is not repeatable never
+ * moves on after it may have run.
  */
-public final class OwnerRouting implements RequestHandler {
+public final class OwnerRouting implements RequestHandler, SharedStage {
+
+  /** One request's ways to an answer, on either port. */
+  private record Trip<T>(
+      boolean write,
+      boolean repeatable,
+      Function<NodeId, CompletionStage<T>> toPeer,
+      Supplier<CompletionStage<T>> here) {}
 
   private final NodeId self;
   private final RequestHandler next;
@@ -45,6 +59,7 @@ public final class OwnerRouting implements RequestHandler {
   private final Consumer<RouteOutcome> outcomes;
   private final RetryBudget budget;
   private final BooleanSupplier aboveLimit;
+  private final HotKeys hotKeys;
 
   /**
    * Creates the stage.
@@ -65,7 +80,8 @@ public final class OwnerRouting implements RequestHandler {
       Supplier<Optional<RangeTable>> table,
       Consumer<RouteOutcome> outcomes,
       RetryBudget budget,
-      BooleanSupplier aboveLimit) {
+      BooleanSupplier aboveLimit,
+      HotKeys hotKeys) {
     this.self = self;
     this.next = next;
     this.reentry = reentry;
@@ -74,6 +90,7 @@ public final class OwnerRouting implements RequestHandler {
     this.outcomes = outcomes;
     this.budget = budget;
     this.aboveLimit = aboveLimit;
+    this.hotKeys = hotKeys;
   }
 
   @Override
@@ -91,22 +108,59 @@ public final class OwnerRouting implements RequestHandler {
     if (channel.isEmpty() || now.isEmpty()) {
       return serve(request, call, RouteOutcome.UNROUTED);
     }
-    NodeId owner = now.get().ownerOf(channel.get()).node();
-    if (owner.equals(self)) {
-      return serve(request, call, RouteOutcome.OWNED);
+    int range = now.get().rangeOf(channel.get());
+    if (owns(now.get(), range) || call.forwarded()) {
+      return serve(request, call, roleIn(now.get(), range));
     }
-    if (call.forwarded()) {
-      return serve(
-          request,
-          call,
-          isStandby(now.get(), channel.get()) ? RouteOutcome.STANDBY : RouteOutcome.FOREIGN);
-    }
-    return forwardTo(
-        owner, RouteOutcome.SENT_ON, request, call, () -> tryStandby(now.get(), request, call));
+    return tryOwner(
+        now.get(),
+        range,
+        new Trip<>(
+            request.isWrite(),
+            true,
+            node -> send(node, request, call),
+            () -> reentry.get().handle(request, call.forward())));
   }
 
-  private boolean isStandby(RangeTable now, ChannelId channel) {
-    return now.standbyOf(channel).filter(standby -> standby.node().equals(self)).isPresent();
+  @Override
+  public <T> CompletionStage<T> run(Work<T> work, Supplier<CompletionStage<T>> rest) {
+    RangeTable now = table.get().orElse(null);
+    if (now == null || !(work instanceof RoutedWork<T> routed)) {
+      return rest.get();
+    }
+    int range = now.rangeOf(new ChannelId(work.key()));
+    if (routed.isForwarded()) {
+      outcomes.accept(roleIn(now, range));
+      return rest.get();
+    }
+    if (owns(now, range) || work.isDryRun() || !routed.mayHop()) {
+      return rest.get();
+    }
+    int requests = routed.requests();
+    CompletionStage<T> answer =
+        hotKeys.start(work.key(), requests)
+            ? tryOwner(
+                now, range, new Trip<>(work.isWrite(), work.isRepeatable(), routed::sendTo, rest))
+            : rest.get();
+    return answer.whenComplete((_, _) -> hotKeys.end(work.key(), requests));
+  }
+
+  /** One thread calls this every few milliseconds. */
+  public void tick() {
+    hotKeys.tick();
+  }
+
+  private boolean owns(RangeTable now, int range) {
+    return now.ownerOf(range).node().equals(self);
+  }
+
+  private RouteOutcome roleIn(RangeTable now, int range) {
+    if (owns(now, range)) {
+      return RouteOutcome.OWNED;
+    }
+    return now.standbyOf(range).filter(standby -> standby.node().equals(self)).isPresent()
+        ? RouteOutcome.STANDBY
+        : RouteOutcome.FOREIGN;
   }
 
   private <A extends Answer> CompletionStage<Served<A>> serve(
@@ -115,40 +169,38 @@ public final class OwnerRouting implements RequestHandler {
     return next.handle(request, call);
   }
 
+  private <T> CompletionStage<T> tryOwner(RangeTable now, int range, Trip<T> trip) {
+    return forwardTo(
+        now.ownerOf(range).node(), RouteOutcome.SENT_ON, trip, () -> tryStandby(now, range, trip));
+  }
+
   /** All nodes pick the same standby, so their reads still coalesce. */
-  private <A extends Answer> CompletionStage<Served<A>> tryStandby(
-      RangeTable now, Request<A> request, Call call) {
-    Optional<NodeId> standby = now.standbyOf(request.routingKey().orElseThrow()).map(Member::node);
+  private <T> CompletionStage<T> tryStandby(RangeTable now, int range, Trip<T> trip) {
+    Optional<NodeId> standby = now.standbyOf(range).map(Member::node);
     return standby.isEmpty() || standby.get().equals(self)
-        ? fallBack(request, call)
-        : forwardTo(
-            standby.get(), RouteOutcome.SENT_INSTEAD, request, call, () -> fallBack(request, call));
+        ? fallBack(trip)
+        : forwardTo(standby.get(), RouteOutcome.SENT_INSTEAD, trip, () -> fallBack(trip));
   }
 
-  private <A extends Answer> CompletionStage<Served<A>> fallBack(Request<A> request, Call call) {
+  private <T> CompletionStage<T> fallBack(Trip<T> trip) {
     outcomes.accept(RouteOutcome.FALLEN_BACK);
-    return reentry.get().handle(request, call.forward());
+    return trip.here().get();
   }
 
-  private <A extends Answer> CompletionStage<Served<A>> forwardTo(
-      NodeId node,
-      RouteOutcome outcome,
-      Request<A> request,
-      Call call,
-      Supplier<CompletionStage<Served<A>>> otherwise) {
-    return send(node, request, call)
+  private <T> CompletionStage<T> forwardTo(
+      NodeId node, RouteOutcome outcome, Trip<T> trip, Supplier<CompletionStage<T>> otherwise) {
+    return trip.toPeer()
+        .apply(node)
         .handle((answer, failure) -> {
           if (failure == null) {
             outcomes.accept(outcome);
             return CompletableFuture.completedStage(answer);
           }
           ErrorCode code = WeirException.of(failure).code();
-          if (!isUnreached(code)) {
-            return CompletableFuture.<Served<A>>failedStage(failure);
+          if (!isUnreached(code) || !(code.isUndone() || trip.repeatable())) {
+            return CompletableFuture.<T>failedStage(failure);
           }
-          return code.isUndone() || !request.isWrite()
-              ? otherwise.get()
-              : afterUnknown(otherwise.get());
+          return code.isUndone() || !trip.write() ? otherwise.get() : afterUnknown(otherwise.get());
         })
         .thenCompose(stage -> stage);
   }
@@ -162,8 +214,7 @@ public final class OwnerRouting implements RequestHandler {
   }
 
   /** Adjusts a retry's error, because the unreachable node may have stored the write. */
-  private static <A extends Answer> CompletionStage<Served<A>> afterUnknown(
-      CompletionStage<Served<A>> otherwise) {
+  private static <T> CompletionStage<T> afterUnknown(CompletionStage<T> otherwise) {
     return otherwise.exceptionallyCompose(
         failure -> CompletableFuture.failedStage(WeirException.of(failure).afterUnknown()));
   }

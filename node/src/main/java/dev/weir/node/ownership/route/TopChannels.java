@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Tracks the channels with the most events per second, in bounded memory. Thread-safe; locks are
- * held for nanoseconds. One thread calls {@link #tick} every few milliseconds.
+ * Tracks the channels or other keys with the most events per second, in bounded memory.
+ * Thread-safe; locks are held for nanoseconds. One thread calls {@link #tick} every few
+ * milliseconds.
  */
 public final class TopChannels {
 
@@ -41,7 +42,11 @@ public final class TopChannels {
 
   /** Counts one event. */
   public void add(ChannelId channel) {
-    stripe(channel).add(channel.value());
+    add(channel.value());
+  }
+
+  void add(long key) {
+    stripe(key).add(key);
   }
 
   /** Total events counted. */
@@ -62,7 +67,11 @@ public final class TopChannels {
 
   /** The channel's rate; 0 if it is too rare to be tracked. */
   public long perSecond(ChannelId channel) {
-    return stripe(channel).rates.getOrDefault(channel.value(), 0L);
+    return perSecond(channel.value());
+  }
+
+  long perSecond(long key) {
+    return stripe(key).rates.getOrDefault(key, 0L);
   }
 
   /** The {@code limit} busiest channels. */
@@ -75,8 +84,8 @@ public final class TopChannels {
         .toList();
   }
 
-  private Stripe stripe(ChannelId channel) {
-    return stripes[(int) (channel.hash() & (STRIPES - 1))];
+  private Stripe stripe(long key) {
+    return stripes[(int) (new ChannelId(key).hash() & (STRIPES - 1))];
   }
 
   /** The current counts and last rates of the channels that share one lock. */

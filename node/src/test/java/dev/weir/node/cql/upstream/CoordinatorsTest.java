@@ -39,6 +39,7 @@ class CoordinatorsTest {
               new RetryBudget(0),
               (_, _) -> listed.stream().limit(3).map(Database.Node::hostId).toList(),
               Optional.of("r1")),
+          "database node",
           () -> nanos);
 
   private Coordinator node(int index) {

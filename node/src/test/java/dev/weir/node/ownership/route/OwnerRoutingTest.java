@@ -166,7 +166,8 @@ class OwnerRoutingTest {
             () -> Optional.of(table(A, B)),
             outcome -> {},
             new RetryBudget(0),
-            () -> false);
+            () -> false,
+            new HotKeys(_ -> false, () -> 0));
     Delete delete = new Delete(new ChannelId(42), MessageId.MIN, 1);
     return ownerRouting
         .handle(delete, CALL)
@@ -187,7 +188,8 @@ class OwnerRoutingTest {
             Optional::empty,
             outcomes::add,
             budget,
-            () -> false);
+            () -> false,
+            new HotKeys(_ -> false, () -> 0));
     ownerRouting.get(GET, CALL).toCompletableFuture().join();
     OwnerRouting routed = route(A, table(B, C), this::refuse);
     routed.channels(new Channels(Optional.empty(), 1), CALL).toCompletableFuture().join();
@@ -207,7 +209,8 @@ class OwnerRoutingTest {
         () -> Optional.of(table),
         outcomes::add,
         budget,
-        () -> false);
+        () -> false,
+        new HotKeys(_ -> false, () -> 0));
   }
 
   /** Allows a lambda, which cannot implement a generic method. */

@@ -1,0 +1,65 @@
+package dev.weir.chaos.cluster.cqlproxy;
+
+import dev.weir.topology.NodeAddress;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** A proxy that counts the prepared statements with a given value while the database has them. */
+public final class StatementGauge implements AutoCloseable {
+  private final CqlProxy proxy;
+  private final String value;
+  private final AtomicInteger running = new AtomicInteger();
+
+  public StatementGauge(InetSocketAddress database, String value) {
+    this.value = value;
+    this.proxy = CqlProxy.start(database, Counting::new);
+  }
+
+  public NodeAddress address() {
+    return proxy.address();
+  }
+
+  public int running() {
+    return running.get();
+  }
+
+  @Override
+  public void close() {
+    proxy.close();
+  }
+
+  private final class Counting implements CqlFilter {
+    private final Set<Short> streams = ConcurrentHashMap.newKeySet();
+
+    @Override
+    public void onRequest(CqlFrame request, ProxiedCqlConnection line) throws IOException {
+      if (request.isStatement()
+          && new String(request.body(), StandardCharsets.ISO_8859_1).contains(value)) {
+        streams.add(request.stream());
+        running.incrementAndGet();
+      }
+      line.sendToDatabase(request);
+    }
+
+    @Override
+    public void onResponse(CqlFrame answer, ProxiedCqlConnection line) throws IOException {
+      end(answer.stream());
+      line.answer(answer);
+    }
+
+    @Override
+    public void onClose() {
+      streams.forEach(this::end);
+    }
+
+    private void end(short stream) {
+      if (streams.remove(stream)) {
+        running.decrementAndGet();
+      }
+    }
+  }
+}

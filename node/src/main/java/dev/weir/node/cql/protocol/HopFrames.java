@@ -1,0 +1,101 @@
+package dev.weir.node.cql.protocol;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * What two Weir nodes add to CQL on the hop to a partition's owner. The database sees none of it.
+ */
+public final class HopFrames {
+
+  /** In SUPPORTED, a node offers to serve hops. In STARTUP, a node marks its connection. */
+  public static final String OPTION = "WEIR_HOP";
+
+  /** A request grows by less than this. */
+  public static final int MAX_ADDED_BYTES = 1_024;
+
+  private static final String CALLER = "weir-caller";
+  private static final int MAX_NAME = 128;
+
+  /** An answer's flag that CQL leaves unused: the read has shared another read's query. */
+  private static final int JOINED = 0x80;
+
+  /** A driver's connection, with its name in the report. */
+  public record Caller(int connection, String name) {}
+
+  /** A request as the entry node would have sent it to the database, and its driver. */
+  public record Unwrapped(Frame frame, Caller caller) {}
+
+  private HopFrames() {}
+
+  /** Names the caller in the first entry of the custom payload. Version 3 has no such payload. */
+  public static Frame wrap(Frame request, Caller caller) {
+    if (request.version() == Frame.LOWEST_VERSION) {
+      return request;
+    }
+    ByteBuffer rest = ByteBuffer.wrap(request.body());
+    int entries = hasPayload(request) ? rest.getChar() : 0;
+    if (entries == Character.MAX_VALUE) {
+      return request;
+    }
+    byte[] name = caller.name().getBytes(UTF_8);
+    int valueBytes = Integer.BYTES + Short.BYTES + name.length;
+    ByteBuffer body =
+        ByteBuffer.allocate(
+            2 * Short.BYTES + CALLER.length() + Integer.BYTES + valueBytes + rest.remaining());
+    body.putShort((short) (entries + 1))
+        .putShort((short) CALLER.length())
+        .put(CALLER.getBytes(UTF_8));
+    body.putInt(valueBytes).putInt(caller.connection()).putShort((short) name.length).put(name);
+    return with(request, request.flags() | Frame.CUSTOM_PAYLOAD, body.put(rest).array());
+  }
+
+  /**
+   * Undoes {@link #wrap}.
+   *
+   * @param link stands in if the request names no caller
+   * @throws MalformedFrameException if the payload is truncated
+   */
+  public static Unwrapped unwrap(Frame request, Caller link) {
+    var reader = new BodyReader(request.body());
+    int entries = hasPayload(request) ? reader.readShort() : 0;
+    if (entries == 0 || !reader.readString().equals(CALLER)) {
+      return new Unwrapped(request, link);
+    }
+    var value = new BodyReader(BodyReader.bytesOf(reader.readValue()));
+    int connection = value.readInt();
+    String name = value.readString();
+    var caller = new Caller(connection, name.substring(0, Math.min(name.length(), MAX_NAME)));
+    int from = reader.position() - (entries > 1 ? Short.BYTES : 0);
+    byte[] body = Arrays.copyOfRange(request.body(), from, request.body().length);
+    if (entries == 1) {
+      return new Unwrapped(with(request, request.flags() & ~Frame.CUSTOM_PAYLOAD, body), caller);
+    }
+    ByteBuffer.wrap(body).putShort((short) (entries - 1));
+    return new Unwrapped(request.withBody(body), caller);
+  }
+
+  /** Tells the entry node to count the read as saved. */
+  public static Frame joined(Frame answer) {
+    return with(answer, answer.flags() | JOINED, answer.body());
+  }
+
+  public static boolean isJoined(Frame answer) {
+    return (answer.flags() & JOINED) != 0;
+  }
+
+  /** Returns the owner's answer as the entry node's own. */
+  public static Frame forDriver(Frame answer) {
+    return ErrorFrames.received(with(answer, answer.flags() & ~JOINED, answer.body()));
+  }
+
+  private static boolean hasPayload(Frame request) {
+    return (request.flags() & Frame.CUSTOM_PAYLOAD) != 0;
+  }
+
+  private static Frame with(Frame frame, int flags, byte[] body) {
+    return new Frame(frame.versionByte(), flags, frame.stream(), frame.opcode(), body);
+  }
+}

@@ -1,0 +1,78 @@
+package dev.weir.node.cql.upstream;
+
+import dev.weir.node.cql.routing.Ring;
+import dev.weir.node.foundation.requests.RetryBudget;
+import dev.weir.topology.NodeId;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The pools that lead to the region's other endpoints, which stand in the place of database nodes.
+ * They start at the first hop, so a node without one runs no timer for them. Thread-safe.
+ */
+public final class PeerPools implements AutoCloseable {
+
+  private final DatabasePools database;
+  private final Database peers;
+  private @Nullable DatabasePools pools;
+
+  /**
+   * Takes its limits from the {@code database}'s pools. Close those first.
+   *
+   * @param nodes the endpoints that serve, each made by {@link #node}
+   */
+  public PeerPools(
+      DatabasePools database,
+      Supplier<List<Database.Node>> nodes,
+      Optional<Function<InetSocketAddress, SSLEngine>> tls) {
+    this.database = database;
+    this.peers =
+        new Database(
+            "", nodes, tls, tls.isPresent(), new RetryBudget(0), Ring.UNKNOWN, Optional.empty());
+  }
+
+  /**
+   * Describes a peer's endpoint.
+   *
+   * @param host the name in its certificate, which need not list the endpoint's IP address
+   */
+  public static Database.Node node(NodeId id, String host, InetSocketAddress endpoint) {
+    try {
+      var named = InetAddress.getByAddress(host, endpoint.getAddress().getAddress());
+      return new Database.Node(
+          hostId(id), new InetSocketAddress(named, endpoint.getPort()), "", "", true);
+    } catch (UnknownHostException e) {
+      throw new IllegalStateException("an IP address has a valid length", e);
+    }
+  }
+
+  static UUID hostId(NodeId id) {
+    return UUID.nameUUIDFromBytes(id.name().getBytes(StandardCharsets.UTF_8));
+  }
+
+  synchronized LoginPool join(Login login) {
+    if (pools == null) {
+      pools = database.towards(peers);
+      if (database.isClosed()) {
+        pools.close();
+      }
+    }
+    return pools.join(login.asHop());
+  }
+
+  @Override
+  public synchronized void close() {
+    if (pools != null) {
+      pools.close();
+    }
+  }
+}

@@ -1,0 +1,29 @@
+package dev.weir.node.ownership.route;
+
+import dev.weir.node.admission.Work;
+import dev.weir.topology.NodeId;
+import java.util.concurrent.CompletionStage;
+
+/** A request that may reach any node, and goes to its key's owner only while the key is hot. */
+public interface RoutedWork<T> extends Work<T> {
+
+  /** Whether another node may serve it. */
+  boolean mayHop();
+
+  /** Whether it serves another node's request, and so has to stay here. */
+  boolean isForwarded();
+
+  @Override
+  default boolean hasBystanders() {
+    return isForwarded();
+  }
+
+  /** The number of requests that wait for its answer. */
+  int requests();
+
+  /**
+   * Lets a peer serve it. Fails with {@code NOT_CONNECTED} if it has not run there, and with {@code
+   * CONNECTION_LOST} if it may have.
+   */
+  CompletionStage<T> sendTo(NodeId peer);
+}

@@ -1,0 +1,296 @@
+package dev.weir.node.cql;
+
+import static dev.weir.node.cql.RawDriver.cell;
+import static dev.weir.node.cql.TestEndpoint.direct;
+import static dev.weir.node.cql.TestEndpoint.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import com.datastax.oss.protocol.internal.request.Execute;
+import com.datastax.oss.protocol.internal.request.Startup;
+import com.datastax.oss.protocol.internal.response.result.Rows;
+import dev.weir.client.tls.Tls;
+import dev.weir.node.cql.protocol.ErrorFrames;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.HopFrames;
+import dev.weir.node.cql.protocol.MessageCodec;
+import dev.weir.node.cql.upstream.PeerPools;
+import dev.weir.node.foundation.auth.TestCertificateAuthority;
+import dev.weir.node.ownership.route.OwnerRouting.RouteOutcome;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import javax.net.SocketFactory;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Two endpoints in front of a real database. The entry reaches the owner through a relay. */
+@Tag("long")
+class CqlHopIT {
+  private static final String READ = "SELECT v FROM hop.t WHERE k = ?";
+
+  @TempDir private Path directory;
+  private TestEndpoint owner;
+  private TestEndpoint entry;
+  private DatabaseRelay link;
+  private RawDriver driver;
+  private Execute read;
+
+  @BeforeAll
+  static void createTables() throws IOException {
+    direct(TestEndpoint.schema("hop"));
+    direct("CREATE TABLE hop.c (k int PRIMARY KEY, n counter)");
+  }
+
+  private static ByteBuffer key(int value) {
+    return ByteBuffer.allocate(Integer.BYTES).putInt(0, value);
+  }
+
+  private void start(
+      Map<String, String> ofOwner, Map<String, String> ofEntry, SocketFactory sockets, String host)
+      throws IOException {
+    owner = new TestEndpoint(ofOwner);
+    entry = new TestEndpoint(ofEntry);
+    link = new DatabaseRelay(new InetSocketAddress(owner.address.host(), owner.address.port()));
+    entry.peers.add(PeerPools.node(TestEndpoint.OWNER, host, link.address()));
+    driver = entry.open(sockets);
+    driver.call(new Startup(Map.of("CQL_VERSION", "3.0.0", "APPLICATION_NAME", "shop")));
+    read = driver.prepare(READ, key(1));
+  }
+
+  private void start(Map<String, String> ofOwner) throws IOException {
+    start(ofOwner, Map.of(), SocketFactory.getDefault(), "127.0.0.1");
+  }
+
+  private void startLinked(Map<String, String> ofOwner) throws IOException {
+    start(ofOwner);
+    eventually(this::hops);
+  }
+
+  private boolean hops() throws IOException {
+    assertThat(cell(driver.call(read))).isEqualTo("hop");
+    return entry.routes.getLast() == RouteOutcome.SENT_ON;
+  }
+
+  private void sendToOwner(int stream, Execute request) throws IOException {
+    long before = owner.metric("requests");
+    driver.send(stream, request);
+    eventually(() -> owner.metric("requests") > before);
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    link.close();
+    entry.close();
+    owner.close();
+  }
+
+  @Test
+  void readsOfBothNodes_shareTheNextQuery_andCountWhereTheyArrive() throws IOException {
+    startLinked(Map.of());
+    RawDriver local = owner.connect();
+    owner.relay.hold();
+    local.send(1, read);
+    local.send(2, read);
+    local.sync();
+    sendToOwner(1, read);
+    // Returns when the link's event loop has queued the read.
+    sendToOwner(2, new Execute(read.queryId, RawDriver.options(1, 1, key(2))));
+    owner.relay.release();
+
+    Frame answer = driver.receive(2).get(1);
+    local.receive(2);
+    assertThat(cell(answer)).isEqualTo("hop");
+    assertThat(answer.flags()).isZero();
+    assertThat(entry.metric("reads.joined")).isOne();
+    assertThat(owner.metric("reads.joined")).isZero();
+    assertThat(owner.metric("reads")).isEqualTo(2);
+  }
+
+  @Test
+  void forwardedRead_takesNoSecondHop() throws IOException {
+    startLinked(Map.of());
+    owner.peers.add(
+        PeerPools.node(
+            TestEndpoint.OWNER,
+            "127.0.0.1",
+            new InetSocketAddress(entry.address.host(), entry.address.port())));
+
+    assertThat(hops()).isTrue();
+    assertThat(owner.routes).containsExactly(RouteOutcome.FOREIGN);
+  }
+
+  @Test
+  void crowd_waitsUnderItsOwnName_blocksNoOtherKey_andGetsTheOwnersRefusal() throws IOException {
+    startLinked(Map.of("cql.in-flight", "8"));
+    Execute write = driver.prepare("UPDATE hop.t SET v = 'x' WHERE k = ?", key(7));
+    driver.call(write);
+    entry.routes.clear();
+    owner.relay.hold();
+    for (int stream = 1; stream <= 20; stream++) {
+      sendToOwner(stream, write);
+    }
+    sendToOwner(21, new Execute(write.queryId, RawDriver.options(1, 1, key(8))));
+    eventually(() -> !RawDriver.rows(direct("SELECT v FROM hop.t WHERE k = 8")).isEmpty());
+    assertThat(owner.admission.held().getFirst().callers()).containsOnlyKeys("127.0.0.1 (shop)");
+
+    // Each step brings a heartbeat, which the owner answers.
+    for (int step = 0; step < 5; step++) {
+      long before = owner.metric("requests");
+      eventually(() -> {
+        entry.pass(Duration.ofMillis(50));
+        return owner.metric("requests") > before;
+      });
+    }
+    owner.pass(Duration.ofMillis(9_990));
+    assertThat(driver.receive()).matches(ErrorFrames::isShed);
+    owner.relay.release();
+    driver.receive(20);
+    assertThat(entry.routes).containsOnly(RouteOutcome.SENT_ON);
+  }
+
+  @Test
+  void frozenOwner_costsNoRead_andIsTakenBack() throws IOException {
+    startLinked(Map.of());
+    link.hold();
+    sendToOwner(1, read);
+    eventually(() -> {
+      entry.pass(Duration.ofMillis(20));
+      return entry.routes.getLast() == RouteOutcome.FALLEN_BACK;
+    });
+
+    assertThat(cell(driver.receive())).isEqualTo("hop");
+    assertThat(hops()).isFalse();
+    link.release();
+    eventually(this::hops);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void lostWrite_isNotRepeated_andClosesTheDriversConnection(boolean onLink) throws IOException {
+    startLinked(Map.of());
+    int row = onLink ? 1 : 2;
+    Execute add = driver.prepare("UPDATE hop.c SET n = n + 1 WHERE k = ?", key(row));
+    driver.call(add);
+    DatabaseRelay failing = onLink ? link : owner.relay;
+    failing.hold();
+    driver.send(1, add);
+    failing.awaitHeldAnswer();
+    failing.cut();
+
+    driver.awaitClosed();
+    assertThat(
+            RawDriver.rows(direct("SELECT n FROM hop.c WHERE k = " + row))
+                .getFirst()
+                .getFirst()
+                .getLong())
+        .isEqualTo(2);
+  }
+
+  @Test
+  void keyspaceAndAlter_crossTheHop() throws IOException {
+    startLinked(Map.of());
+    direct(TestEndpoint.schema("hop_altered"));
+    driver.query("USE hop_altered");
+    String text = "SELECT * FROM t WHERE k = ?";
+    Execute all = driver.prepare(text, key(1));
+    eventually(() ->
+        RawDriver.rows(driver.call(all)).getFirst().size() == 2
+            && entry.routes.getLast() == RouteOutcome.SENT_ON);
+
+    direct("ALTER TABLE hop_altered.t ADD a int");
+
+    assertThat(driver.call(all).errorCode()).isEqualTo(ErrorCode.UNPREPARED);
+    Rows rows = MessageCodec.decode(driver.call(driver.prepare(text, key(1))), Rows.class);
+    assertThat(rows.getMetadata().columnSpecs).hasSize(3);
+    assertThat(entry.routes.getLast()).isEqualTo(RouteOutcome.SENT_ON);
+  }
+
+  @Test
+  void ownerThatOffersNoHop_getsOnlyOptions() throws IOException {
+    start(Map.of("cql.protect", "off"));
+
+    eventually(() -> !hops() && owner.metric("requests") >= 2);
+    assertThat(entry.routes).containsOnly(RouteOutcome.FALLEN_BACK);
+    assertThat(owner.metric("database.connections")).isZero();
+  }
+
+  @Test
+  void stoppedOwner_costsNoRequest() throws IOException {
+    startLinked(Map.of());
+    owner.relay.hold();
+    sendToOwner(1, new Execute(read.queryId, RawDriver.options(1, 1, key(2))));
+    owner.relay.awaitHeldAnswer();
+    owner.endpoint.drain(Duration.ZERO);
+    Execute write = driver.prepare("UPDATE hop.t SET v = 'x' WHERE k = ?", key(9));
+
+    assertThat(driver.call(write).opcode()).isEqualTo(Opcode.RESULT);
+    assertThat(entry.routes.getLast()).isEqualTo(RouteOutcome.FALLEN_BACK);
+    owner.relay.release();
+    assertThat(driver.receive().opcode()).isEqualTo(Opcode.RESULT);
+  }
+
+  @Test
+  void onlyANodesCertificate_marksAHop() throws IOException {
+    SocketFactory ofDriver = startSecured("127.0.0.1");
+    var marked = new Startup(Map.of("CQL_VERSION", "3.0.0", HopFrames.OPTION, ""));
+
+    eventually(this::hops);
+    assertThat(owner.open(ofDriver).call(marked).errorText()).contains("a node's certificate");
+    var named = (SSLSocket) ofDriver.createSocket(owner.address.host(), owner.address.port());
+    SSLParameters parameters = named.getSSLParameters();
+    parameters.setServerNames(List.of(new SNIHostName("hop.weir.invalid")));
+    named.setSSLParameters(parameters);
+    try (var other = new RawDriver(named)) {
+      assertThat(other.call(marked).errorText()).contains("a node's certificate");
+    }
+  }
+
+  @Test
+  void ownerWithAnotherHostsCertificate_getsNoLogin() throws IOException {
+    startSecured("other.invalid");
+    link.hold();
+    assertThat(hops()).isFalse();
+    link.awaitHeldAnswer();
+    link.release();
+
+    eventually(() -> link.connections() == 0);
+    assertThat(owner.metric("requests")).isZero();
+  }
+
+  /** Returns the sockets of a driver, whose certificate has an authority of its own. */
+  private SocketFactory startSecured(String ownersHost) throws IOException {
+    var nodes = new TestCertificateAuthority(directory, "nodes");
+    var drivers = new TestCertificateAuthority(directory, "drivers");
+    var ofNode = nodes.issue("node", true);
+    var ofDriver = drivers.issue("driver", true);
+    var settings =
+        Map.of(
+            "server.tls.certificate",
+            ofNode.certificate().toString(),
+            "server.tls.key",
+            ofNode.key().toString(),
+            "server.tls.authorities",
+            nodes.certificate().toString(),
+            "cql.tls.authorities",
+            drivers.certificate().toString());
+    Tls tls =
+        Tls.trusting(nodes.certificate()).withCertificate(ofDriver.certificate(), ofDriver.key());
+    tls.refresh();
+    start(settings, settings, tls.context().getSocketFactory(), ownersHost);
+    return tls.context().getSocketFactory();
+  }
+}

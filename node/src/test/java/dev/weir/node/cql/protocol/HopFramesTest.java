@@ -1,0 +1,29 @@
+package dev.weir.node.cql.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.datastax.oss.protocol.internal.request.Query;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class HopFramesTest {
+  private static final HopFrames.Caller LINK = new HopFrames.Caller(1, "link");
+  private static final HopFrames.Caller DRIVER = new HopFrames.Caller(-2, "10.0.0.5 (café)");
+
+  @Test
+  void unwrap_restoresTheRequest_withItsOwnPayload() {
+    Frame plain = MessageCodec.encode(4, new Query("SELECT"));
+    for (Frame request : List.of(plain, HopFrames.wrap(plain, LINK))) {
+      assertThat(HopFrames.unwrap(HopFrames.wrap(request, DRIVER), LINK))
+          .usingRecursiveComparison()
+          .isEqualTo(new HopFrames.Unwrapped(request, DRIVER));
+    }
+  }
+
+  @Test
+  void version3_namesNoCaller() {
+    Frame request = MessageCodec.encode(3, new Query("SELECT"));
+    assertThat(HopFrames.unwrap(HopFrames.wrap(request, DRIVER), LINK))
+        .isEqualTo(new HopFrames.Unwrapped(request, LINK));
+  }
+}
