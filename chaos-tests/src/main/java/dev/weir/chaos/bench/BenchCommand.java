@@ -134,8 +134,8 @@ public final class BenchCommand extends CommandGroup {
         names = "--round-millis",
         paramLabel = "N",
         description =
-            "The length of a round in the scenarios with warm-up rounds, except idle (default: by"
-                + " scenario).")
+            "The length of a round in scenarios with --warm-up, except idle; also of the overload"
+                + " in the case ports (default: by scenario).")
     private @Nullable Integer roundMillis;
 
     @Option(

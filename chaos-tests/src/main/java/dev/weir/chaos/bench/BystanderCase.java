@@ -7,14 +7,15 @@ import java.util.Locale;
  * The loads of the bystander scenario. Reads come first, because writes leave compactions behind.
  */
 enum BystanderCase {
-  /** The bystander without a crowd. */
-  REST,
+
   /** A scan of the whole table by token ranges, without a bystander. */
   SCAN,
   /** All callers read the same page. */
   PAGE,
   /** Each caller reads at its own cursor. */
   CURSORS,
+  /** The bystander without a crowd. Cold processes would inflate this baseline. */
+  REST,
   /** Each caller reads at its own cursor, above 20,000 tombstones. */
   TOMBSTONES,
   /** All callers insert into one partition. */
@@ -26,11 +27,11 @@ enum BystanderCase {
 
   /** The way of the crowd and the bystander to the database. */
   enum Side {
-    /** The driver without Weir. */
+    /** CQL without Weir. */
     DIRECT,
-    /** The driver through the endpoint; the bystander has its own connection. */
+    /** CQL through the endpoint; the bystander has its own connection. */
     ENDPOINT,
-    /** The driver through the endpoint; the bystander uses the crowd's connections. */
+    /** CQL through the endpoint; the bystander uses the crowd's connections. */
     SHARED,
     /** The Java client on Weir's own tables. */
     CLIENT,

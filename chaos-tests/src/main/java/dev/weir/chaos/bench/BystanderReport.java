@@ -29,12 +29,8 @@ final class BystanderReport {
   private List<CrowdRound> atRest = List.of();
   private long bystanderFailures;
 
-  /** Adds a case. The case at rest must come first. */
-  void add(BystanderCase load, Map<Side, List<CrowdRound>> results) {
+  private void add(BystanderCase load, Map<Side, List<CrowdRound>> results) {
     List<CrowdRound> direct = results.getOrDefault(Side.DIRECT, List.of());
-    if (load == BystanderCase.REST) {
-      atRest = direct;
-    }
     results.forEach((side, rounds) -> {
       CrowdRound total = CrowdRound.total(rounds);
       addRows(load, side, total);
@@ -133,10 +129,13 @@ final class BystanderReport {
     warnings.add(warning);
   }
 
-  BenchReport build() {
-    List<MeasuredRatio> all = new ArrayList<>(ratios);
+  /** Judges the rounds of all cases. Call it once. */
+  BenchReport build(Map<BystanderCase, Map<Side, List<CrowdRound>>> results) {
+    atRest =
+        results.getOrDefault(BystanderCase.REST, Map.of()).getOrDefault(Side.DIRECT, List.of());
+    results.forEach(this::add);
     if (!bystanders.isEmpty()) {
-      all.add(
+      ratios.add(
           MeasuredRatio.single(
               "failures", "bystander's failures on protected sides", bystanderFailures, 0));
     }
@@ -157,6 +156,6 @@ final class BystanderReport {
                 "crowd",
                 List.of("load", "side", "per_second", "p50_millis", "p99_millis", "crowd_failures"),
                 crowds));
-    return new BenchReport("bystander", all, tables, warnings);
+    return new BenchReport("bystander", ratios, tables, warnings);
   }
 }

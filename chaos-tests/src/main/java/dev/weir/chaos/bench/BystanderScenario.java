@@ -24,12 +24,12 @@ import java.util.function.Consumer;
 /** Measures what a crowd on one partition does to a bystander that reads other partitions. */
 final class BystanderScenario {
 
-  private static final RoundPlan PLAN = new RoundPlan(7, Duration.ofMillis(1_250), 8);
+  private static final RoundPlan PLAN = new RoundPlan(7, Duration.ofSeconds(1), 8);
   private static final double BYSTANDER_RATE = 200;
   private static final Duration DRAIN_LIMIT = Duration.ofSeconds(15);
 
   /** These run the same code as the whole crowd, and leave a shorter backlog. */
-  private static final int WARMING_CALLERS = 128;
+  private static final int WARMING_CALLERS = 32;
 
   private final BystanderReport report = new BystanderReport();
   private final CqlSetup processes;
@@ -65,8 +65,9 @@ final class BystanderScenario {
         var setup = new BystanderSetup(processes, context.clock())) {
       var scenario = new BystanderScenario(context, options, processes, setup);
       scenario.warmUp(cases.values().stream().flatMap(List::stream).distinct().toList());
-      cases.forEach(scenario::measure);
-      return BenchScenario.report(context, options, scenario.report.build());
+      Map<BystanderCase, Map<Side, List<CrowdRound>>> results = new EnumMap<>(BystanderCase.class);
+      cases.forEach((load, used) -> results.put(load, scenario.measure(load, used)));
+      return BenchScenario.report(context, options, scenario.report.build(results));
     }
   }
 
@@ -81,7 +82,7 @@ final class BystanderScenario {
     rounds.warnings().forEach(report::warn);
   }
 
-  private void measure(BystanderCase load, List<Side> sides) {
+  private Map<Side, List<CrowdRound>> measure(BystanderCase load, List<Side> sides) {
     setup.fill(load);
     Map<Side, List<CrowdRound>> results = new EnumMap<>(Side.class);
     sides.forEach(side -> runRound(load, side, Math.min(WARMING_CALLERS, load.callers())));
@@ -98,7 +99,11 @@ final class BystanderScenario {
       }
       progress.accept("%s, round %d: %s".formatted(load, round + 1, String.join("; ", words)));
     }
-    report.add(load, results);
+    return results;
+  }
+
+  private static boolean isServed(RequestSender reads) {
+    return reads.send(0).handle((_, failure) -> failure == null).toCompletableFuture().join();
   }
 
   private CrowdRound runRound(BystanderCase load, Side side, int callers) {
@@ -107,6 +112,10 @@ final class BystanderScenario {
       report.warn("%s, %s: a round started beside a busy process".formatted(load, side));
     }
     BystanderSetup.Route route = setup.route(side);
+    // A crowd that goes past the node can open its circuit breakers.
+    if (!Eventually.holdsWithin(DRAIN_LIMIT, () -> isServed(route.bystander()), ticker)) {
+      report.warn("%s, %s: reads failed before a round".formatted(load, side));
+    }
     ClosedLoopLoad loop = new ClosedLoopLoad(callers);
     RequestSender crowd = route.crowd().apply(load);
     return load.isAlone()

@@ -2,8 +2,10 @@ package dev.weir.chaos.bench;
 
 import dev.weir.chaos.bench.BystanderCase.Side;
 import dev.weir.chaos.bench.load.RequestSender;
+import dev.weir.chaos.bench.rival.BareConnections;
 import dev.weir.chaos.bench.rival.ChatApplication;
 import dev.weir.chaos.bench.rival.CrowdStatements;
+import dev.weir.chaos.bench.rival.CrowdStatements.Transport;
 import dev.weir.client.Channel;
 import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
@@ -12,6 +14,7 @@ import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Slice;
+import dev.weir.topology.NodeAddress;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -20,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -44,8 +48,8 @@ final class BystanderSetup implements AutoCloseable {
   private final CqlSetup setup;
   private final InstantSource clock;
   private final CqlSetup.Endpoint endpoint;
-  private final Map<Side, Route> routes = new EnumMap<>(Side.class);
-  private final Map<String, ChatApplication> crowds = new HashMap<>();
+  private final Map<Side, Supplier<Route>> routes = new EnumMap<>(Side.class);
+  private final Map<String, BareConnections> crowds = new HashMap<>();
   private final List<WeirClient> clients = new ArrayList<>();
   private final AtomicLong written = new AtomicLong();
 
@@ -61,39 +65,53 @@ final class BystanderSetup implements AutoCloseable {
     setup.fill(QUIET_CHANNELS);
   }
 
-  /** Opens a side's connections at the first call, which blocks. */
+  /** Returns a side's requests for one round. Blocks while it opens missing connections. */
   Route route(Side side) {
-    return routes.computeIfAbsent(side, this::open);
+    return routes.computeIfAbsent(side, this::open).get();
   }
 
-  private Route open(Side side) {
+  private Supplier<Route> open(Side side) {
     return switch (side) {
-      case DIRECT -> driverRoute(setup.direct(), CqlSetup.DATABASE);
-      case ENDPOINT -> driverRoute(endpoint.application(), endpoint.address());
-      case SHARED -> driverRoute(crowd(endpoint.address()), endpoint.address());
-      case CLIENT -> clientRoute();
+      case DIRECT -> cqlRoute(side, setup.direct(), CqlSetup.DATABASE);
+      case ENDPOINT, SHARED -> cqlRoute(side, endpoint.application(), endpoint.address());
+      case CLIENT -> {
+        Route route = clientRoute();
+        yield () -> route;
+      }
       case OFF -> {
         CqlSetup.Endpoint off = setup.start(Map.of("cql.protect", "off"));
-        yield driverRoute(off.application(), off.address());
+        yield cqlRoute(side, off.application(), off.address());
       }
     };
   }
 
-  private ChatApplication crowd(String address) {
-    return crowds.computeIfAbsent(address, _ -> CqlSetup.connect(address, CONNECTIONS));
+  private Supplier<Route> cqlRoute(Side side, ChatApplication application, String address) {
+    CrowdStatements crowd = new CrowdStatements(application);
+    BareConnections connections =
+        crowds.computeIfAbsent(
+            address, _ -> new BareConnections(NodeAddress.parse(address), CONNECTIONS));
+    return () -> {
+      List<Transport> open = connections.open();
+      return new Route(
+          side == Side.SHARED
+              ? n ->
+                  crowd.readBefore(
+                      open.get((int) (n % CONNECTIONS)), n % QUIET_CHANNELS, Long.MAX_VALUE, PAGE)
+              : n -> application.readBytes(n % QUIET_CHANNELS),
+          load ->
+              RequestSender.spreadOver(
+                  open.stream().map(via -> statements(crowd, via, load)).toList()));
+    };
   }
 
-  private Route driverRoute(ChatApplication bystander, String address) {
-    CrowdStatements crowd = new CrowdStatements(crowd(address));
-    return new Route(n -> bystander.readBytes(n % QUIET_CHANNELS), load -> statements(crowd, load));
-  }
-
-  private RequestSender statements(CrowdStatements crowd, BystanderCase load) {
+  private RequestSender statements(CrowdStatements crowd, Transport via, BystanderCase load) {
     long channel = channel(load);
     return switch (load) {
-      case REST, PAGE, CURSORS, TOMBSTONES -> n -> crowd.readBefore(channel, cursor(load, n), PAGE);
-      case WRITERS, BULK -> _ -> crowd.store(channel, written.incrementAndGet(), TEXT);
-      case CONDITIONS -> n -> crowd.editIf(channel, firstId, FilledChannels.content(n));
+      case REST, PAGE, CURSORS, TOMBSTONES ->
+          n -> crowd.readBefore(via, channel, cursor(load, n), PAGE);
+      case WRITERS -> _ -> crowd.store(via, channel, written.incrementAndGet(), TEXT);
+      case CONDITIONS -> n -> crowd.editIf(via, channel, firstId, FilledChannels.content(n));
+      case BULK -> _ -> crowd.store(crowd.driver(), channel, written.incrementAndGet(), TEXT);
       case SCAN -> crowd::scan;
     };
   }
@@ -104,7 +122,7 @@ final class BystanderSetup implements AutoCloseable {
     WeirClient bystander = connect(config.withName("bystander"));
     List<WeirClient> crowd =
         Stream.generate(() -> connect(config.withName("crowd"))).limit(CONNECTIONS).toList();
-    FilledChannels quiet = new FilledChannels("quiet", QUIET_CHANNELS, PAGE, clock);
+    FilledChannels quiet = new FilledChannels("quiet", QUIET_CHANNELS, PAGE + 1, clock);
     quiet.store(bystander, bystander::call);
     ExpectedPage expected = quiet.newestPage();
     return new Route(
@@ -156,7 +174,7 @@ final class BystanderSetup implements AutoCloseable {
     int kept = PAGE + (load == BystanderCase.CURSORS ? CURSORS : 0);
     List<List<Long>> deletions = batches(kept, deleted(load));
     CrowdStatements direct = new CrowdStatements(setup.direct());
-    RequestSender stores = n -> direct.store(channel, firstId + n, TEXT);
+    RequestSender stores = n -> direct.store(direct.driver(), channel, firstId + n, TEXT);
     stores.sendAll(kept, FILL_CONCURRENCY);
     RequestSender deletes = n -> direct.delete(channel, deletions.get((int) n));
     deletes.sendAll(deletions.size(), 1);
@@ -182,6 +200,6 @@ final class BystanderSetup implements AutoCloseable {
   @Override
   public void close() {
     clients.forEach(WeirClient::close);
-    crowds.values().forEach(ChatApplication::close);
+    crowds.values().forEach(BareConnections::close);
   }
 }

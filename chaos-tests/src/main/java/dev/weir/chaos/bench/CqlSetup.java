@@ -6,6 +6,7 @@ import dev.weir.chaos.bench.load.CpuTime;
 import dev.weir.chaos.bench.load.InvalidMeasurementException;
 import dev.weir.chaos.bench.load.RequestSender;
 import dev.weir.chaos.bench.rival.ChatApplication;
+import dev.weir.chaos.cluster.CpuQuota;
 import dev.weir.chaos.cluster.Freeze;
 import dev.weir.chaos.cluster.NodeMetrics;
 import dev.weir.chaos.cluster.NodePlan;
@@ -160,6 +161,10 @@ final class CqlSetup implements AutoCloseable {
   /** Returns the session that goes past Weir. */
   CqlSession session() {
     return direct.session();
+  }
+
+  CpuQuota limitDatabase(double share) {
+    return region.cluster().faults().limitDatabase(PLAN, share);
   }
 
   Freeze freeze(long pid) {

@@ -10,8 +10,10 @@ import dev.weir.chaos.bench.report.Threshold;
 import dev.weir.node.cli.command.CommandContext;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * Measures a node's goodput when its database is the bottleneck.
@@ -21,8 +23,8 @@ import java.util.Map;
  */
 final class OverloadScenario implements BenchScenario {
 
-  private static final double OVERLOAD = 3;
-  private static final double NORMAL_LOAD = 0.7;
+  static final double OVERLOAD = 3;
+  static final double NORMAL_LOAD = 0.7;
   private static final double STEP = 1.3;
   private static final double FIRST_RATE = 500;
   private static final double LAST_RATE = 20_000;
@@ -57,6 +59,18 @@ final class OverloadScenario implements BenchScenario {
 
   @Override
   public int run(CommandContext context, BenchOptions options) throws IOException {
+    List<BenchReport> reports = new ArrayList<>();
+    for (String name : options.casesOf(List.of("native", "ports"), Function.identity())) {
+      reports.add(
+          name.equals("ports")
+              ? PortsOverloadTrial.run(context, options)
+              : compareLimits(context, options));
+    }
+    return BenchScenario.report(context, options, BenchReport.joined(reports));
+  }
+
+  private static BenchReport compareLimits(CommandContext context, BenchOptions options)
+      throws IOException {
     try (var region = new ThrottledDatabaseRegion(context, options)) {
       region.throttle();
       double peak = peak(region);
@@ -65,7 +79,7 @@ final class OverloadScenario implements BenchScenario {
       region.restartAdaptive();
       region.offer("warm-up", NORMAL_LOAD * peak, SETTLING);
       Trial adaptive = trial("adaptive", region, peak);
-      return BenchScenario.report(context, options, report(peak, adaptive, fixed));
+      return report(peak, adaptive, fixed);
     }
   }
 

@@ -41,7 +41,7 @@ final class ThrottledDatabaseRegion implements AutoCloseable {
 
   private static final int BASE_PORT = 7_450;
   private static final String DATABASE = "127.0.1.6";
-  private static final double DATABASE_SHARE = 0.3;
+  static final double DATABASE_SHARE = 0.3;
   private static final int CHANNELS = 10_000;
   private static final int MESSAGES = 10;
   private static final long FIRST_MILLIS = 1_700_000_000_000L;

@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -46,6 +48,20 @@ class BenchScenariosTest {
     assertThat(saved.at("/run/options").toString()).isEqualTo("[\"--rounds=1\"]");
     assertThat(saved.at("/run/machine").asString()).contains("CPUs", "Java");
     assertThat(saved.at("/run/commit").asString()).isNotEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "bystander --case cursor, cursors",
+    "bystander --side weir, endpoint",
+    "bystander --case scan --side client, leave out --side",
+    "overload --case cql, ports",
+    "cql --case rest, protect"
+  })
+  void wrongCaseOrSide_isRefusedWithAdvice(String arguments, String advice) {
+    CommandsInProcess weir = new CommandsInProcess(Map.of());
+    assertThat(weir.run(("bench run " + arguments).split(" "))).isEqualTo(2);
+    assertThat(weir.err()).contains(advice);
   }
 
   @Test

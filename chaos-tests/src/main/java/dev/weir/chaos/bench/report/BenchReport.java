@@ -44,6 +44,19 @@ public record BenchReport(
     this(scenario, ratios, List.of(), figures, warnings, Map.of());
   }
 
+  /** Joins the reports of one scenario's cases. */
+  public static BenchReport joined(List<BenchReport> parts) {
+    Map<String, Object> details = new TreeMap<>();
+    parts.forEach(part -> details.putAll(part.details));
+    return new BenchReport(
+        parts.getFirst().scenario,
+        parts.stream().flatMap(part -> part.ratios.stream()).toList(),
+        parts.stream().flatMap(part -> part.withheld.stream()).toList(),
+        parts.stream().flatMap(part -> part.figures.stream()).toList(),
+        parts.stream().flatMap(part -> part.warnings.stream()).toList(),
+        details);
+  }
+
   public BenchReport withDetails(Map<String, Object> fields) {
     return new BenchReport(scenario, ratios, withheld, figures, warnings, fields);
   }

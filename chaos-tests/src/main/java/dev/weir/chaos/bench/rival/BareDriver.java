@@ -32,7 +32,7 @@ import java.util.concurrent.CompletionStage;
 public final class BareDriver implements AutoCloseable {
 
   private static final long BUCKET_MILLIS = Duration.ofDays(10).toMillis();
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int CONCURRENCY = 1_024;
   private static final int QUEUE = 100_000;
 
@@ -62,6 +62,7 @@ public final class BareDriver implements AutoCloseable {
   private final PreparedStatement readCounts;
   private final PreparedStatement update;
   private final PreparedStatement newest;
+  private final PreparedStatement before;
   private final PreparedStatement after;
   private final UserDefinedType bodyType;
 
@@ -91,6 +92,7 @@ public final class BareDriver implements AutoCloseable {
         "SELECT message_id, author_id, body FROM %s WHERE channel_id = ? AND bucket = ?"
             .formatted(format.table);
     newest = session.prepare(select + " LIMIT ?");
+    before = session.prepare(select + " AND message_id < ? LIMIT ?");
     after = session.prepare(select + " AND message_id > ? ORDER BY message_id ASC LIMIT ?");
     bodyType = (UserDefinedType) insert.getVariableDefinitions().get("body").getType();
   }
@@ -127,6 +129,12 @@ public final class BareDriver implements AutoCloseable {
   /** Reads the newest messages of the bucket that contains {@code last}. */
   public CompletionStage<List<Message>> newest(ChannelId channel, MessageId last, int limit) {
     return execute(newest.bind(channel.value(), bucket(last), limit).setPageSize(limit))
+        .thenApply(BareDriver::messages);
+  }
+
+  /** Reads the newest messages before {@code id} in the same bucket. */
+  public CompletionStage<List<Message>> before(ChannelId channel, MessageId id, int limit) {
+    return execute(before.bind(channel.value(), bucket(id), id.value(), limit).setPageSize(limit))
         .thenApply(BareDriver::messages);
   }
 

@@ -70,11 +70,13 @@ public final class ChatApplication implements AutoCloseable {
                     .withString(DefaultDriverOption.REQUEST_CONSISTENCY, "LOCAL_QUORUM")
                     .withBoolean(DefaultDriverOption.REQUEST_DEFAULT_IDEMPOTENCE, true)
                     .withInt(DefaultDriverOption.CONNECTION_POOL_LOCAL_SIZE, connections)
-                    // A queue in the driver would put a bystander behind the crowd.
+                    // A queue in the driver would hide an overload from the server.
                     .withString(
                         DefaultDriverOption.REQUEST_THROTTLER_CLASS, "PassThroughRequestThrottler")
                     .withInt(DefaultDriverOption.CONNECTION_MAX_REQUESTS, MAX_STREAMS)
                     .withBoolean(DefaultDriverOption.REQUEST_LOG_WARNINGS, false)
+                    // A crowd delays heartbeats too.
+                    .withDuration(DefaultDriverOption.HEARTBEAT_TIMEOUT, BareDriver.TIMEOUT)
                     // A run opens and closes many sessions.
                     .withInt(DefaultDriverOption.SESSION_LEAK_THRESHOLD, 0)
                     .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
@@ -163,7 +165,7 @@ public final class ChatApplication implements AutoCloseable {
   public CompletionStage<Void> readEmpty(long channel) {
     return session
         .executeAsync(newest.bind(channel, READ_BUCKET, PAGE))
-        .thenAccept(page -> requireRows(channel, page, 0));
+        .thenAccept(page -> requireRows(channel, page.remaining(), 0));
   }
 
   private static boolean valuesMatch(Row row, long channel, int message) {
@@ -182,15 +184,15 @@ public final class ChatApplication implements AutoCloseable {
     return cell != null && cell.remaining() == Long.BYTES && cell.getLong(cell.position()) == value;
   }
 
-  static void requireRows(long channel, AsyncResultSet page, int rows) {
-    if (page.remaining() != rows) {
+  static void requireRows(long channel, int found, int rows) {
+    if (found != rows) {
       throw new IllegalStateException(
-          "channel %d returned %d rows instead of %d".formatted(channel, page.remaining(), rows));
+          "channel %d returned %d rows instead of %d".formatted(channel, found, rows));
     }
   }
 
   private static void check(long channel, AsyncResultSet page, RowCheck rows) {
-    requireRows(channel, page, PAGE);
+    requireRows(channel, page.remaining(), PAGE);
     int n = MESSAGES;
     for (Row row : page.currentPage()) {
       n--;

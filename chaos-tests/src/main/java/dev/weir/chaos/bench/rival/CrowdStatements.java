@@ -2,16 +2,19 @@ package dev.weir.chaos.bench.rival;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
+import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/**
- * The statements of a crowd on the table of a {@link ChatApplication}. Readers count their rows
- * without decoding them, so that the driver's threads stay free for other requests.
- */
+/** The statements of a crowd on the table of a {@link ChatApplication}. */
 public final class CrowdStatements {
+
+  /** Executes a statement, and returns the number of rows of a read. */
+  public interface Transport {
+    CompletionStage<Integer> execute(BoundStatement statement);
+  }
 
   /** A scan reads the ring in 128 ranges. */
   private static final int RANGE_BITS = Long.SIZE - 7;
@@ -40,8 +43,13 @@ public final class CrowdStatements {
             select + " WHERE token(channel_id, bucket) >= ? AND token(channel_id, bucket) <= ?");
   }
 
-  public CompletionStage<AsyncResultSet> store(long channel, long id, String content) {
-    return session.executeAsync(store.bind(content, channel, id));
+  /** Returns the way through the application's driver. */
+  public Transport driver() {
+    return statement -> session.executeAsync(statement).thenApply(AsyncResultSet::remaining);
+  }
+
+  public CompletionStage<Integer> store(Transport via, long channel, long id, String content) {
+    return via.execute(store.bind(content, channel, id));
   }
 
   /** Leaves a tombstone for each id. */
@@ -50,15 +58,14 @@ public final class CrowdStatements {
   }
 
   /** Reads the messages below an id. Fails unless the page is full. */
-  public CompletionStage<Void> readBefore(long channel, long id, int limit) {
-    return session
-        .executeAsync(before.bind(channel, id, limit))
-        .thenAccept(page -> ChatApplication.requireRows(channel, page, limit));
+  public CompletionStage<Void> readBefore(Transport via, long channel, long id, int limit) {
+    return via.execute(before.bind(channel, id, limit))
+        .thenAccept(rows -> ChatApplication.requireRows(channel, rows, limit));
   }
 
   /** Edits a stored message under a condition that holds. */
-  public CompletionStage<AsyncResultSet> editIf(long channel, long id, String content) {
-    return session.executeAsync(condition.bind(content, channel, id).setIdempotent(false));
+  public CompletionStage<Integer> editIf(Transport via, long channel, long id, String content) {
+    return via.execute(condition.bind(content, channel, id).setIdempotent(false));
   }
 
   /** Reads all pages of a token range. Consecutive numbers cover the table again and again. */

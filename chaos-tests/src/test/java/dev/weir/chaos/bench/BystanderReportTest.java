@@ -1,0 +1,53 @@
+package dev.weir.chaos.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.weir.chaos.bench.BystanderCase.Side;
+import dev.weir.chaos.bench.load.CpuTime;
+import dev.weir.chaos.bench.load.CrowdRound;
+import dev.weir.chaos.bench.load.LatencyHistogram;
+import dev.weir.chaos.bench.load.RoundResult;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** The pass criteria of the bystander benchmark. The p99 at rest is 4 ms. */
+class BystanderReportTest {
+
+  @Test
+  void p99_mayMeetEitherBound() {
+    assertThat(isMet(round(1_000, 100), round(49, 100))).isTrue();
+    assertThat(isMet(round(1_000, 100), round(51, 100))).isFalse();
+    assertThat(isMet(round(100, 100), round(19, 100))).isTrue();
+    assertThat(isMet(round(100, 100), round(21, 100))).isFalse();
+  }
+
+  @Test
+  void crowd_keepsMostOfItsThroughput() {
+    assertThat(isMet(round(1_000, 100), round(4, 80))).isTrue();
+    assertThat(isMet(round(1_000, 100), round(4, 79))).isFalse();
+  }
+
+  @Test
+  void bystander_mayFailOnlyWithoutWeir() {
+    assertThat(isMet(round(1_000, 100, "timeout"), round(4, 100))).isTrue();
+    assertThat(isMet(round(1_000, 100), round(4, 100, "timeout"))).isFalse();
+  }
+
+  private static boolean isMet(CrowdRound direct, CrowdRound endpoint) {
+    var rest = Map.of(Side.DIRECT, List.of(round(4, 0)));
+    var cursors = Map.of(Side.DIRECT, List.of(direct), Side.ENDPOINT, List.of(endpoint));
+    var results = Map.of(BystanderCase.REST, rest, BystanderCase.CURSORS, cursors);
+    return new BystanderReport().build(results).exitStatus() == 0;
+  }
+
+  private static CrowdRound round(long millis, long perSecond, String... failures) {
+    var recorder = new LatencyHistogram.Recorder();
+    recorder.record(millis * 1_000_000);
+    LatencyHistogram latencies = recorder.histogram();
+    var result =
+        new RoundResult(
+            perSecond, 0, "", 1_000_000_000, 0, latencies, latencies, new CpuTime(0, 0, 0), 0);
+    return new CrowdRound(result, result, result, List.of(failures));
+  }
+}
