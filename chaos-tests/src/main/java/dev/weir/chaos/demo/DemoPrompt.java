@@ -22,7 +22,7 @@ import java.util.concurrent.BlockingQueue;
 final class DemoPrompt {
 
   private static final int LINES = 16;
-  private static final Duration STORM_LENGTH = Duration.ofSeconds(8);
+  private static final Duration STORM_LENGTH = Duration.ofSeconds(5);
   private static final Duration SUMMARY_LIMIT = Duration.ofMinutes(1);
 
   /** Queued at the end of the input. */

@@ -1,6 +1,8 @@
 package dev.weir.chaos.demo;
 
 import dev.weir.chaos.bench.load.ClosedLoopLoad;
+import dev.weir.chaos.bench.load.CrowdRound;
+import dev.weir.chaos.bench.load.OpenLoopLoad;
 import dev.weir.chaos.bench.load.RequestSender;
 import dev.weir.chaos.bench.load.RoundResult;
 import dev.weir.chaos.bench.rival.BareDriver;
@@ -9,12 +11,13 @@ import dev.weir.chaos.cluster.ClientConfigs;
 import dev.weir.chaos.cluster.CqlPing;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
-import dev.weir.chaos.workload.SentenceGenerator;
+import dev.weir.chaos.workload.ScrolledChannel;
 import dev.weir.client.Channel;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.NameChannels;
+import dev.weir.messages.Slice;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.StorageView;
@@ -24,34 +27,43 @@ import dev.weir.topology.ChannelId;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * One crowd on one channel: first straight at the database, then through Weir. Each reader asks for
- * the newest page again as soon as it has it. The database counts the queries of both sides.
+ * One crowd on one channel: first straight at the database, then through Weir. Its readers ask for
+ * the newest page, and then each scrolls at its own cursor. A bystander reads other channels
+ * meanwhile. The database counts the queries of both sides.
  */
 final class Storm {
 
   static final String NAME = "breaking-news";
 
   private static final ChannelId CHANNEL = ChannelId.ofName(NAME);
-  private static final int PAGE = 50;
+  private static final int PAGE = ScrolledChannel.PAGE;
+  private static final int OTHER_CHANNELS = 20;
+  private static final int OTHERS_PAGE = 10;
+  private static final OpenLoopLoad BYSTANDER = new OpenLoopLoad(50);
   private static final int MIN_READERS = 50;
   private static final int MAX_READERS = 200;
   private static final int WARMING_READERS = 8;
   private static final Duration WARM_UP = Duration.ofSeconds(1);
 
   /** One side's result. The queries include those of the demo's other callers. */
-  record Side(RoundResult reads, long queries) {}
+  record Side(CrowdRound round, long queries) {
+    RoundResult reads() {
+      return round.crowd();
+    }
+  }
 
-  /** Both sides. */
-  record Result(Side direct, Side throughWeir) {
+  /** Both sides of both crowds. */
+  record Result(Side direct, Side throughWeir, Side scrollingDirect, Side scrollingThroughWeir) {
 
     TextTable table() {
-      TextTable table = TextTable.of("", "READS/S", "QUERIES/S", "P99", "ERRORS");
-      addRow(table, "without Weir", direct);
-      addRow(table, "with Weir", throughWeir);
+      TextTable table = TextTable.of("", "READS/S", "QUERIES/S", "P99", "BYSTANDER P99", "ERRORS");
+      addRow(table, "one page, without Weir", direct);
+      addRow(table, "one page, with Weir", throughWeir);
+      addRow(table, "scrolling, without Weir", scrollingDirect);
+      addRow(table, "scrolling, with Weir", scrollingThroughWeir);
       return table;
     }
 
@@ -61,7 +73,8 @@ final class Storm {
           "%,.0f".formatted(side.reads().perSecond()),
           "%,.0f".formatted(side.queries() * 1e9 / side.reads().nanos()),
           "%,.0f ms".formatted(side.reads().latencies().millis(99)),
-          side.reads().errors());
+          "%,.0f ms".formatted(side.round().bystander().latencies().millis(99)),
+          side.reads().errors() + side.round().failures().size());
     }
   }
 
@@ -93,20 +106,35 @@ final class Storm {
     progress.accept(
         "%d readers in %s keep asking for the newest %d messages of %s"
             .formatted(readers, region.region(), PAGE, NAME));
+    progress.accept("a bystander reads other channels meanwhile");
     try (WeirClient client = WeirClient.connect(ClientConfigs.of(region).withName("crowd"));
         BareDriver driver = connectDirectly()) {
       // The crowd stands for many processes, whose reads meet only at the nodes.
       client.setReadSharing(false);
-      MessageId newest = fill(client);
+      var _ = client.nameChannels(new NameChannels(Map.of(CHANNEL, NAME)), client.call());
+      ScrolledChannel history = new ScrolledChannel(client, CHANNEL);
+      Channel channel = client.channel(CHANNEL);
+      MessageId newest = channel.append(1, "@everyone look at this");
       if (driver.newest(CHANNEL, newest, PAGE).toCompletableFuture().join().size() != PAGE) {
         throw WeirException.invalid(
             "the page of %s spans partitions; start the demo with a new --data".formatted(NAME));
       }
-      progress.accept("  straight from the database, for %d s …".formatted(length.toSeconds()));
-      Side direct = measure(_ -> driver.newest(CHANNEL, newest, PAGE), driver);
-      progress.accept("  through Weir, for %d s …".formatted(length.toSeconds()));
-      Channel channel = client.channel(CHANNEL);
-      return new Result(direct, measure(_ -> channel.latestAsync(PAGE), driver));
+      RequestSender othersDirect = n -> driver.newest(otherChannel(n), newest, OTHERS_PAGE);
+      RequestSender others = n -> client.channel(otherChannel(n)).latestAsync(OTHERS_PAGE);
+      String straight = "  straight from the database, for %d s …".formatted(length.toSeconds());
+      String through = "  through Weir, for %d s …".formatted(length.toSeconds());
+      progress.accept(straight);
+      Side direct = measure(_ -> driver.newest(CHANNEL, newest, PAGE), othersDirect, driver);
+      progress.accept(through);
+      Side shared = measure(_ -> channel.latestAsync(PAGE), others, driver);
+      progress.accept("now each scrolls at its own cursor, so that no two reads can share a query");
+      progress.accept(straight);
+      Side scrolling =
+          measure(n -> driver.before(CHANNEL, history.cursor(n), PAGE), othersDirect, driver);
+      progress.accept(through);
+      Side held =
+          measure(n -> channel.pageAsync(Slice.before(history.cursor(n)), PAGE), others, driver);
+      return new Result(direct, shared, scrolling, held);
     } catch (RuntimeException e) {
       // A fault may hit the driver, and the prompt must go on.
       throw new WeirException(ErrorCode.UNAVAILABLE, "the storm failed: " + e.getMessage(), e);
@@ -122,24 +150,20 @@ final class Storm {
         format == 1 ? BareDriver.Format.ONE : BareDriver.Format.TWO);
   }
 
-  /** Writes more than a page, so that Weir has no reason to look further. Returns the newest id. */
-  private static MessageId fill(WeirClient client) {
-    var _ = client.nameChannels(new NameChannels(Map.of(CHANNEL, NAME)), client.call());
-    Channel channel = client.channel(CHANNEL);
-    var sentences = new SentenceGenerator(new SplittableRandom(0));
-    for (int author = 1; author <= PAGE; author++) {
-      channel.append(author, sentences.sentence());
-    }
-    return channel.append(1, "@everyone look at this");
+  /** Takes the channels of the demo's calm load in rotation. */
+  private static ChannelId otherChannel(long number) {
+    return new ChannelId(1 + number % OTHER_CHANNELS);
   }
 
-  private Side measure(RequestSender read, BareDriver driver) throws InterruptedException {
+  private Side measure(RequestSender read, RequestSender others, BareDriver driver)
+      throws InterruptedException {
     var _ = new ClosedLoopLoad(WARMING_READERS).run(read, WARM_UP, ticker);
     long before = driver.databaseQueries();
-    RoundResult reads = new ClosedLoopLoad(readers).run(read, length, ticker);
+    CrowdRound round =
+        CrowdRound.run(new ClosedLoopLoad(readers), read, BYSTANDER, others, length, ticker);
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
-    return new Side(reads, driver.databaseQueries() - before);
+    return new Side(round, driver.databaseQueries() - before);
   }
 }

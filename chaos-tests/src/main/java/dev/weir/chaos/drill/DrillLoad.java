@@ -11,6 +11,7 @@ import dev.weir.chaos.workload.ChatLoad;
 import dev.weir.chaos.workload.ChatLoadConfig;
 import dev.weir.chaos.workload.LoadStats;
 import dev.weir.chaos.workload.RegionalClient;
+import dev.weir.chaos.workload.ScrolledChannel;
 import dev.weir.chaos.workload.SessionBehaviour;
 import dev.weir.chaos.workload.SessionLoad;
 import dev.weir.chaos.workload.SessionLoadConfig;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
@@ -60,6 +62,8 @@ final class DrillLoad implements AutoCloseable {
   private final ScheduledExecutorService scheduler =
       Executors.newScheduledThreadPool(
           THREADS, Thread.ofPlatform().daemon().name("drill-load").factory());
+  private final LoadStats scrollerStats = new LoadStats();
+  private Optional<ScrolledChannel> scrolled = Optional.empty();
   private boolean begun;
   private boolean stopped;
 
@@ -150,17 +154,30 @@ final class DrillLoad implements AutoCloseable {
     }
   }
 
+  /** Fills a channel and starts {@code load.scrollers} on the sessions' own connections. Blocks. */
+  void startScrollers() {
+    if (spec.load().scrollers() > 0) {
+      var channel =
+          new ScrolledChannel(
+              affectedClient(), new ChannelId(firstChannel + spec.load().channels()));
+      scrolled = Optional.of(channel);
+      channel.startReaders(spec.load().scrollers(), scrollerStats, ticker);
+    }
+  }
+
   /** Adds load in the affected region unless it already sheds requests. Call once per second. */
   void raiseSurge() {
     LoadStats lastSecond = new LoadStats();
     extraLoads.forEach(each -> lastSecond.add(each.interval()));
     int rate = surge.rise(lastSecond.reads(), lastSecond.errors());
     if (rate > 0) {
-      List<String> names = targets.stream().map(target -> target.region().name()).toList();
-      begin(
-          clients.get(names.indexOf(spec.scope().region())),
-          new ChatLoadConfig(rate, 0, UNIFORM_CHANNELS, 0, PAGE, TIMEOUT));
+      begin(affectedClient(), new ChatLoadConfig(rate, 0, UNIFORM_CHANNELS, 0, PAGE, TIMEOUT));
     }
+  }
+
+  private WeirClient affectedClient() {
+    List<String> names = targets.stream().map(target -> target.region().name()).toList();
+    return clients.get(names.indexOf(spec.scope().region()));
   }
 
   /** Extra loads use reserved channels above those that are checked. */
@@ -180,12 +197,14 @@ final class DrillLoad implements AutoCloseable {
   /** Requests in flight still complete. */
   void stopExtraLoad() {
     extraLoads.forEach(ChatLoad::close);
+    scrolled.ifPresent(ScrolledChannel::stopReaders);
   }
 
-  /** Returns the totals of the hot reads and the surge. */
+  /** Returns the totals of the hot reads, the scrollers and the surge. */
   LoadStats extra() {
     LoadStats all = new LoadStats();
     extraLoads.forEach(each -> all.add(each.total()));
+    all.add(scrollerStats);
     return all;
   }
 

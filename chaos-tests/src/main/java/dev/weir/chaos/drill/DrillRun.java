@@ -214,6 +214,7 @@ public final class DrillRun {
     addEvidence("fault", done);
     if (spec.mode() == FaultMode.SURGE) {
       drillLoad.startHotReads();
+      drillLoad.startScrollers();
     }
     enter("hold");
     hold(spec.timing().away(spec.mode()));
@@ -337,8 +338,9 @@ public final class DrillRun {
   private void requireSurge(LoadStats extra, int perSecond) {
     log.add(
         "surge",
-        "up to %d extra requests/s; %d reads answered, failed %s"
-            .formatted(perSecond, extra.reads(), extra.errorsByCode()));
+        (perSecond > 0 ? "up to %d extra requests/s; ".formatted(perSecond) : "")
+            + "%d reads answered, p99 %.0f ms, failed %s"
+                .formatted(extra.reads(), extra.readMillis(99), extra.errorsByCode()));
     if (extra.reads() == 0) {
       inconclusive.add("no request of the surge was answered");
     }

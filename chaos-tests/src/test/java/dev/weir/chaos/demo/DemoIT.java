@@ -90,6 +90,9 @@ class DemoIT {
     assertThat(storm.direct().queries()).isGreaterThanOrEqualTo(storm.direct().reads().answers());
     assertThat(storm.throughWeir().queries()).isLessThan(storm.throughWeir().reads().answers() / 2);
     assertThat(storm.throughWeir().reads().errors()).isZero();
+    Storm.Side scrolling = storm.scrollingThroughWeir();
+    assertThat(scrolling.reads().answers()).isPositive().isLessThanOrEqualTo(scrolling.queries());
+    assertThat(scrolling.round().failures()).isEmpty();
   }
 
   /** Runs commands at the prompt, and returns standard output. */

@@ -15,6 +15,7 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Request;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
+import dev.weir.messages.Slice;
 import dev.weir.node.foundation.auth.ClientAuthenticator;
 import dev.weir.node.foundation.requests.RequestObservers;
 import dev.weir.node.server.ConnectionAcceptor;
@@ -31,10 +32,12 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -42,6 +45,7 @@ final class DrillLoadTest {
   private static final long FIRST_CHANNEL = 1L << 40;
 
   private final Set<Long> channels = ConcurrentHashMap.newKeySet();
+  private final Queue<Slice> cursors = new ConcurrentLinkedQueue<>();
   private final AtomicLong readsAtNode = new AtomicLong();
 
   @Test
@@ -85,6 +89,24 @@ final class DrillLoadTest {
     }
   }
 
+  @Test
+  void scrollers_readOneChannelOfTheDrill_atDifferentCursors() {
+    DrillSpec spec =
+        DrillSpec.read(ShippedDrills.file("hot-partition"), Map.of("load.scrollers", "8"));
+    try (ProtocolServer node = new ProtocolServer(acceptor())) {
+      RegionEndpoints eu =
+          new RegionEndpoints(new Region("eu"), 0, List.of(node.start()), List.of());
+      try (DrillLoad drillLoad =
+          new DrillLoad(
+              spec, List.of(eu), ClientConfig.Security.NONE, FIRST_CHANNEL, System::nanoTime)) {
+        drillLoad.startScrollers();
+        await().until(() -> drillLoad.extra().reads() > 500);
+      }
+    }
+    assertThat(channels).containsExactly(FIRST_CHANNEL + spec.load().channels());
+    assertThat(Set.copyOf(cursors).size()).isGreaterThan(500);
+  }
+
   private ConnectionAcceptor acceptor() {
     InMemoryStore store =
         new InMemoryStore(InstantSource.system(), System::nanoTime, Duration.ofMinutes(1));
@@ -96,6 +118,7 @@ final class DrillLoadTest {
             if (request instanceof History read) {
               channels.add(read.channel().value());
               readsAtNode.incrementAndGet();
+              cursors.add(read.slice());
             }
             return RequestHandler.of(store).handle(request, call);
           }
@@ -103,7 +126,7 @@ final class DrillLoadTest {
     ServerServices services =
         new ServerServices(
             recording,
-            _ -> MessageId.MIN,
+            _ -> MessageId.floor(System.currentTimeMillis()),
             (_, _) -> new CompletableFuture<>(),
             _ -> Optional.empty(),
             () -> 0,

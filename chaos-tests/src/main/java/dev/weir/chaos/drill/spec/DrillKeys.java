@@ -64,6 +64,9 @@ public final class DrillKeys {
   static final ConfigKey<Integer> HOT_READS =
       KEYS.number("load.hot-reads", 0, 0, 100_000, "")
           .help("Reads per second of one channel in each region, during a surge.");
+  static final ConfigKey<Integer> SCROLLERS =
+      KEYS.number("load.scrollers", 0, 0, 1_000, "")
+          .help("Readers of one channel, each at its own cursor, during a surge.");
   static final ConfigKey<Integer> SURGE =
       KEYS.number("load.surge", 0, 0, 100_000, "")
           .help("Maximum extra requests per second. A surge rises until requests fail.");

@@ -13,6 +13,7 @@ import java.time.Duration;
  * @param eventualPercent share of reads at level EVENTUAL
  * @param everyRegionPercent share of writes with durability EVERY_REGION
  * @param hotReads reads per second of one channel, in each region
+ * @param scrollers readers of one channel in the affected region, each at its own cursor
  * @param surge maximum extra requests per second in the affected region
  * @param seed seed of the sessions' random choices
  */
@@ -25,5 +26,6 @@ public record LoadSpec(
     double eventualPercent,
     double everyRegionPercent,
     int hotReads,
+    int scrollers,
     int surge,
     int seed) {}

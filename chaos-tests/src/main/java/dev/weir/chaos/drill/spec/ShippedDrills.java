@@ -30,6 +30,7 @@ public final class ShippedDrills {
           "link-cut",
           "rolling-restart",
           "hot-channel-storm",
+          "hot-partition",
           "cold-survivor",
           "overload");
 

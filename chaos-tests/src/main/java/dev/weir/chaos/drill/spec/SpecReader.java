@@ -66,6 +66,7 @@ final class SpecReader {
         get(DrillKeys.EVENTUAL),
         get(DrillKeys.EVERY_REGION),
         get(DrillKeys.HOT_READS),
+        get(DrillKeys.SCROLLERS),
         get(DrillKeys.SURGE),
         get(DrillKeys.SEED));
   }
@@ -110,9 +111,11 @@ final class SpecReader {
     if (spec.load().strongPercent() + spec.load().eventualPercent() > 100) {
       settings.reject(DrillKeys.EVENTUAL, "at most 100 together with load.strong");
     }
-    boolean surges = spec.load().surge() > 0 || spec.load().hotReads() > 0;
+    boolean surges =
+        spec.load().surge() > 0 || spec.load().hotReads() > 0 || spec.load().scrollers() > 0;
     if (spec.mode() == FaultMode.SURGE && !surges) {
-      settings.reject(DrillKeys.SURGE, "mode surge needs load.surge or load.hot-reads");
+      settings.reject(
+          DrillKeys.SURGE, "mode surge needs load.surge, load.hot-reads or load.scrollers");
     }
     if (!spec.targetsDemo() && spec.targets().size() < 2) {
       settings.reject(DrillKeys.TARGETS, "two regions at least");
