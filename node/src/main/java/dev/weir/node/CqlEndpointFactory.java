@@ -135,8 +135,14 @@ record CqlEndpointFactory(
     return otherEndpoints().map(this::member).toList();
   }
 
+  /** Nodes on different hosts may all listen on loopback, where a hop would reach this node. */
   private List<Database.Node> peers() {
+    Optional<NodeAddress> own =
+        core.ownership()
+            .member(config.identity().node())
+            .flatMap(OwnershipStatus.MemberStatus::cql);
     return otherEndpoints()
+        .filter(each -> !each.cql().equals(own))
         .filter(each -> member(each).state() == CqlMember.State.SERVING)
         .map(each ->
             PeerPools.node(

@@ -16,6 +16,7 @@ import dev.weir.chaos.cluster.NodeMetrics;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.cqlproxy.DatabaseFaultProxy;
 import dev.weir.chaos.cluster.cqlproxy.StatementGauge;
+import dev.weir.node.cli.CommandsInProcess;
 import dev.weir.node.embedded.CassandraInstallation;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,6 +57,11 @@ import org.junit.jupiter.api.io.TempDir;
 class PartitionOwnerIT {
   private static final String HOT = "the-hot-partition";
   private static final String PAGE = "SELECT c, v FROM hot.t WHERE k = ? AND c >= ? LIMIT 20";
+
+  /** Scans the partition, so that the database is slower than the nodes. */
+  private static final String SEARCH =
+      "SELECT c FROM hot.t WHERE k = ? AND v = ? LIMIT 20 ALLOW FILTERING";
+
   private static final String SENT_ON = "weir_route_requests_total{way=\"sent_on\"}";
   private static final String OWNED = "weir_route_requests_total{way=\"owned\"}";
   private static final int ROWS = 2_000;
@@ -70,8 +76,8 @@ class PartitionOwnerIT {
   private static NodeGroup group;
   private static CqlSession reader;
   private static PreparedStatement page;
-  private static double aloneCursors;
-  private static double alonePage;
+  private static double aloneDistinct;
+  private static double aloneIdentical;
 
   @BeforeAll
   static void start() {
@@ -94,8 +100,8 @@ class PartitionOwnerIT {
     }
     gauge = new StatementGauge(testbed.database().target().contactPoint(), HOT);
     startNodes(1);
-    aloneCursors = atOnce("1 node, own cursors", ROWS);
-    alonePage = atOnce("1 node, one page", 1);
+    aloneDistinct = atOnce("1 node, distinct reads", ROWS);
+    aloneIdentical = atOnce("1 node, identical reads", 1);
     reader.close();
     testbed.stopNodes();
     startNodes(3);
@@ -151,15 +157,16 @@ class PartitionOwnerIT {
   @Test
   @Order(2)
   void threeNodes_runAsFewStatementsAtOnce_asOne() {
-    double cursors = atOnce("3 nodes, own cursors", ROWS);
-    double onePage = atOnce("3 nodes, one page", 1);
+    double distinct = atOnce("3 nodes, distinct reads", ROWS);
+    double identical = atOnce("3 nodes, identical reads", 1);
 
-    assertThat(cursors).isPositive().isLessThan(1.5 * aloneCursors);
-    assertThat(onePage).isPositive().isLessThan(1.5 * alonePage);
+    assertThat(distinct).isPositive().isLessThan(1.5 * aloneDistinct);
+    assertThat(identical).isPositive().isLessThan(1.5 * Math.max(1, aloneIdentical));
   }
 
   /** Returns the mean number of the crowd's statements at the database. */
-  private static double atOnce(String name, int cursors) {
+  private static double atOnce(String name, int searches) {
+    PreparedStatement search = reader.prepare(SEARCH);
     var samples = new IntSummaryStatistics();
     var bystander = new ArrayList<CompletableFuture<?>>();
     Runnable look =
@@ -169,7 +176,7 @@ class PartitionOwnerIT {
                     .executeAsync(page.bind("cold-" + bystander.size(), 0))
                     .toCompletableFuture());
     try (var crowd =
-        new Load(CROWD, number -> reader.executeAsync(page.bind(HOT, number % cursors)))) {
+        new Load(CROWD, number -> reader.executeAsync(search.bind(HOT, 1 + number % searches)))) {
       repeatFor(Duration.ofSeconds(3), look);
       long before = crowd.served.get();
       repeatFor(
@@ -258,9 +265,34 @@ class PartitionOwnerIT {
     }
   }
 
-  /** Each increment has its own row, so a repeated one shows as 2. */
   @Test
   @Order(6)
+  void drainedOwner_failsNoWrite() {
+    PreparedStatement write = reader.prepare("UPDATE hot.t SET v = 0 WHERE k = ? AND c = ?");
+    try (var writes =
+        new Load(150, number -> reader.executeAsync(write.bind(HOT, number % ROWS)))) {
+      NodePlan owner = findOwner();
+      var weir = new CommandsInProcess(Map.of());
+      assertThat(weir.run("drain", owner.id().name(), "--admin", owner.admin().toString()))
+          .isZero();
+      eventually(() -> NodeMetrics.of(owner).value("weir_cql_connections") == 0);
+      assertThat(findOwner()).isNotEqualTo(owner);
+      assertThat(
+              weir.run("drain", owner.id().name(), "--undo", "--admin", owner.admin().toString()))
+          .isZero();
+      eventually(() ->
+          NodeMetrics.of(owner).owned() > 0
+              && NodeMetrics.of(owner).value("weir_cql_connections") >= 2);
+
+      System.out.printf(
+          "owner drained: %d of %,d writes failed%n", writes.failures.size(), writes.served.get());
+      assertThat(writes.failures).isEmpty();
+    }
+  }
+
+  /** Each increment has its own row, so a repeated one shows as 2. */
+  @Test
+  @Order(7)
   void killedOwner_failsNoRead_andDoublesNoCounter() {
     PreparedStatement add = reader.prepare("UPDATE hot.n SET n = n + 1 WHERE k = ? AND c = ?");
     PreparedStatement get = reader.prepare("SELECT n FROM hot.n WHERE k = ? AND c = ?");

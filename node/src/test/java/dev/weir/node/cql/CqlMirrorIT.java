@@ -25,12 +25,14 @@ import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.routing.Ring;
 import dev.weir.node.cql.upstream.Database;
+import dev.weir.node.cql.upstream.PeerPools;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.node.embedded.EmbeddedCassandra;
 import dev.weir.node.embedded.SharedCassandra;
 import dev.weir.node.foundation.requests.RetryBudget;
+import dev.weir.node.ownership.route.OwnerRouting.RouteOutcome;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -228,6 +230,33 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
           .containsExactly(
               "19", "20", "'alter' ran on mirrored.t, in the source only", "22 unsettled");
       assertThat(RawDriver.rows(second.query(select(20)))).isEmpty();
+    }
+  }
+
+  @Test
+  void ownerOfAHotPartition_neitherMirrorsNorTurnsAPeersStatement() throws IOException {
+    try (var owner = new TestEndpoint(Map.of());
+        var entry = new TestEndpoint(Map.of())) {
+      Mirror ofOwner = mirror(owner, SECOND);
+      Mirror ofEntry = mirror(entry, SECOND);
+      ofOwner.turn(100);
+      var address = new InetSocketAddress(owner.address.host(), owner.address.port());
+      entry.peers.add(PeerPools.node(TestEndpoint.OWNER, owner.address.host(), address));
+      direct(insert(900, "source"));
+      second.query(insert(900, "target"));
+      RawDriver driver = entry.connect();
+      RawDriver local = owner.connect();
+      Execute read = driver.prepare("SELECT v FROM mirrored.t WHERE k = ?", number(900));
+      eventually(() ->
+          RawDriver.cell(driver.call(read)).equals("source")
+              && entry.routes.getLast() == RouteOutcome.SENT_ON);
+
+      eventually(() -> RawDriver.cell(local.call(read)).equals("target"));
+      assertThat(RawDriver.cell(driver.call(read))).isEqualTo("source");
+      driver.call(driver.prepare("UPDATE mirrored.t SET v = 'once' WHERE k = ?", number(901)));
+      eventually(() -> ofEntry.counts().mirrored() == 1);
+      assertThat(entry.routes.getLast()).isEqualTo(RouteOutcome.SENT_ON);
+      assertThat(announced).hasValue(1);
     }
   }
 
