@@ -14,6 +14,7 @@ import dev.weir.node.foundation.WeirVersion;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.foundation.requests.SlowRequest;
 import dev.weir.node.operations.NodeStatusSampler;
+import dev.weir.node.operations.OlderNodes;
 import dev.weir.node.operations.advice.Advice;
 import dev.weir.node.operations.telemetry.DeploymentSnapshot;
 import dev.weir.node.operations.telemetry.HotKey;
@@ -68,7 +69,13 @@ final class NodeTelemetry implements AutoCloseable {
             links,
             ground.ticker(),
             ground.wall());
-    PeriodicTask.schedule(thread, Duration.ZERO, Telemetry.TICK, telemetry::tick);
+    PeriodicTask.schedule(thread, Duration.ZERO, Telemetry.TICK, () -> tick(parts.store()));
+  }
+
+  private void tick(CqlStore store) {
+    telemetry.tick();
+    store.setLateWritesRecorded(
+        OlderNodes.allRecordLateWrites(snapshot(), store.format().dataCentres()));
   }
 
   /** Returns the newest snapshot. It is the same object until there is a newer one. */

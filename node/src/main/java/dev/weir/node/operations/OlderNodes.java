@@ -6,26 +6,40 @@ import dev.weir.node.operations.telemetry.NodeState;
 import dev.weir.node.operations.telemetry.RegionState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
-/** Finds the nodes of all regions that may lack storage format 2. */
-final class OlderNodes {
+/** Finds the nodes of all regions that may lack a feature of the store. */
+public final class OlderNodes {
 
   private static final int MAX_NAMES = 10;
 
   private OlderNodes() {}
 
   /**
-   * Describes each doubt. Silence counts as one: a frozen node may resume.
+   * Describes each doubt about storage format 2. Silence counts as one: a frozen node may resume.
    *
    * @param dataCentres the number of data centres that hold the keyspace
    */
   static List<String> in(DeploymentSnapshot snapshot, int dataCentres) {
+    return doubts(snapshot, dataCentres, node -> node.storageFormat().orElse(1) >= 2);
+  }
+
+  /** Whether every node of every region reports that it records its late writes. */
+  public static boolean allRecordLateWrites(DeploymentSnapshot snapshot, int dataCentres) {
+    return doubts(snapshot, dataCentres, node -> node.recordsLateWrites().orElse(false)).isEmpty();
+  }
+
+  private static List<String> doubts(
+      DeploymentSnapshot snapshot, int dataCentres, Predicate<NodeDetails> hasFeature) {
     List<String> doubts = new ArrayList<>();
     for (RegionState region : snapshot.regions()) {
       List<NodeState> nodes =
           snapshot.nodes().stream().filter(node -> node.region().equals(region.region())).toList();
       List<String> unconfirmed =
-          nodes.stream().filter(node -> !hasFormatTwo(node)).map(NodeState::node).toList();
+          nodes.stream()
+              .filter(node -> node.details().filter(hasFeature).isEmpty())
+              .map(NodeState::node)
+              .toList();
       if (region.freshness() != RegionState.Freshness.FRESH || nodes.isEmpty()) {
         doubts.add("region %s does not report its nodes".formatted(region.region()));
       } else if (region.split()) {
@@ -42,10 +56,6 @@ final class OlderNodes {
               .formatted(dataCentres, dataCentres - snapshot.regions().size()));
     }
     return doubts;
-  }
-
-  private static boolean hasFormatTwo(NodeState node) {
-    return node.details().flatMap(NodeDetails::storageFormat).orElse(1) >= 2;
   }
 
   private static String names(List<String> nodes) {

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Limits the background tasks that reads trigger. Only a few run at once, and each key runs at most
- * once in ten minutes, whatever the outcome.
+ * once in a pause, whatever the outcome.
  */
 final class BackgroundLimiter<K> {
 
@@ -18,20 +18,28 @@ final class BackgroundLimiter<K> {
   private final Cache<K, Long> startedAtMillis;
   private final AtomicInteger inFlight = new AtomicInteger();
   private final InstantSource wall;
+  private final int maxInFlight;
+  private final Duration pause;
 
   BackgroundLimiter(InstantSource wall) {
+    this(wall, MAX_IN_FLIGHT, PAUSE);
+  }
+
+  BackgroundLimiter(InstantSource wall, int maxInFlight, Duration pause) {
+    this.maxInFlight = maxInFlight;
+    this.pause = pause;
     this.wall = wall;
-    this.startedAtMillis = ExpiringCaches.of(MAX_REMEMBERED, PAUSE, wall);
+    this.startedAtMillis = ExpiringCaches.of(MAX_REMEMBERED, pause, wall);
   }
 
   /** Returns whether the task may start. If so, the caller must call {@link #release}. */
   boolean tryAcquire(K key) {
     long now = wall.millis();
     Long last = startedAtMillis.getIfPresent(key);
-    if (last != null && now - last < PAUSE.toMillis()) {
+    if (last != null && now - last < pause.toMillis()) {
       return false;
     }
-    if (inFlight.incrementAndGet() > MAX_IN_FLIGHT) {
+    if (inFlight.incrementAndGet() > maxInFlight) {
       inFlight.decrementAndGet();
       return false;
     }

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The scan returns a partial result when it runs out of reads, rows or time. A bucket that fails
  * because of tombstones or a timeout is read in smaller ranges. After the first successful read, a
- * failure only shortens the page. A cancelled scan stops before its next read.
+ * failure only shortens the page. A cancelled scan stops before its next read. Within {@link
+ * PurgedRanges}, it reads the remaining rows by id.
  *
  * <p>Single use. Steps run sequentially, on the thread that completes each read.
  */
@@ -38,7 +39,7 @@ final class BucketScan {
   private static final int MAX_OVERLOAD_FAILURES = 2;
 
   /** A failed range is divided by this factor. */
-  private static final int NARROWING = 4;
+  static final int NARROWING = 4;
 
   /** The minimum timeout for which a further read is started. */
   private static final long MIN_TIMEOUT_NANOS = 1_000_000;
@@ -48,6 +49,7 @@ final class BucketScan {
       CqlExecutor database,
       MessageTable messages,
       ScanSplitPoints splitPoints,
+      PurgedRanges purged,
       EmptyBucketCleanup cleanup,
       OrphanEditScrubber scrubber,
       ReadLimits limits,
@@ -119,6 +121,11 @@ final class BucketScan {
   private int seenInFirstBucket;
 
   private @Nullable Bucket first;
+
+  /** The confirmed ranges of {@code purgedBucket}. */
+  private List<PurgedRange> purged = List.of();
+
+  private @Nullable Bucket purgedBucket;
 
   /** Creates a scan that may use {@code 1 / shares} of the request's read limits. */
   BucketScan(Context context, Bounds bounds, ScanResult.Builder builder, int shares) {
@@ -195,6 +202,17 @@ final class BucketScan {
     if (segments.isEmpty()) {
       return end(ScanResult.End.CUT);
     }
+    BucketRange ahead = segments.getFirst().range;
+    if (!ahead.bucket().equals(purgedBucket) && mayBePurged(ahead)) {
+      return context
+          .purged()
+          .confirmed(new Partition(bounds.channel(), ahead.bucket()), bounds.call())
+          .thenCompose(confirmed -> {
+            purgedBucket = ahead.bucket();
+            purged = confirmed;
+            return next();
+          });
+    }
     CompletionStage<MessageTable.Rows> read = readHead();
     if (read == null) {
       return stopOr(lastFailure);
@@ -242,11 +260,39 @@ final class BucketScan {
 
   /** The first part of a range that the database can probably read at once. */
   private BucketRange readable(BucketRange range) {
-    return context.splitPoints().first(bounds.channel(), range, bounds.direction());
+    PurgedRange listed = purgedAtStartOf(range);
+    if (listed != null) {
+      return listed.first(range, bounds.direction());
+    }
+    BucketRange part = context.splitPoints().first(bounds.channel(), range, bounds.direction());
+    for (PurgedRange each : purged) {
+      part = each.before(part, bounds.direction());
+    }
+    return part;
+  }
+
+  private @Nullable PurgedRange purgedAtStartOf(BucketRange range) {
+    for (PurgedRange each : purged) {
+      if (each.contains(bounds.direction().start(range))) {
+        return each;
+      }
+    }
+    return null;
+  }
+
+  /** A STRONG read skips nothing, so that it relies on no other node and no clock. */
+  private boolean mayBePurged(BucketRange range) {
+    for (PurgedRange each :
+        context.purged().unconfirmed(new Partition(bounds.channel(), range.bucket()))) {
+      if (each.overlaps(range)) {
+        return bounds.call().level() != ReadLevel.STRONG;
+      }
+    }
+    return false;
   }
 
   private boolean canBeWhole(BucketRange range) {
-    return readable(range).equals(range);
+    return !mayBePurged(range) && readable(range).equals(range);
   }
 
   private @Nullable CompletionStage<MessageTable.Rows> read(Segment segment) {
@@ -258,17 +304,29 @@ final class BucketScan {
       return null;
     }
     readsLeft--;
-    CompletionStage<MessageTable.Rows> read =
-        context
-            .messages()
-            .select(
-                bounds.channel(), segment.range, bounds.direction(), limit, bounds.call(), nanos);
+    CompletionStage<MessageTable.Rows> read = select(segment.range, limit, nanos);
     segment.read = read;
     return read;
   }
 
+  private CompletionStage<MessageTable.Rows> select(BucketRange range, int limit, long nanos) {
+    PurgedRange listed = purgedAtStartOf(range);
+    if (listed == null) {
+      return context
+          .messages()
+          .select(bounds.channel(), range, bounds.direction(), limit, bounds.call(), nanos);
+    }
+    List<Long> ids = listed.idsIn(range);
+    return ids.isEmpty()
+        ? CompletableFuture.completedStage(new MessageTable.Rows(List.of(), true, false))
+        : context.messages().selectById(bounds, range.bucket(), ids, limit, nanos);
+  }
+
   private CompletionStage<ScanResult> onRows(Segment segment, MessageTable.Rows read) {
     BucketRange range = segment.range;
+    if (read.manyTombstones()) {
+      context.purged().foundTombstones(bounds.channel(), range, bounds.direction());
+    }
     if (read.rows().isEmpty() && !read.complete()) {
       return narrowed(segment, new IllegalStateException("only deleted rows were found"), true);
     }
@@ -326,7 +384,9 @@ final class BucketScan {
   private CompletionStage<ScanResult> onFailure(Segment segment, Throwable error) {
     CqlExecutor.throwIfCancelled(bounds.call());
     boolean isTombstoneFailure = DriverErrors.isTombstoneFailure(error);
-    if (!isTombstoneFailure) {
+    if (isTombstoneFailure) {
+      context.purged().foundTombstones(bounds.channel(), segment.range, bounds.direction());
+    } else {
       overloadFailures++;
     }
     return DriverErrors.mayNeedSmallerRange(error) && overloadFailures <= MAX_OVERLOAD_FAILURES
@@ -352,7 +412,14 @@ final class BucketScan {
             isTombstoneFailure
                 ? ScanSplitPoints.Cause.DELETED_ROWS
                 : ScanSplitPoints.Cause.SLOWNESS);
-    segments.addFirst(new Segment(segment.range, segment.removable));
+    if (isTombstoneFailure && !progressed && bounds.isWhole()) {
+      // One cheap read first: the newest page is then partial instead of failed if time runs out.
+      long point = bounds.direction().splitPoint(range, BucketRange.SMALLEST_SPAN);
+      segments.addFirst(new Segment(segment.range.upTo(point - 1), segment.removable));
+      segments.addFirst(new Segment(segment.range.from(point), segment.removable));
+    } else {
+      segments.addFirst(new Segment(segment.range, segment.removable));
+    }
     return next();
   }
 

@@ -40,9 +40,11 @@ final class FormatMessages {
     final CqlExecutor database;
     final StoreSettings settings;
     final InstantSource wall;
+    final Ticker ticker;
     final StoreEvents events;
     final MessageTable messages;
     final BucketIndex index;
+    final LateWrites lateWrites;
     final DeletionLog deletions;
     final OlderMessages older;
     final EmptyBucketCleanup cleanup;
@@ -61,9 +63,11 @@ final class FormatMessages {
       this.database = database;
       this.settings = settings;
       this.wall = wall;
+      this.ticker = ticker;
       this.events = events;
       messages = new MessageTable(database, events);
       index = new BucketIndex(database, events);
+      lateWrites = new LateWrites(database, wall, events);
       deletions =
           new DeletionLog(
               database, new DeletionLogMonitor(database, settings.scale(), wall, events));
@@ -113,6 +117,7 @@ final class FormatMessages {
             tables.database,
             tables.messages,
             tables.splitPoints,
+            new PurgedRanges(tables),
             tables.cleanup,
             scrubber,
             tables.settings.reads(),

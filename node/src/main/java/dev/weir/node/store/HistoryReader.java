@@ -132,6 +132,7 @@ final class HistoryReader {
     if (wall.millis() < format.fromMillis()
         || call.level() == ReadLevel.STRONG
         || !newest.fitsHome(channel)
+        || !context.purged().unconfirmed(new Partition(channel, Bucket.HOME)).isEmpty()
         || context.splitPoints().isSplit(new Partition(channel, Bucket.HOME))) {
       return false;
     }

@@ -18,6 +18,8 @@ import dev.weir.node.store.layout.StorageFormat;
 import dev.weir.topology.ChannelId;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +33,8 @@ import java.util.function.Supplier;
  *
  * <p>{@link EmptyBucketCleanup} removes the entry of a bucket that stays empty for longer than a
  * statement takes. So a slow write stores its entries again after its messages.
+ *
+ * <p>A message with an old id always stores its entry, with a row of {@link LateWrites}.
  */
 final class MessageAppender {
 
@@ -45,12 +49,13 @@ final class MessageAppender {
 
   private static final long RECHECK_MILLIS = IndexedBucketCache.REFRESHED_AFTER.toMillis();
 
-  /** A bucket whose index entry must be written. */
-  private record Entry(ChannelId channel, Bucket bucket) {}
+  /** A bucket that a request writes to, with its lowest id there. */
+  private record Entry(ChannelId channel, Bucket bucket, MessageId oldest) {}
 
   private final CqlExecutor database;
   private final MessageTable table;
   private final BucketIndex index;
+  private final LateWrites lateWrites;
   private final OlderMessages older;
   private final StorageFormat format;
 
@@ -69,6 +74,7 @@ final class MessageAppender {
     this.database = tables.database;
     this.table = tables.messages;
     this.index = tables.index;
+    this.lateWrites = tables.lateWrites;
     this.older = tables.older;
     this.format = format;
     this.limits = tables.settings.writes();
@@ -86,38 +92,43 @@ final class MessageAppender {
     ChannelId channel = request.channel();
     BoundStatement row =
         table.insert(channel, bucket, request.id(), request.author(), request.body());
-    return isKnown(channel, bucket, request.id(), call)
-        ? database.write(row, call)
-        : indexed(List.of(new Entry(channel, bucket)), () -> database.write(row, call), call);
+    return indexed(
+        List.of(new Entry(channel, bucket, request.id())), () -> database.write(row, call), call);
   }
 
   CompletionStage<Void> appendAll(List<PlacedBatch> requests, Call call) {
     List<Batch> batches = new ArrayList<>();
-    List<Entry> unindexed = new ArrayList<>();
+    List<Entry> entries = new ArrayList<>();
     for (PlacedBatch request : requests) {
       request
           .byBucket()
           .forEach((bucket, messages) -> {
             addPartition(batches, request.channel(), bucket, messages);
-            if (!isKnown(request.channel(), bucket, messages.getLast().id(), call)) {
-              unindexed.add(new Entry(request.channel(), bucket));
-            }
+            MessageId oldest = Collections.min(messages, Comparator.comparing(Message::id)).id();
+            entries.add(new Entry(request.channel(), bucket, oldest));
           });
     }
     List<Supplier<CompletionStage<?>>> writes = new ArrayList<>();
     batches.forEach(batch -> writes.add(() -> write(batch, call)));
-    return indexed(unindexed, () -> StatementGroup.all(writes, limits.concurrency()), call);
+    return indexed(entries, () -> StatementGroup.all(writes, limits.concurrency()), call);
   }
 
   private CompletionStage<Void> indexed(
       List<Entry> entries, Supplier<CompletionStage<?>> messages, Call call) {
     long beganMillis = wall.millis();
-    return indexAll(entries, call)
-        .thenCompose(done -> messages.get())
-        .thenCompose(done ->
-            wall.millis() - beganMillis <= statementMillis
-                ? CompletableFuture.completedStage(null)
-                : indexAll(entries, call).exceptionallyCompose(MessageAppender::notRenewed));
+    List<Entry> due = new ArrayList<>();
+    for (Entry entry : entries) {
+      if (lateWrites.isLate(entry.oldest)
+          || !isKnown(entry.channel, entry.bucket, entry.oldest, call)) {
+        due.add(entry);
+      }
+    }
+    CompletionStage<?> stored =
+        due.isEmpty() ? messages.get() : indexAll(due, call).thenCompose(done -> messages.get());
+    return stored.thenCompose(done ->
+        wall.millis() - beganMillis <= statementMillis
+            ? CompletableFuture.completedStage(null)
+            : indexAll(entries, call).exceptionallyCompose(MessageAppender::notRenewed));
   }
 
   private static CompletionStage<Void> notRenewed(Throwable error) {
@@ -153,7 +164,7 @@ final class MessageAppender {
         .thenCompose(listed ->
             listed
                 ? CompletableFuture.completedStage(null)
-                : indexAll(List.of(new Entry(channel, bucket)), local)
+                : indexAll(List.of(new Entry(channel, bucket, id)), local)
                     .exceptionallyCompose(MessageAppender::notRestored))
         .thenRun(() -> checkedAtMillis.put(partition, nowMillis));
   }
@@ -212,12 +223,17 @@ final class MessageAppender {
 
   private CompletionStage<Void> insert(List<Entry> entries, Call call) {
     long sentAtMillis = wall.millis();
-    List<BoundStatement> rows =
-        entries.stream()
-            .map(entry -> index.insert(entry.channel, entry.bucket, sentAtMillis))
-            .toList();
-    return database
-        .writePartitions(rows, call)
+    List<BoundStatement> rows = new ArrayList<>();
+    for (Entry entry : entries) {
+      rows.add(index.insert(entry.channel, entry.bucket, sentAtMillis));
+      if (lateWrites.isLate(entry.oldest)) {
+        rows.add(lateWrites.insert(new Partition(entry.channel, entry.bucket), sentAtMillis));
+      }
+    }
+    // An entry's two rows have the same partition key, and so the same outcome.
+    return (entries.size() == 1
+            ? database.writeBatch(rows, call)
+            : database.writePartitions(rows, call))
         .thenAccept(done ->
             known.forEach((durability, cache) -> {
               if (durability.compareTo(database.durability(call)) <= 0) {

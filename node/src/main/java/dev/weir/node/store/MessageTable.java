@@ -39,13 +39,23 @@ final class MessageTable {
    *
    * @param complete whether the range has no further rows
    */
-  record Rows(List<StoredRow> rows, boolean complete) {}
+  record Rows(List<StoredRow> rows, boolean complete, boolean manyTombstones) {}
+
+  /** Like {@link Rows}, with only the ids. */
+  record Ids(List<Long> ids, boolean complete, boolean manyTombstones) {}
+
+  /** A read's first page with rows, or its last empty one. */
+  private record Fetched(AsyncResultSet page, boolean manyTombstones) {}
 
   /** The head row of a home bucket and its newest messages. */
   record HomeRows(HeadRow head, Rows rows) {}
 
   /** The statements of one direction. A read without id bounds costs the database less. */
-  private record Selects(PreparedStatement bucket, PreparedStatement range) {}
+  private record Selects(
+      PreparedStatement bucket,
+      PreparedStatement range,
+      PreparedStatement byId,
+      PreparedStatement ids) {}
 
   /** The statements of one table. */
   private static final class Statements {
@@ -62,8 +72,8 @@ final class MessageTable {
     Statements(CqlExecutor database, String table) {
       String select = "SELECT " + StoredRow.COLUMNS + " FROM " + table;
       String deleteFrom = "DELETE FROM " + table + " USING TIMESTAMP ?";
-      newestFirst = selects(database, select, " LIMIT ?");
-      oldestFirst = selects(database, select, " ORDER BY message_id ASC LIMIT ?");
+      newestFirst = selects(database, table, select, " LIMIT ?");
+      oldestFirst = selects(database, table, select, " ORDER BY message_id ASC LIMIT ?");
       selectRow = database.prepare(select + ROW);
       selectAny = database.prepare("SELECT message_id FROM " + table + RANGE + " LIMIT 1");
       selectWriteTime = database.prepare("SELECT author_id, writetime(body) FROM " + table + ROW);
@@ -78,9 +88,12 @@ final class MessageTable {
       deleteBelow = database.prepare(deleteFrom + BUCKET + " AND message_id < ?");
     }
 
-    private static Selects selects(CqlExecutor database, String select, String end) {
+    private static Selects selects(CqlExecutor database, String table, String select, String end) {
       return new Selects(
-          database.prepare(select + BUCKET + end), database.prepare(select + RANGE + end));
+          database.prepare(select + BUCKET + end),
+          database.prepare(select + RANGE + end),
+          database.prepare(select + BUCKET + " AND message_id IN ?" + end),
+          database.prepare("SELECT message_id FROM " + table + RANGE + end));
     }
   }
 
@@ -109,6 +122,10 @@ final class MessageTable {
     return bucket.isFormat1() ? format1 : format2;
   }
 
+  private Selects of(Bucket bucket, ScanDirection direction) {
+    return direction == ScanDirection.DOWN ? of(bucket).newestFirst : of(bucket).oldestFirst;
+  }
+
   /** Reads up to {@code limit} rows of a range, with a timeout of {@code nanos}. */
   CompletionStage<Rows> select(
       ChannelId channel,
@@ -117,8 +134,7 @@ final class MessageTable {
       int limit,
       Call call,
       long nanos) {
-    Statements table = of(range.bucket());
-    Selects selects = direction == ScanDirection.DOWN ? table.newestFirst : table.oldestFirst;
+    Selects selects = of(range.bucket(), direction);
     boolean whole = range.isPartition();
     BoundStatementBuilder bound =
         (whole ? selects.bucket : selects.range)
@@ -129,12 +145,43 @@ final class MessageTable {
       bound = bound.setLong(2, range.low()).setLong(3, belowHeadRow(range.high()));
     }
     BoundStatement statement = bound.setInt(whole ? 2 : 4, limit).setPageSize(limit).build();
-    return firstPage(statement, call, nanos, MAX_EMPTY_PAGES)
+    return rows(statement, limit, call, nanos);
+  }
+
+  /** Like {@link #select}, but reads only these ids, and so no tombstone between them. */
+  CompletionStage<Rows> selectById(
+      BucketScan.Bounds scan, Bucket bucket, List<Long> ids, int limit, long nanos) {
+    BoundStatement statement =
+        of(bucket, scan.direction()).byId.bind(scan.channel().value(), bucket.number(), ids, limit);
+    return rows(statement.setPageSize(limit), limit, scan.call(), nanos);
+  }
+
+  /** The first ids of a range that any replica in any region has. */
+  CompletionStage<Ids> idsOnAllReplicas(
+      ChannelId channel, BucketRange range, ScanDirection direction, int limit) {
+    events.record(StoreEvent.CONFIRMING_READ);
+    BoundStatement statement =
+        of(range.bucket(), direction)
+            .ids
+            .bind(channel.value(), range.bucket().number(), range.low(), range.high(), limit);
+    return database
+        .readAllReplicas(statement.setPageSize(limit))
         .thenApply(page -> {
+          boolean manyTombstones = TombstoneScans.hasMany(page);
+          List<Long> ids = new ArrayList<>();
+          page.currentPage().forEach(row -> ids.add(row.getLong(0)));
+          return new Ids(ids, ids.size() < limit && !page.hasMorePages(), manyTombstones);
+        });
+  }
+
+  private CompletionStage<Rows> rows(BoundStatement statement, int limit, Call call, long nanos) {
+    return firstPage(statement, call, nanos, MAX_EMPTY_PAGES)
+        .thenApply(fetched -> {
+          AsyncResultSet page = fetched.page;
           boolean complete = page.remaining() < limit && !page.hasMorePages();
           var rows = new ArrayList<StoredRow>(page.remaining());
           page.currentPage().forEach(row -> rows.add(StoredRow.of(row)));
-          return new Rows(rows, complete);
+          return new Rows(rows, complete, fetched.manyTombstones);
         });
   }
 
@@ -150,7 +197,8 @@ final class MessageTable {
             .setPageSize(withHead)
             .build();
     return firstPage(statement, call, database.leftNanos(call), MAX_EMPTY_PAGES)
-        .thenApply(page -> {
+        .thenApply(fetched -> {
+          AsyncResultSet page = fetched.page;
           boolean complete = page.remaining() < withHead && !page.hasMorePages();
           HeadRow head = HeadRow.NONE;
           var rows = new ArrayList<StoredRow>(page.remaining());
@@ -162,12 +210,12 @@ final class MessageTable {
               rows.add(stored);
             }
           }
-          return new HomeRows(head, new Rows(rows, complete));
+          return new HomeRows(head, new Rows(rows, complete, fetched.manyTombstones));
         });
   }
 
   /** Skips empty pages. All pages share the timeout. */
-  private CompletionStage<AsyncResultSet> firstPage(
+  private CompletionStage<Fetched> firstPage(
       BoundStatement statement, Call call, long nanos, int pagesLeft) {
     CqlExecutor.throwIfCancelled(call);
     events.record(StoreEvent.BUCKET_READ);
@@ -180,7 +228,8 @@ final class MessageTable {
             long left = database.leftNanos(call) - reservedNanos;
             return firstPage(CqlExecutor.nextPage(statement, page), call, left, pagesLeft - 1);
           }
-          return CompletableFuture.completedStage(page);
+          boolean manyTombstones = pagesLeft < MAX_EMPTY_PAGES || TombstoneScans.hasMany(page);
+          return CompletableFuture.completedStage(new Fetched(page, manyTombstones));
         });
   }
 

@@ -31,6 +31,17 @@ enum ScanDirection {
     return this == DOWN ? range.from(point) : range.upTo(point - 1);
   }
 
+  /** The first {@code span} ids of a range, or all of it. */
+  BucketRange first(BucketRange range, long span) {
+    long point = splitPoint(range, Math.min(span, range.span()));
+    return this == DOWN ? range.from(point) : range.upTo(point - 1);
+  }
+
+  /** The first id of a range. */
+  long start(BucketRange range) {
+    return this == DOWN ? range.high() : range.low();
+  }
+
   /** The rest of a range after {@code edge}. */
   BucketRange beyond(BucketRange range, long edge) {
     return this == DOWN ? range.upTo(edge - 1) : range.from(edge + 1);

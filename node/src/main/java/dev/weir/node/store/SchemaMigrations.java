@@ -55,7 +55,8 @@ final class SchemaMigrations {
           "006-channel-names.cql",
           "007-worker-eighths.cql",
           "008-storage-format-2.cql",
-          FORMAT_STEP);
+          FORMAT_STEP,
+          "010-late-writes.cql");
 
   /**
    * Later steps only add tables, and are recorded under negative versions. A node rejects a version

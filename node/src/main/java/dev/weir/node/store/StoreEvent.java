@@ -4,13 +4,16 @@ import dev.weir.node.store.layout.LayoutEvent;
 
 /** The events that a store counts. The names are metric tags. */
 public enum StoreEvent {
-  /** A read of a channel's index partition. */
+  /** A read of a channel's index partition, or of its late writes. */
   INDEX_READ,
   /** A read of a bucket's partition, or of a part of one, for a page. */
   BUCKET_READ,
   /** A read of one message. */
   ROW_READ,
-  /** A read of all replicas before an orphan edit or an empty bucket is removed. */
+  /**
+   * A read of all replicas before an orphan edit or an empty bucket is removed, or a range is
+   * skipped.
+   */
   CONFIRMING_READ,
   /** A failed read was retried over a smaller range. */
   READ_NARROWED,
@@ -22,7 +25,7 @@ public enum StoreEvent {
   SCRUB_FAILED,
   /** An empty bucket was removed from the index. */
   BUCKET_MARKED_EMPTY,
-  /** Removing an empty bucket or checking for older ones failed; a later read tries again. */
+  /** A background check for empty buckets or ranges failed; a later read tries again. */
   MARK_FAILED,
   /** An entry of a channel's index was written. */
   INDEX_WRITE,
@@ -37,7 +40,9 @@ public enum StoreEvent {
   /** A request failed because the outcome of a change of width was out of reach. */
   WIDTH_IN_DOUBT,
   /** A sampled append or deletion went to a bucket or a deletion log above the size bound. */
-  BUCKET_OVERSIZED;
+  BUCKET_OVERSIZED,
+  /** The rows among many tombstones were listed, so that pages skip the tombstones. */
+  RANGE_MARKED_PURGED;
 
   static StoreEvent of(LayoutEvent event) {
     return switch (event) {

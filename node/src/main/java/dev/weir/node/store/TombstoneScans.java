@@ -71,6 +71,13 @@ final class TombstoneScans {
     }
   }
 
+  /** Whether the database has signalled many tombstones with this page. */
+  static boolean hasMany(AsyncResultSet page) {
+    List<String> warnings = page.getExecutionInfo().getWarnings();
+    return (page.remaining() == 0 && page.hasMorePages())
+        || (!warnings.isEmpty() && WARNING.matcher(String.join("\n", warnings)).find());
+  }
+
   private synchronized void add(Counts counts) {
     var key = new Partition(new ChannelId(counts.read.getLong(0)), counts.read.getInt(1));
     if (partitions.size() < MAX_PARTITIONS || partitions.containsKey(key)) {

@@ -50,6 +50,16 @@ class OlderNodesTest {
         .contains("3 data centres", "--force");
   }
 
+  @Test
+  void lateWrites_countAsRecorded_onlyIfEveryNodeSaysSo() {
+    Optional<NodeDetails> old = details(Optional.empty());
+    assertThat(OlderNodes.allRecordLateWrites(withRemote(Freshness.FRESH, false, NEW), 2)).isTrue();
+    assertThat(OlderNodes.allRecordLateWrites(withRemote(Freshness.FRESH, false, old), 2))
+        .isFalse();
+    assertThat(OlderNodes.allRecordLateWrites(withRemote(Freshness.STALE, false, NEW), 2))
+        .isFalse();
+  }
+
   private static DeploymentSnapshot withRemote(
       Freshness freshness, boolean split, Optional<NodeDetails> details) {
     return new DeploymentSnapshot(
@@ -88,6 +98,17 @@ class OlderNodesTest {
   private static Optional<NodeDetails> details(Optional<Integer> format) {
     var heap = new NodeDetails.Memory(0, 0, 0, 0);
     return Optional.of(
-        new NodeDetails("1", 0, "", "", new Rates(0, 0, 0, 0, 0), 0, 0, 0, heap, format));
+        new NodeDetails(
+            "1",
+            0,
+            "",
+            "",
+            new Rates(0, 0, 0, 0, 0),
+            0,
+            0,
+            0,
+            heap,
+            format,
+            format.map(_ -> true)));
   }
 }

@@ -197,7 +197,7 @@ final class PartitionReadsIT {
 
   @Test
   void currentBucket_isIndexedOnceAndOldOnesAlways() {
-    subject.appendSome(5, Duration.ofMinutes(5));
+    subject.appendSome(5, Duration.ofMinutes(1));
     assertThat(EVENTS.count(StoreEvent.INDEX_WRITE)).isOne();
     EVENTS.forget();
     subject.appendSome(5, Duration.ofDays(300));

@@ -11,6 +11,7 @@ import java.util.Optional;
  * @param inFlight requests that run at the database or are queued for it
  * @param limit the adaptive limit of requests at the database
  * @param storageFormat the highest storage format that it can use; empty from an older node
+ * @param recordsLateWrites empty from an older node
  */
 public record NodeDetails(
     String version,
@@ -22,7 +23,8 @@ public record NodeDetails(
     long inFlight,
     long limit,
     Memory memory,
-    Optional<Integer> storageFormat) {
+    Optional<Integer> storageFormat,
+    Optional<Boolean> recordsLateWrites) {
 
   /** The highest storage format of this version. */
   static final int STORAGE_FORMAT = 2;

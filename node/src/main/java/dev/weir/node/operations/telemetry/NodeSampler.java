@@ -97,7 +97,8 @@ final class NodeSampler {
             load.inFlight(),
             load.limit(),
             memory,
-            Optional.of(NodeDetails.STORAGE_FORMAT));
+            Optional.of(NodeDetails.STORAGE_FORMAT),
+            Optional.of(true));
     return new NodeSample(
         self.node(), health.database(), details, latency, hot, newSlow(), events, findings);
   }

@@ -80,7 +80,18 @@ final class TwoRegions {
   private NodeState node(String region, int number) {
     var heap = new NodeDetails.Memory(1_000, livePerMille, 1_000, 0);
     var details =
-        new NodeDetails("1", 0, "[::1]:7480", problem, rates, 0, 0, 100, heap, Optional.of(2));
+        new NodeDetails(
+            "1",
+            0,
+            "[::1]:7480",
+            problem,
+            rates,
+            0,
+            0,
+            100,
+            heap,
+            Optional.of(2),
+            Optional.of(true));
     return new NodeState(region, region + "-" + number, status, 4_096, Optional.of(details));
   }
 }

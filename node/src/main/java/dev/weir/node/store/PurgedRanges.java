@@ -1,0 +1,196 @@
+package dev.weir.node.store;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import dev.weir.messages.Call;
+import dev.weir.messages.Deadline;
+import dev.weir.messages.MessageId;
+import dev.weir.node.store.driver.DriverErrors;
+import dev.weir.topology.ChannelId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Remembers which rows are left among many tombstones, so that pages read them by id. A read that
+ * meets the tombstones starts one background scan of all replicas.
+ *
+ * <p><b>A range is used only while it lists every acknowledged message within it.</b> A scan that
+ * starts at R covers ids below R - drift - {@link LateWrites#AFTER}. For a message among them:
+ *
+ * <pre>
+ *  1. It was sent before its id was late: it was stored before R, and the scan finds it.
+ *  2. Its writer recorded a late write before R - drift: it was stored before R too.
+ *  3. Its writer recorded a later one: each page reads that record first, and drops the range.
+ * </pre>
+ *
+ * <p>As in {@link EmptyBucketCleanup}, clock skew plus the statement timeout must stay below the
+ * drift. Thread-safe.
+ */
+final class PurgedRanges {
+
+  /** Bounds the effect of a row without a record, such as one from a restored backup. */
+  static final Duration MAX_AGE = Duration.ofHours(1);
+
+  /** The least time between two scans of a bucket. */
+  static final Duration PAUSE = Duration.ofSeconds(30);
+
+  private static final int MAX_BUCKETS = 256;
+  private static final int MAX_RANGES_PER_BUCKET = 4;
+  private static final int MAX_IDS_PER_RANGE = 500;
+  private static final int MAX_RUNNING_SCANS = 2;
+  private static final int MAX_READS_PER_SCAN = 256;
+  private static final int MAX_TIMEOUTS_PER_SCAN = 2;
+
+  /** A scan starts with the ids of a minute, because a failed read is the most expensive one. */
+  private static final long FIRST_SPAN = 60_000 * BucketRange.SMALLEST_SPAN;
+
+  private final FormatMessages.Tables tables;
+  private final Cache<Partition, List<PurgedRange>> buckets;
+  private final BackgroundLimiter<Partition> limiter;
+
+  PurgedRanges(FormatMessages.Tables tables) {
+    this.tables = tables;
+    this.buckets = ExpiringCaches.of(MAX_BUCKETS, MAX_AGE, tables.wall);
+    this.limiter = new BackgroundLimiter<>(tables.wall, MAX_RUNNING_SCANS, PAUSE);
+  }
+
+  /** The partition's ranges, which may be outdated. */
+  List<PurgedRange> unconfirmed(Partition partition) {
+    List<PurgedRange> known = buckets.getIfPresent(partition);
+    return known == null ? List.of() : known;
+  }
+
+  /** The ranges that this call may use; none if the check fails. */
+  CompletionStage<List<PurgedRange>> confirmed(Partition partition, Call call) {
+    return dropOutdated(partition, tables.lateWrites.recordedSinceMillis()).isEmpty()
+        ? CompletableFuture.completedStage(List.of())
+        : tables
+            .lateWrites
+            .lastMillis(partition, call)
+            .handle((late, error) -> error == null ? dropOutdated(partition, late) : List.of());
+  }
+
+  private List<PurgedRange> dropOutdated(Partition partition, long lateMillis) {
+    long outdatedMillis = Math.max(lateMillis, tables.wall.millis() - MAX_AGE.toMillis());
+    List<PurgedRange> left =
+        buckets
+            .asMap()
+            .computeIfPresent(
+                partition,
+                (_, all) -> all.stream().filter(it -> it.asOfMillis() > outdatedMillis).toList());
+    return left == null ? List.of() : left;
+  }
+
+  /** Reports a read that met many tombstones. The scan goes on from its start, in its direction. */
+  void foundTombstones(ChannelId channel, BucketRange read, ScanDirection direction) {
+    long asOfMillis = tables.wall.millis() - tables.settings.clockDrift().toMillis();
+    long settled = MessageId.floor(asOfMillis - LateWrites.AFTER.toMillis()).value() - 1;
+    Partition partition = new Partition(channel, read.bucket());
+    if (read.low() > settled
+        || asOfMillis <= tables.lateWrites.recordedSinceMillis()
+        || !limiter.tryAcquire(partition)) {
+      return;
+    }
+    BucketRange wanted =
+        direction == ScanDirection.DOWN
+            ? direction.within(read.bucket(), Math.min(read.high(), settled), Long.MIN_VALUE)
+            : direction.within(read.bucket(), read.low(), settled);
+    var _ =
+        tables
+            .lateWrites
+            .lastMillis(partition, Call.by(Deadline.in(Deadline.MAX, tables.ticker)))
+            .thenCompose(lateMillis -> {
+              List<PurgedRange> known = dropOutdated(partition, lateMillis);
+              BucketRange unknown = wanted;
+              for (PurgedRange each : known) {
+                unknown = each.before(unknown, direction);
+              }
+              return lateMillis >= asOfMillis || known.size() >= MAX_RANGES_PER_BUCKET
+                  ? CompletableFuture.completedStage(false)
+                  : new Scan(partition, unknown, direction, asOfMillis).next();
+            })
+            .whenComplete((listed, error) -> {
+              limiter.release();
+              if (error != null) {
+                tables.events.record(StoreEvent.MARK_FAILED);
+              } else if (listed) {
+                tables.events.record(StoreEvent.RANGE_MARKED_PURGED);
+              }
+            });
+  }
+
+  private static List<PurgedRange> merged(List<PurgedRange> known, PurgedRange found) {
+    List<PurgedRange> all = new ArrayList<>();
+    PurgedRange grown = found;
+    for (PurgedRange each : known) {
+      if (each.adjoins(grown) && each.ids().size() + grown.ids().size() <= MAX_IDS_PER_RANGE) {
+        grown = grown.plus(each);
+      } else {
+        all.add(each);
+      }
+    }
+    all.add(grown);
+    return List.copyOf(all);
+  }
+
+  /** Lists a range's ids part by part. Parts grow while they have few tombstones. */
+  private final class Scan {
+    private final Partition partition;
+    private final ScanDirection direction;
+    private final long asOfMillis;
+    private BucketRange rest;
+    private long span = FIRST_SPAN;
+    private int idsLeft = MAX_IDS_PER_RANGE;
+    private int reads;
+    private int timeouts;
+
+    Scan(Partition partition, BucketRange range, ScanDirection direction, long asOfMillis) {
+      this.partition = partition;
+      this.rest = range;
+      this.direction = direction;
+      this.asOfMillis = asOfMillis;
+    }
+
+    /** Completes at the scan's end, with whether it has read anything. */
+    CompletionStage<Boolean> next() {
+      if (rest.isEmpty() || idsLeft == 0 || reads == MAX_READS_PER_SCAN) {
+        return CompletableFuture.completedStage(reads > 0);
+      }
+      reads++;
+      BucketRange part = direction.first(rest, span);
+      return tables
+          .messages
+          .idsOnAllReplicas(partition.channel(), part, direction, idsLeft)
+          .handle((found, error) -> error == null ? onIds(part, found) : onFailure(part, error))
+          .thenCompose(stage -> stage);
+    }
+
+    private CompletionStage<Boolean> onIds(BucketRange part, MessageTable.Ids found) {
+      if (found.ids().isEmpty() && !found.complete()) {
+        return narrowed(part, new IllegalStateException("only deleted rows were found"));
+      }
+      long edge = found.complete() ? direction.end(part) : found.ids().getLast();
+      BucketRange covered = direction.within(part.bucket(), direction.start(part), edge);
+      PurgedRange listed = new PurgedRange(covered, found.ids(), asOfMillis);
+      buckets.asMap().merge(partition, List.of(listed), (known, _) -> merged(known, listed));
+      idsLeft -= found.ids().size();
+      rest = direction.beyond(rest, edge);
+      span = found.manyTombstones() ? span : 2 * Math.min(span, Long.MAX_VALUE / 2);
+      return next();
+    }
+
+    private CompletionStage<Boolean> onFailure(BucketRange part, Throwable error) {
+      timeouts += DriverErrors.isTombstoneFailure(error) ? 0 : 1;
+      return DriverErrors.mayNeedSmallerRange(error) && timeouts <= MAX_TIMEOUTS_PER_SCAN
+          ? narrowed(part, error)
+          : CompletableFuture.failedStage(error);
+    }
+
+    private CompletionStage<Boolean> narrowed(BucketRange part, Throwable error) {
+      span = part.span() / BucketScan.NARROWING;
+      return span < BucketRange.SMALLEST_SPAN ? CompletableFuture.failedStage(error) : next();
+    }
+  }
+}

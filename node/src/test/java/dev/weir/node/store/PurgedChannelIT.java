@@ -1,0 +1,261 @@
+package dev.weir.node.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.weir.client.ClientConfig;
+import dev.weir.messages.Call;
+import dev.weir.messages.Deadline;
+import dev.weir.messages.DeleteBulk;
+import dev.weir.messages.History;
+import dev.weir.messages.MessageId;
+import dev.weir.messages.Page;
+import dev.weir.messages.ReadLevel;
+import dev.weir.messages.Slice;
+import dev.weir.node.embedded.CassandraMember;
+import dev.weir.node.embedded.DatabaseSpec;
+import dev.weir.node.embedded.DatabaseTuning;
+import dev.weir.node.embedded.EmbeddedCassandra;
+import dev.weir.node.store.driver.CqlExecutor;
+import dev.weir.node.store.layout.StorageFormat;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Random;
+import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Pages skip the tombstones of a purged channel, and still show every message among them. */
+@Tag("long")
+final class PurgedChannelIT {
+
+  private static final int OPENINGS = 20;
+  private static final Duration SETTLED = Duration.ofMinutes(4);
+
+  @TempDir private static Path directory;
+  private static EmbeddedCassandra database;
+
+  private final SettableClock wall = CqlStores.wall();
+  private final RecordingEvents events = new RecordingEvents();
+  private final NavigableSet<MessageId> left = new TreeSet<>();
+  private CqlStore store;
+  private CqlStore other;
+  private StoreFixture reader;
+  private StoreFixture writer;
+
+  @BeforeAll
+  static void startDatabase() {
+    Random random = new Random();
+    String address = "127.%d.%d.1".formatted(random.nextInt(1, 255), random.nextInt(1, 255));
+    var members = List.of(new CassandraMember("purged", address, "eu", "r1"));
+    database =
+        EmbeddedCassandra.start(
+            new DatabaseSpec("purged", members, directory, DatabaseTuning.DEFAULT));
+  }
+
+  @AfterAll
+  static void stopDatabase() {
+    database.close();
+  }
+
+  @AfterEach
+  void closeStores() {
+    store.close();
+    other.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void laterOpenings_costATenthOfTheFirst(int format) {
+    openStores(format);
+    purge(200_000, index -> index % 20_000 == 0);
+    long startMillis = databaseCpuMillis();
+    long startNanos = System.nanoTime();
+    Page first = opening();
+    long firstNanos = System.nanoTime() - startNanos;
+    long firstMillis = databaseCpuMillis() - startMillis;
+    assertThat(StoreFixture.idsOf(first.messages()))
+        .isEqualTo(newestFirst().subList(0, first.partial() ? first.messages().size() : 10));
+    awaitScan();
+    long scannedMillis = databaseCpuMillis();
+    startNanos = System.nanoTime();
+    for (int i = 0; i < OPENINGS; i++) {
+      Page later = opening();
+      assertThat(StoreFixture.idsOf(later.messages())).isEqualTo(newestFirst());
+      assertThat(later.partial()).isFalse();
+    }
+    long laterMillis = (databaseCpuMillis() - scannedMillis) / OPENINGS;
+    System.out.printf(
+        "format %d: the first opening shows %d messages in %d ms, for %d ms of database CPU"
+            + " (%d with the whole scan); later ones show 10 in %d ms, for %d ms%n",
+        format,
+        first.messages().size(),
+        firstNanos / 1_000_000,
+        firstMillis,
+        scannedMillis - startMillis,
+        (System.nanoTime() - startNanos) / 1_000_000 / OPENINGS,
+        laterMillis);
+    assertThat(store.takeTombstoneScans()).isEmpty();
+    assertThat(laterMillis).isLessThanOrEqualTo(firstMillis / 10);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void writesOfAnotherNode_showAtOnce(int format) {
+    openStores(format);
+    purge(3_000, index -> index % 300 == 0);
+    scan();
+    left.add(writer.append(writer.idAgo(Duration.ZERO, 1)));
+    left.add(writer.append(writer.idAgo(LateWrites.AFTER.minusMillis(1), 1)));
+    writer.delete(left.removeFirst());
+    writer.edit(left.first(), "edited", wall.micros());
+    assertThat(opening().messages().getLast().body().content()).isEqualTo("edited");
+    assertAllShow();
+    assertThat(store.takeTombstoneScans()).isEmpty();
+
+    left.add(writer.append(writer.idAgo(Duration.ofMinutes(30), 1)));
+    assertAllShow();
+
+    scan();
+    List<MessageId> imported =
+        List.of(writer.idAgo(Duration.ofMinutes(30), 2), writer.idAgo(Duration.ZERO, 2));
+    BulkContract.appendAll(writer, imported);
+    left.addAll(imported);
+    assertAllShow();
+  }
+
+  @Test
+  void writeOfAnOlderNode_shows_alsoAfterTheNodeHasLeft() {
+    openStores(1);
+    purge(3_000, index -> index % 300 == 0);
+    scan();
+    store.setLateWritesRecorded(false);
+    appendWithoutRecord();
+    assertAllShow();
+    store.setLateWritesRecorded(true);
+
+    scan();
+    store.setLateWritesRecorded(false);
+    appendWithoutRecord();
+    store.setLateWritesRecorded(true);
+    assertAllShow();
+  }
+
+  @Test
+  void rowFromOutsideTheDeployment_showsAtStrong_andToAllWithinAnHour() {
+    openStores(1);
+    purge(3_000, index -> index % 300 == 0);
+    scan();
+    appendWithoutRecord();
+    Page strong = reader.execute(newest(), reader.call().at(ReadLevel.STRONG));
+    assertThat(StoreFixture.idsOf(strong.messages())).isEqualTo(newestFirst());
+    wall.advance(PurgedRanges.MAX_AGE.dividedBy(2));
+    opening();
+    wall.advance(PurgedRanges.MAX_AGE.dividedBy(2));
+    assertAllShow();
+  }
+
+  @Test
+  void moreRowsThanARangeLists_arePagedInBothDirections() {
+    openStores(2);
+    purge(4_000, index -> index < 700 || index % 200 == 0);
+    scan();
+    assertAllShow();
+    assertThat(store.takeTombstoneScans()).isEmpty();
+  }
+
+  private void openStores(int number) {
+    CassandraMember member = database.spec().members().getFirst();
+    StoreSettings patient =
+        CqlStores.settings(member.address(), member.cqlPort(), CqlStores.KEYSPACE);
+    StoreSettings usual = patient.with(patient.connection().timingOutAfter(Duration.ofSeconds(1)));
+    StorageFormat format =
+        number == 1 ? StorageFormat.ONE : CqlStores.upgraded(wall, Duration.ofDays(400));
+    other = CqlStores.open(patient, wall, StoreEvents.NONE, format);
+    store = CqlStores.open(usual, wall, events, format);
+    store.setLateWritesRecorded(true);
+    reader = new StoreFixture(store, wall, System::nanoTime);
+    writer = reader.at(other);
+  }
+
+  /** Writes the messages of an hour, and deletes most of them by id. */
+  private void purge(int count, IntPredicate stays) {
+    List<MessageId> ids = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      ids.add(writer.idAgo(Duration.ofHours(1).dividedBy(count).multipliedBy(count - i), 0));
+      if (stays.test(i)) {
+        left.add(ids.getLast());
+      }
+    }
+    BulkContract.appendAll(writer, ids);
+    for (List<MessageId> some :
+        CqlExecutor.chunks(ids.stream().filter(id -> !left.contains(id)), DeleteBulk.MAX_IDS)) {
+      writer.execute(new DeleteBulk(writer.channel(), new DeleteBulk.Ids(some), wall.micros()));
+    }
+    wall.advance(SETTLED);
+  }
+
+  /** Leaves the rows that an older node writes. */
+  private void appendWithoutRecord() {
+    left.add(writer.append(writer.idAgo(Duration.ofMinutes(30), 3)));
+    other
+        .session()
+        .execute(
+            "DELETE FROM late_writes USING TIMESTAMP ? WHERE channel_id = ?",
+            wall.micros(),
+            writer.channel().value());
+  }
+
+  private void scan() {
+    wall.advance(SETTLED);
+    events.forget();
+    opening();
+    awaitScan();
+  }
+
+  private void awaitScan() {
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .until(() -> events.count(StoreEvent.RANGE_MARKED_PURGED) > 0);
+    assertThat(store.takeTombstoneScans()).isNotEmpty();
+  }
+
+  private void assertAllShow() {
+    for (int limit : List.of(7, 1_000)) {
+      assertThat(StoreFixture.idsOf(reader.walkOlder(Slice.newest(), limit)))
+          .isEqualTo(newestFirst());
+      assertThat(StoreFixture.idsOf(reader.walkNewer(new Slice.After(MessageId.MIN), limit)))
+          .containsExactlyElementsOf(left);
+    }
+  }
+
+  private List<MessageId> newestFirst() {
+    return List.copyOf(left.reversed());
+  }
+
+  private History newest() {
+    return new History(reader.channel(), Slice.newest(), 50);
+  }
+
+  private Page opening() {
+    return reader.execute(
+        newest(), Call.by(Deadline.in(ClientConfig.DEFAULT_TIMEOUT, System::nanoTime)));
+  }
+
+  private static long databaseCpuMillis() {
+    return ProcessHandle.of(database.pid("purged"))
+        .flatMap(process -> process.info().totalCpuDuration())
+        .orElseThrow()
+        .toMillis();
+  }
+}
