@@ -44,6 +44,9 @@ final class BucketScan {
   /** The minimum timeout for which a further read is started. */
   private static final long MIN_TIMEOUT_NANOS = 1_000_000;
 
+  /** Divides the time that is left at the first failure. */
+  private static final int RESERVED_PART = 8;
+
   /** The collaborators that all scans share. */
   record Context(
       CqlExecutor database,
@@ -110,6 +113,10 @@ final class BucketScan {
   private boolean progressed;
   private boolean cut;
   private int overloadFailures;
+
+  /** Left unused after a failed read, so that a partial page reaches the client in time. */
+  private long reservedNanos;
+
   private @Nullable Throwable lastFailure;
   private @Nullable Bucket bucket;
   private boolean bucketUntouched;
@@ -299,7 +306,7 @@ final class BucketScan {
     int limit = Math.min(Math.min(context.limits().fetchRows(), builder.missing() + 1), rowsLeft);
     boolean further = progressed || lastFailure != null;
     long left = context.database().leftNanos(bounds.call());
-    long nanos = further ? left / 2 : left;
+    long nanos = further ? Math.min(left / 2, left - reservedNanos) : left;
     if (readsLeft == 0 || limit < 1 || (further && nanos < MIN_TIMEOUT_NANOS)) {
       return null;
     }
@@ -396,12 +403,13 @@ final class BucketScan {
 
   private CompletionStage<ScanResult> narrowed(
       Segment segment, Throwable error, boolean isTombstoneFailure) {
-    lastFailure = error;
     BucketRange range = upToThePresent(segment.range);
     if (range.span() <= BucketRange.SMALLEST_SPAN) {
       return stopOr(error);
     }
     context.events().record(StoreEvent.READ_NARROWED);
+    reservedNanos =
+        Math.max(reservedNanos, context.database().leftNanos(bounds.call()) / RESERVED_PART);
     long span = Math.max(BucketRange.SMALLEST_SPAN, range.span() / NARROWING);
     context
         .splitPoints()
@@ -412,7 +420,7 @@ final class BucketScan {
             isTombstoneFailure
                 ? ScanSplitPoints.Cause.DELETED_ROWS
                 : ScanSplitPoints.Cause.SLOWNESS);
-    if (isTombstoneFailure && !progressed && bounds.isWhole()) {
+    if (!progressed && lastFailure == null && bounds.isWhole()) {
       // One cheap read first: the newest page is then partial instead of failed if time runs out.
       long point = bounds.direction().splitPoint(range, BucketRange.SMALLEST_SPAN);
       segments.addFirst(new Segment(segment.range.upTo(point - 1), segment.removable));
@@ -420,6 +428,7 @@ final class BucketScan {
     } else {
       segments.addFirst(new Segment(segment.range, segment.removable));
     }
+    lastFailure = error;
     return next();
   }
 
