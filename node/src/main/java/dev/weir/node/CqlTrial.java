@@ -2,6 +2,7 @@ package dev.weir.node;
 
 import dev.weir.client.Ground;
 import dev.weir.node.admin.CqlView;
+import dev.weir.node.admin.HeldView;
 import dev.weir.node.admin.RecentRequests;
 import dev.weir.node.admin.RequestMetrics;
 import dev.weir.node.admin.TrafficView;
@@ -18,6 +19,7 @@ import dev.weir.node.store.driver.DatabaseTopology;
 import dev.weir.node.store.driver.StoreConnection;
 import dev.weir.topology.NodeAddress;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -27,8 +29,16 @@ import java.util.Random;
  */
 public final class CqlTrial implements AutoCloseable {
   /** What the endpoint has seen since its start. */
-  public record Report(CqlView reads, TrafficView traffic, List<SlowdownEstimate.Saving> slower) {}
+  public record Report(
+      CqlView reads,
+      TrafficView traffic,
+      List<SlowdownEstimate.Saving> slower,
+      List<HeldView> held) {}
 
+  private static final Duration HOLDS_INTERVAL = Duration.ofSeconds(10);
+
+  private final Ground ground = Ground.machine();
+  private final LargestHolds holds = new LargestHolds();
   private final StopList started = new StopList();
   private final String datacenter;
   private final SlowdownEstimate slowdown;
@@ -48,7 +58,6 @@ public final class CqlTrial implements AutoCloseable {
    *     nothing is left running
    */
   public CqlTrial(NodeConfig config, StoreConnection connection) {
-    Ground ground = Ground.machine();
     try {
       EventLoops loops = started.add(EventLoops.start("weir-server"));
       var topology = started.add(DatabaseTopology.open(connection));
@@ -92,6 +101,7 @@ public final class CqlTrial implements AutoCloseable {
                   ground.wall()));
       requests =
           new RecentRequests(metrics, Optional.of(CqlViewMapper.saving(endpoint)), ground.ticker());
+      started.add(PeriodicTask.start("weir-holds", HOLDS_INTERVAL, HOLDS_INTERVAL, this::held));
       address = endpoint.start();
       started.add(() -> endpoint.drain(config.drainTimeout()));
     } catch (RuntimeException e) {
@@ -114,7 +124,11 @@ public final class CqlTrial implements AutoCloseable {
     // The savings come first, so that none exceeds the reads.
     List<SlowdownEstimate.Saving> slower = slowdown.savings(endpoint.saved());
     return new Report(
-        CqlViewMapper.of("trial", address, endpoint.report()), requests.view(), slower);
+        CqlViewMapper.of("trial", address, endpoint.report()), requests.view(), slower, held());
+  }
+
+  private List<HeldView> held() {
+    return holds.update(HeldViewMapper.of(datacenter, admission.held()), ground.ticker().nanos());
   }
 
   /** Finishes the running requests, then stops. Blocks. */

@@ -171,8 +171,7 @@ public final class Node implements AutoCloseable {
     admin.serve(
         new NodeOperations(
             config.identity(),
-            core.membership(),
-            core.hotChannels(),
+            core,
             regions(core, bridge),
             checks,
             monitor(core, store, cql),

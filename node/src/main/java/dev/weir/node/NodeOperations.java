@@ -4,6 +4,7 @@ import dev.weir.messages.Ticker;
 import dev.weir.node.admin.AdminOperations;
 import dev.weir.node.admin.CqlView;
 import dev.weir.node.admin.EpochView;
+import dev.weir.node.admin.HeldView;
 import dev.weir.node.admin.HotChannel;
 import dev.weir.node.admin.MemberView;
 import dev.weir.node.admin.NodeView;
@@ -43,6 +44,7 @@ final class NodeOperations implements AdminOperations {
   private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
 
   private final NodeIdentity identity;
+  private final NodeCore core;
   private final Membership membership;
   private final HotChannelTracker hotChannels;
   private final RegionOperations regions;
@@ -53,16 +55,16 @@ final class NodeOperations implements AdminOperations {
 
   NodeOperations(
       NodeIdentity identity,
-      Membership membership,
-      HotChannelTracker hotChannels,
+      NodeCore core,
       RegionOperations regions,
       Supplier<List<ReadinessCheck>> checks,
       NodeStatusSampler monitor,
       Supplier<CqlView> cql,
       Ticker ticker) {
     this.identity = identity;
-    this.membership = membership;
-    this.hotChannels = hotChannels;
+    this.core = core;
+    this.membership = core.membership();
+    this.hotChannels = core.hotChannels();
     this.regions = regions;
     this.checks = checks;
     this.monitor = monitor;
@@ -176,6 +178,11 @@ final class NodeOperations implements AdminOperations {
 
   private int nodes(ChannelId channel) {
     return hotChannels.spread(channel).map(spread -> spread.nodes()).orElse(1);
+  }
+
+  @Override
+  public List<HeldView> held() {
+    return HeldViewMapper.of(identity.region().name(), core.held());
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.weir.node;
 
 import dev.weir.client.Ground;
+import dev.weir.node.admin.HeldView;
 import dev.weir.node.admin.ReadinessCheck;
 import dev.weir.node.cluster.PeerChannel;
 import dev.weir.node.copy.CopyEvent;
@@ -64,7 +65,7 @@ final class NodeTelemetry implements AutoCloseable {
                 self.name(),
                 WeirVersion.read(),
                 ground.wall().millis()),
-            new RunningNode(self, core, parts, core.rateMeter()),
+            new RunningNode(config.identity().region().name(), self, core, parts, core.rateMeter()),
             counters,
             links,
             ground.ticker(),
@@ -95,7 +96,8 @@ final class NodeTelemetry implements AutoCloseable {
     peers.ifPresent(PeerChannel::close);
   }
 
-  private record RunningNode(NodeId self, NodeCore core, Parts parts, RequestRateMeter meter)
+  private record RunningNode(
+      String region, NodeId self, NodeCore core, Parts parts, RequestRateMeter meter)
       implements LocalNode {
 
     @Override
@@ -159,6 +161,11 @@ final class NodeTelemetry implements AutoCloseable {
     @Override
     public Optional<CqlTraffic> sampleCql() {
       return parts.cql().map(endpoint -> endpoint.sampleTraffic(HotKey.MAX_PER_KIND));
+    }
+
+    @Override
+    public List<HeldView> held() {
+      return HeldViewMapper.of(region, core.held());
     }
 
     @Override

@@ -63,6 +63,12 @@ class ConsolePageIT {
           List.of("h1", "#advice", "#regions", "#hot .prose", FIRST_NODE, "#timeline")) {
         assertThat(tab.text(place)).as(place).contains(SHOWN);
       }
+      assertThat(tab.text("#held"))
+          .contains(
+              SHOWN + " " + SimulatedDeployment.CHANNEL,
+              "chat.messages " + SHOWN,
+              "9,000 writes",
+              "would wait");
       assertThat(tab.text("#slow .prose")).contains("unavailable " + SHOWN, "from " + SHOWN);
       assertThat(tab.page().locator("body script, body img").count()).isZero();
       assertThat(tab.text("#advice-title")).endsWith("2 issues");

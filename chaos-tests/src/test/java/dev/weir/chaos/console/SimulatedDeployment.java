@@ -2,6 +2,7 @@ package dev.weir.chaos.console;
 
 import dev.weir.node.admin.AdminOperations;
 import dev.weir.node.admin.AdminServer;
+import dev.weir.node.admin.HeldView;
 import dev.weir.node.foundation.auth.ClientAuthenticator;
 import dev.weir.node.foundation.requests.SlowRequest;
 import dev.weir.node.operations.advice.Advice;
@@ -121,7 +122,8 @@ final class SimulatedDeployment implements AutoCloseable {
         list(2 * HotKey.MAX_PER_KIND, number -> hot(number, second)),
         list(DeploymentSnapshot.MAX_SLOW, number -> slow(second - number)),
         list(EVENTS, this::event),
-        List.of());
+        List.of(),
+        list(2, this::held));
   }
 
   private static <T> List<T> list(int size, IntFunction<T> element) {
@@ -195,6 +197,14 @@ final class SimulatedDeployment implements AutoCloseable {
         isChannel ? List.of("eu-4", "us-9") : List.of(),
         2,
         list(HotKey.MAX_CALLERS, rank -> new HotKey.CallerRate(text, reads / (rank + 2))));
+  }
+
+  private HeldView held(int number) {
+    boolean cql = number == 1;
+    String key = cql ? text : CHANNEL.toString();
+    var callers = List.of(new HeldView.Caller(text, 9_000));
+    return new HeldView(
+        "eu", cql, cql ? "chat.messages" : "", key, cql, cql, 0, 5, 9_000, 0, 800, 90_000, callers);
   }
 
   private DeploymentSnapshot.Slow slow(long second) {

@@ -17,6 +17,9 @@ public interface AdminOperations {
   /** Returns up to {@code limit} of this node's most-read channels. */
   List<HotChannel> top(int limit);
 
+  /** Returns the channels and partitions that this node has held back in the last minute. */
+  List<HeldView> held();
+
   /** Returns the reads of this node's CQL endpoint. */
   CqlView cql();
 

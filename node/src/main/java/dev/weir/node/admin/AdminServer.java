@@ -50,7 +50,7 @@ public final class AdminServer implements AutoCloseable {
   private static final String METRICS = "text/plain; version=0.0.4; charset=utf-8";
   private static final String PATHS =
       "try / in a browser, /livez, /readyz?verbose, /metrics, /status, /ranges, /top?limit=20,"
-          + " /cql, /regions, /advice, /storage, /copy,"
+          + " /held, /cql, /regions, /advice, /storage, /copy,"
           + " or POST to /drain, /drain?undo, /storage/upgrade|downgrade,"
           + " /copy/plan|start|pause|stop|compare|turn|finish,"
           + " /regions/REGION/evacuate|restore|declare-lost|declare-back\n";
@@ -226,6 +226,7 @@ public final class AdminServer implements AutoCloseable {
       case "/status" -> json(operations.status());
       case "/ranges" -> json(operations.ranges());
       case "/top" -> top(call, operations);
+      case "/held" -> json(operations.held());
       case "/cql" -> json(operations.cql());
       case "/regions" -> json(operations.regions());
       case "/drain" -> drain(call, operations);

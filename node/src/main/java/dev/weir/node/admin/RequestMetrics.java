@@ -36,8 +36,9 @@ public final class RequestMetrics implements AnswerListener {
           .label(OUTCOME)
           .help(
               "The time until a request's response is written. The outcome is ok or a lower-case"
-                  + " error code. A forwarded request counts at both nodes. Health probes do not"
-                  + " count. The CQL endpoint's operations are cql_read, cql_write and cql_other.");
+                  + " error code. A forwarded native request counts at both nodes. Health probes"
+                  + " do not count. The CQL endpoint's operations are cql_read,"
+                  + " cql_write and cql_other.");
 
   private final MeterRegistry registry;
   private final Map<Class<?>, Operation> operations = new ConcurrentHashMap<>();

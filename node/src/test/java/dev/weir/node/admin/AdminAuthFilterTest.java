@@ -110,7 +110,9 @@ class AdminAuthFilterTest {
     assertThat(ask(anonymous, "GET", "/livez", Optional.empty())).isEqualTo(200);
     assertThat(ask(anonymous, "GET", "/readyz", Optional.empty())).isIn(200, 503);
     for (String path :
-        new String[] {"/metrics", "/status", "/ranges", "/top", "/cql", "/regions", "/x"}) {
+        new String[] {
+          "/metrics", "/status", "/ranges", "/top", "/held", "/cql", "/regions", "/x"
+        }) {
       assertThat(ask(anonymous, "GET", path, Optional.empty())).as(path).isEqualTo(401);
     }
     assertThat(ask(anonymous, "POST", "/drain", Optional.empty())).isEqualTo(401);

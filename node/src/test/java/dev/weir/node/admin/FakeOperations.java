@@ -22,6 +22,7 @@ public final class FakeOperations implements AdminOperations {
   public volatile RangesView ranges =
       new RangesView(Optional.empty(), List.of(), List.of(), List.of());
   public volatile List<HotChannel> top = List.of();
+  public volatile List<HeldView> held = List.of();
   public volatile CqlView cql;
   public volatile Optional<RegionView.Database> database = Optional.empty();
   public volatile Optional<TrafficView> traffic = Optional.empty();
@@ -100,6 +101,11 @@ public final class FakeOperations implements AdminOperations {
   @Override
   public List<HotChannel> top(int limit) {
     return top.stream().limit(limit).toList();
+  }
+
+  @Override
+  public List<HeldView> held() {
+    return held;
   }
 
   @Override

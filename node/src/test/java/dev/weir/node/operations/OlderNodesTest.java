@@ -74,6 +74,7 @@ class OlderNodesTest {
         List.of(),
         List.of(),
         List.of(),
+        List.of(),
         List.of());
   }
 

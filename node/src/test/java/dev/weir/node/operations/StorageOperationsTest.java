@@ -24,7 +24,7 @@ class StorageOperationsTest {
   private static final DeploymentSnapshot ALONE =
       new DeploymentSnapshot(
           0, "eu-1", "eu", List.of(), List.of(), List.of(), List.of(), List.of(), List.of(),
-          List.of());
+          List.of(), List.of());
 
   @Test
   void wrongClock_refusesEvenAForcedUpgrade() {

@@ -34,6 +34,7 @@ final class ConsoleFiles {
           "banner.js",
           "regions.js",
           "history.js",
+          "held.js",
           "hot.js",
           "nodes.js",
           "slow.js",

@@ -69,6 +69,7 @@ final class PageTables {
         .withOrdered("advice", findings)
         .withOrdered("regions", all.regions())
         .withOrdered("hot", all.hot())
+        .withOrdered("held", all.held())
         .with("history", all.history(), point -> Long.toString(point.atMillis()))
         .with("nodes", all.nodes(), node -> node.region() + "/" + node.node())
         .with("slow", slow, row -> row.atMillis() + "/" + row.hashCode())
@@ -77,11 +78,13 @@ final class PageTables {
   }
 
   private static List<ChannelId> channels(DeploymentSnapshot all) {
-    return Stream.concat(
+    return Stream.of(
+            all.held().stream().flatMap(held -> held.channel().stream()),
             all.hot().stream()
                 .filter(hot -> hot.kind() == HotKey.Kind.CHANNEL)
                 .map(hot -> new ChannelId(Long.parseLong(hot.key()))),
             all.slow().stream().flatMap(slow -> slow.request().channel().stream()))
+        .flatMap(channels -> channels)
         .toList();
   }
 

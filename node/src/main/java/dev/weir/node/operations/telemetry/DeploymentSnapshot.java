@@ -1,5 +1,6 @@
 package dev.weir.node.operations.telemetry;
 
+import dev.weir.node.admin.HeldView;
 import dev.weir.node.foundation.requests.SlowRequest;
 import dev.weir.node.operations.advice.Advice;
 import java.util.Comparator;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
  * @param slow slow and failed requests, newest first; at most {@value #MAX_SLOW}
  * @param events the timeline, oldest first
  * @param findings what the nodes found out about themselves, worst first
+ * @param held the channels and CQL partitions that were held back in the last minute
  */
 public record DeploymentSnapshot(
     long atMillis,
@@ -29,7 +31,8 @@ public record DeploymentSnapshot(
     List<HotKey> hot,
     List<Slow> slow,
     List<TimelineEvent> events,
-    List<Advice> findings) {
+    List<Advice> findings,
+    List<HeldView> held) {
 
   /** Ten minutes of points. */
   public static final int MAX_HISTORY = 600;
@@ -73,5 +76,6 @@ public record DeploymentSnapshot(
     slow = List.copyOf(slow);
     events = List.copyOf(events);
     findings = List.copyOf(findings);
+    held = List.copyOf(held);
   }
 }

@@ -1,5 +1,6 @@
 package dev.weir.node.operations.telemetry;
 
+import dev.weir.node.admin.HeldView;
 import dev.weir.node.copy.CopyEvent;
 import dev.weir.node.cql.CqlTraffic;
 import dev.weir.node.failover.FailoverStatus;
@@ -46,6 +47,8 @@ public interface LocalNode {
   List<SlowRequest> slow();
 
   List<Advice> findings();
+
+  List<HeldView> held();
 
   /** Returns the steps of a copy that this node has recorded since the last call. */
   List<CopyEvent> takeCopyEvents();

@@ -1,9 +1,11 @@
 package dev.weir.node.operations.telemetry;
 
+import dev.weir.node.admin.HeldView;
 import dev.weir.node.foundation.metrics.LatencyHistogram;
 import dev.weir.node.foundation.requests.SlowRequest;
 import dev.weir.node.operations.advice.Advice;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What a node sends to its region's collector each second.
@@ -21,7 +23,8 @@ record NodeSample(
     List<HotKey> hot,
     List<SlowRequest> slow,
     List<TimelineEvent> events,
-    List<Advice> findings)
+    List<Advice> findings,
+    Optional<List<HeldView>> held)
     implements TelemetryMessage {
 
   /** A node keeps up to 10 slow and 10 failed requests a second. */
@@ -29,6 +32,7 @@ record NodeSample(
 
   NodeSample {
     node = BoundedText.name(node);
+    held = TelemetryMessage.firstIfAny(HeldView.MAX_LISTED, held);
     hot = TelemetryMessage.first(HotKey.MAX_KEYS, hot);
     slow = TelemetryMessage.first(MAX_SLOW, slow);
     events = TelemetryMessage.first(Timeline.MAX_EXCERPT, events);

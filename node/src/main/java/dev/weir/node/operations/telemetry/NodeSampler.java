@@ -100,7 +100,15 @@ final class NodeSampler {
             Optional.of(NodeDetails.STORAGE_FORMAT),
             Optional.of(true));
     return new NodeSample(
-        self.node(), health.database(), details, latency, hot, newSlow(), events, findings);
+        self.node(),
+        health.database(),
+        details,
+        latency,
+        hot,
+        newSlow(),
+        events,
+        findings,
+        Optional.of(node.held()));
   }
 
   private List<SlowRequest> newSlow() {

@@ -1,5 +1,6 @@
 package dev.weir.node.operations.telemetry;
 
+import dev.weir.node.admin.HeldView;
 import dev.weir.node.failover.bridge.RegionDigest;
 import dev.weir.node.foundation.metrics.LatencyHistogram;
 import dev.weir.node.operations.advice.Advice;
@@ -76,7 +77,10 @@ final class RegionCollector {
             .flatMap(sample -> sample.findings().stream())
             .distinct()
             .sorted(Advice.WORST_FIRST)
-            .toList());
+            .toList(),
+        Optional.of(
+            HeldView.merge(
+                current.stream().flatMap(sample -> sample.held().orElse(List.of()).stream()))));
   }
 
   /** Takes the median, so that the database is healthy only if most nodes say so. */

@@ -1,9 +1,11 @@
 package dev.weir.node.operations.telemetry;
 
+import dev.weir.node.admin.HeldView;
 import dev.weir.node.failover.bridge.RegionDigest;
 import dev.weir.node.foundation.metrics.LatencyHistogram;
 import dev.weir.node.operations.advice.Advice;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A region's merged samples. Each summary replaces the previous one, so a lost one needs no repair.
@@ -23,13 +25,15 @@ record RegionSummary(
     List<HotKey> hot,
     List<DeploymentSnapshot.Slow> slow,
     List<TimelineEvent> events,
-    List<Advice> findings)
+    List<Advice> findings,
+    Optional<List<HeldView>> held)
     implements TelemetryMessage {
 
   static final int MAX_FINDINGS = 32;
 
   RegionSummary {
     nodes = TelemetryMessage.first(RegionDigest.MAX_NODES, nodes);
+    held = TelemetryMessage.firstIfAny(HeldView.MAX_LISTED, held);
     hot = TelemetryMessage.first(HotKey.MAX_KEYS, hot);
     slow = TelemetryMessage.first(DeploymentSnapshot.MAX_SLOW, slow);
     events = TelemetryMessage.first(Timeline.MAX_EXCERPT, events);

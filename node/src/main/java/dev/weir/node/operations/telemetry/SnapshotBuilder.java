@@ -1,5 +1,6 @@
 package dev.weir.node.operations.telemetry;
 
+import dev.weir.node.admin.HeldView;
 import dev.weir.node.failover.bridge.NodeReport;
 import dev.weir.node.failover.bridge.RegionDigest;
 import dev.weir.node.failover.bridge.RemoteRegionStatus;
@@ -112,7 +113,9 @@ final class SnapshotBuilder {
             .flatMap(summary -> summary.findings().stream())
             .distinct()
             .sorted(Advice.WORST_FIRST)
-            .toList());
+            .toList(),
+        HeldView.merge(
+            fresh.stream().flatMap(summary -> summary.held().orElse(List.of()).stream())));
   }
 
   private Known bySummary(String region, Optional<Link> link, long nowNanos) {
@@ -177,7 +180,8 @@ final class SnapshotBuilder {
         List.of(),
         List.of(),
         List.of(),
-        List.of());
+        List.of(),
+        Optional.empty());
   }
 
   private RegionState state(Known known, OverrideSet overrides, Instant now) {

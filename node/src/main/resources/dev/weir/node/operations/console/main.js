@@ -1,6 +1,7 @@
 // Connects the stream to the blocks. Each block is a module with render(data, now).
 
 import * as banner from './banner.js';
+import * as held from './held.js';
 import * as history from './history.js';
 import * as hot from './hot.js';
 import * as nodes from './nodes.js';
@@ -11,7 +12,7 @@ import { byId, show } from './dom.js';
 import { plain } from './format.js';
 import { Stream } from './stream.js';
 
-const BLOCKS = [banner, regions, history, hot, nodes, slow, timeline];
+const BLOCKS = [banner, regions, history, held, hot, nodes, slow, timeline];
 
 const stream = new Stream(() => {
   // A locked page has no data to hold, and hides the button that would end the pause.

@@ -1,5 +1,6 @@
 package dev.weir.node.operations.telemetry;
 
+import dev.weir.node.admin.HeldView;
 import dev.weir.node.copy.CopyEvent;
 import dev.weir.node.cql.CqlTraffic;
 import dev.weir.node.failover.BreakerState;
@@ -142,6 +143,11 @@ final class FakeLocalNode implements LocalNode {
 
   @Override
   public List<CopyEvent> takeCopyEvents() {
+    return List.of();
+  }
+
+  @Override
+  public List<HeldView> held() {
     return List.of();
   }
 }

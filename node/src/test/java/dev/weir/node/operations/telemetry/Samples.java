@@ -1,5 +1,6 @@
 package dev.weir.node.operations.telemetry;
 
+import dev.weir.node.admin.HeldView;
 import dev.weir.node.foundation.metrics.LatencyHistogram;
 import dev.weir.node.foundation.requests.SlowRequest;
 import dev.weir.node.operations.advice.Advice;
@@ -22,7 +23,8 @@ final class Samples {
   private Samples() {}
 
   /** A node that has answered this many reads of channel 42, each in the same time. */
-  static NodeSample of(String node, DatabaseState database, long reads, long micros) {
+  static NodeSample of(
+      String node, DatabaseState database, long reads, long micros, HeldView... held) {
     List<Long> counts = new ArrayList<>(Collections.nCopies(LatencyHistogram.BUCKETS, 0L));
     counts.set(LatencyHistogram.bucket(micros * 1_000), reads);
     NodeDetails details =
@@ -56,7 +58,8 @@ final class Samples {
         List.of(hot),
         List.of(slow(NOW - micros)),
         List.of(event(NOW, node, node + " started")),
-        List.of(FINDING));
+        List.of(FINDING),
+        Optional.of(List.of(held)));
   }
 
   static SlowRequest slow(long atMillis) {

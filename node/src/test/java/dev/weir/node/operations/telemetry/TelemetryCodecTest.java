@@ -5,6 +5,7 @@ import static dev.weir.node.operations.telemetry.Samples.NOW;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.node.admin.HeldView;
 import dev.weir.node.failover.overrides.OverrideSet;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -50,6 +51,20 @@ class TelemetryCodecTest {
     for (TelemetryMessage message : MESSAGES) {
       assertThat(TelemetryCodec.decode(TelemetryCodec.encode(message))).contains(message);
     }
+  }
+
+  @Test
+  void holdsOfSeveralNodes_reachTheSnapshotAsOne() {
+    HeldView one = new HeldView("eu", true, "a.b", "7", true, false, 0, 1, 10, 2, 5, 9, List.of());
+    RegionSummary summary =
+        Samples.summary(
+            List.of(
+                SAMPLE,
+                Samples.of("eu-2", HEALTHY, 1, 1, one),
+                Samples.of("eu-3", HEALTHY, 1, 1, one)));
+    assertThat(snapshot(TelemetryCodec.decode(TelemetryCodec.encode(summary)).orElseThrow()).held())
+        .containsExactly(
+            new HeldView("eu", true, "a.b", "7", true, false, 0, 2, 20, 4, 10, 9, List.of()));
   }
 
   /** Fails when a record's component is renamed, or added without being optional. */

@@ -1,6 +1,7 @@
 package dev.weir.node.cli.admin;
 
 import dev.weir.messages.WeirException;
+import dev.weir.node.admin.HeldView;
 import dev.weir.node.admin.MemberView;
 import dev.weir.node.cli.command.CliCommand;
 import dev.weir.node.cli.command.CommandContext;
@@ -29,7 +30,8 @@ public final class CqlCommand extends CommandGroup {
       description =
           "Sums the CQL reads of all members since each one started, and says whether sharing pays"
               + " on this load. SAVED counts reads without their own query. With cql.share set to"
-              + " measure, nothing is shared and WOULD SAVE is an estimate.",
+              + " measure, nothing is shared and WOULD SAVE is an estimate. HELD BACK lists"
+              + " the partitions that exceeded their share in the last minute.",
       exitCodeList = {
         " 0:done, whatever Weir saves",
         " 1:failed, no member has an endpoint, or the reads of a member are missing",
@@ -68,7 +70,10 @@ public final class CqlCommand extends CommandGroup {
             () -> {
               List<MemberView> present =
                   region.status().members().stream().filter(MemberView::present).toList();
-              return new CqlReportPrinter(CqlSummary.of(region.cqlReads(present)), limit);
+              var reads = region.cqlReads(present);
+              List<HeldView> held =
+                  HeldView.merge(region.held(present, reads).filter(HeldView::cql));
+              return new CqlReportPrinter(CqlSummary.of(reads, held), limit);
             });
       }
     }

@@ -3,6 +3,7 @@ package dev.weir.node.cli.admin;
 import dev.weir.node.admin.CqlView;
 import dev.weir.node.admin.CqlView.Caller;
 import dev.weir.node.admin.CqlView.Partition;
+import dev.weir.node.admin.HeldView;
 import dev.weir.node.cli.command.ExitStatus;
 import dev.weir.node.cli.command.Output;
 import dev.weir.node.cli.command.TextTable;
@@ -35,6 +36,7 @@ record CqlReportPrinter(CqlSummary summary, int limit) implements WatchOption.Sn
       if (!summary.modes().isEmpty()) {
         printNodes(output);
         printPartitions(output);
+        printHeld(output);
         printTotals(output);
       }
       summary.explanation().forEach(line -> output.line(output.style().bold(line)));
@@ -87,6 +89,17 @@ record CqlReportPrinter(CqlSummary summary, int limit) implements WatchOption.Sn
     output.line("");
   }
 
+  void printHeld(Output output) {
+    if (!held().isEmpty()) {
+      HeldTable.print(output, held(), Map.of());
+      output.line("");
+    }
+  }
+
+  private List<HeldView> held() {
+    return summary.held().stream().limit(limit).toList();
+  }
+
   private String savedTitle() {
     return summary.modes().contains(CqlView.MEASURE) ? "WOULD SAVE" : "SAVED";
   }
@@ -113,7 +126,7 @@ record CqlReportPrinter(CqlSummary summary, int limit) implements WatchOption.Sn
     output.line("");
   }
 
-  private static String callers(List<Caller> callers) {
+  static String callers(List<Caller> callers) {
     int more = callers.size() - MAX_CALLERS;
     return callers.stream()
         .limit(MAX_CALLERS)
@@ -122,7 +135,7 @@ record CqlReportPrinter(CqlSummary summary, int limit) implements WatchOption.Sn
   }
 
   /** Keeps both ends, because a key can be a statement that ends with its values. */
-  private static String cut(String text) {
+  static String cut(String text) {
     int head = MAX_CODE_POINTS / 3;
     int tail = MAX_CODE_POINTS - head - 1;
     return text.codePointCount(0, text.length()) <= MAX_CODE_POINTS
@@ -152,6 +165,7 @@ record CqlReportPrinter(CqlSummary summary, int limit) implements WatchOption.Sn
     json.put("queries_spared", summary.saved());
     json.put("would_spare", summary.wouldSave());
     json.put("partitions", summary.hottest(limit));
+    json.put("held", held().stream().map(HeldTable::json).toList());
     json.put("nodes", summary.nodes().stream().map(CqlReportPrinter::json).toList());
     json.put("missing", summary.missing().keySet());
     return json;

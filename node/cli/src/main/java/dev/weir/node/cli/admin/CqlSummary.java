@@ -3,11 +3,13 @@ package dev.weir.node.cli.admin;
 import dev.weir.node.admin.CqlView;
 import dev.weir.node.admin.CqlView.Caller;
 import dev.weir.node.admin.CqlView.Partition;
+import dev.weir.node.admin.HeldView;
 import dev.weir.node.cli.admin.RegionAdminClient.Reply;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -18,7 +20,7 @@ import java.util.stream.Collectors;
  * @param nodes the members that answered
  * @param missing why each other member has not, by name
  */
-record CqlSummary(List<CqlView> nodes, Map<String, String> missing) {
+record CqlSummary(List<CqlView> nodes, Map<String, String> missing, List<HeldView> held) {
 
   /** Fewer reads give no verdict. */
   private static final int MIN_READS = 1_000;
@@ -38,12 +40,12 @@ record CqlSummary(List<CqlView> nodes, Map<String, String> missing) {
     SAVES
   }
 
-  static CqlSummary of(Map<String, Reply<CqlView>> replies) {
+  static CqlSummary of(Map<String, Reply<CqlView>> replies, List<HeldView> held) {
     List<CqlView> nodes = new ArrayList<>();
     Map<String, String> missing = new TreeMap<>();
     replies.forEach((node, reply) ->
         reply.answer().ifPresentOrElse(nodes::add, () -> missing.put(node, reply.problem())));
-    return new CqlSummary(nodes, missing);
+    return new CqlSummary(nodes, missing, held);
   }
 
   /** Returns the endpoints' distinct values of {@code cql.share}. */
@@ -151,8 +153,35 @@ record CqlSummary(List<CqlView> nodes, Map<String, String> missing) {
     return joinedPercent() < MUCH_PERCENT ? Verdict.SAVES_LITTLE : Verdict.SAVES;
   }
 
+  /** Describes the first hold that matters. */
+  Optional<String> protection() {
+    return held.stream()
+        .filter(HeldView::matters)
+        .findFirst()
+        .map(hold ->
+            "%s back the %s of %s, and let %,d other requests pass."
+                .formatted(
+                    hold.measured() ? "With cql.protect on, Weir would hold" : "Weir held",
+                    hold.writes() ? "writes" : "reads",
+                    CqlReportPrinter.cut(hold.subject()),
+                    hold.spared()));
+  }
+
   /** Returns the verdict in words, followed by any advice. */
   List<String> explanation() {
+    List<String> lines = new ArrayList<>(sharing());
+    protection()
+        .ifPresent(line -> {
+          if (verdict() == Verdict.SAVES_NOTHING || verdict() == Verdict.SAVES_LITTLE) {
+            // That advice doubts the use of the endpoint.
+            lines.removeLast();
+          }
+          lines.add(line);
+        });
+    return lines;
+  }
+
+  private List<String> sharing() {
     boolean estimated = modes().contains(CqlView.MEASURE);
     String saves = estimated ? "would save" : "saves";
     String saving =

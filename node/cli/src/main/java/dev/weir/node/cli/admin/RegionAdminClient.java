@@ -5,6 +5,7 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.admin.CopyPlanView;
 import dev.weir.node.admin.CopyView;
 import dev.weir.node.admin.CqlView;
+import dev.weir.node.admin.HeldView;
 import dev.weir.node.admin.HotChannel;
 import dev.weir.node.admin.MemberView;
 import dev.weir.node.admin.NodeView;
@@ -16,9 +17,11 @@ import dev.weir.node.operations.advice.AdviceReport;
 import dev.weir.topology.NodeAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +29,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * A client for the admin ports of a whole region. The first contact that answers lists the members,
@@ -204,6 +208,22 @@ final class RegionAdminClient implements AutoCloseable {
     return each(
         members,
         member -> List.of(client.get(address(member), path, HotChannel[].class, MEMBER_TIMEOUT)));
+  }
+
+  /** Returns the holds of the members that have answered {@code earlier}. An older one has none. */
+  Stream<HeldView> held(List<MemberView> members, Map<String, ? extends Reply<?>> earlier) {
+    List<MemberView> answering =
+        members.stream()
+            .filter(
+                member -> Objects.requireNonNull(earlier.get(member.node())).answer().isPresent())
+            .toList();
+    return each(
+            answering,
+            member -> client.get(address(member), "/held", HeldView[].class, MEMBER_TIMEOUT))
+        .values()
+        .stream()
+        .flatMap(reply -> reply.answer().stream())
+        .flatMap(Arrays::stream);
   }
 
   /** Returns the reads of each member's CQL endpoint, by member name. */

@@ -2,6 +2,7 @@ package dev.weir.node.cli.admin;
 
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.AdminServer;
+import dev.weir.node.admin.HeldView;
 import dev.weir.node.admin.HotChannel;
 import dev.weir.node.admin.MemberView;
 import dev.weir.node.cli.admin.RegionAdminClient.Reply;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -31,7 +33,8 @@ import picocli.CommandLine.Option;
     description = {
       "Sums the client reads and database reads of the last second over all members. NODES is"
           + " above 1 while a hot channel is spread. Showing names needs the read role and access"
-          + " to the client ports.",
+          + " to the client ports. HELD BACK lists the channels and CQL partitions that exceeded"
+          + " their share of the database in the last minute.",
     },
     exitCodeList = {
       " 0:done",
@@ -77,11 +80,17 @@ public final class TopCommand implements CliCommand {
             Map<String, Reply<List<HotChannel>>> tops = region.tops(present, AdminServer.MAX_TOP);
             List<HotChannel> hottest =
                 merged(tops).values().stream().sorted(HOTTEST_FIRST).limit(limit).toList();
+            List<HeldView> held =
+                HeldView.merge(region.held(present, tops)).stream().limit(limit).toList();
             Map<ChannelId, String> names =
                 cache.of(
-                    hottest.stream().map(TopCommand::id).toList(),
+                    Stream.concat(
+                            hottest.stream().map(TopCommand::id),
+                            held.stream().flatMap(each -> each.channel().stream()))
+                        .distinct()
+                        .toList(),
                     () -> adminOptions.connect(context, present, NAMES_TIMEOUT));
-            return output -> show(output, tops, hottest, names);
+            return output -> show(output, tops, hottest, held, names);
           });
     }
   }
@@ -94,6 +103,7 @@ public final class TopCommand implements CliCommand {
       Output output,
       Map<String, Reply<List<HotChannel>>> tops,
       List<HotChannel> hottest,
+      List<HeldView> held,
       Map<ChannelId, String> names) {
     Map<String, String> missing = new TreeMap<>();
     tops.forEach((node, reply) -> {
@@ -104,6 +114,7 @@ public final class TopCommand implements CliCommand {
     if (output.isJson()) {
       Map<String, Object> json = new LinkedHashMap<>();
       json.put("channels", hottest.stream().map(each -> json(each, names)).toList());
+      json.put("held", held.stream().map(HeldTable::json).toList());
       json.put("missing", missing.keySet());
       output.json(json);
     } else {
@@ -118,6 +129,10 @@ public final class TopCommand implements CliCommand {
               each.nodes(),
               names.getOrDefault(id(each), "")));
       table.print(output);
+      if (!held.isEmpty()) {
+        output.line("");
+        HeldTable.print(output, held, names);
+      }
     }
     missing.forEach(
         (node, problem) -> output.note("the reads of %s are missing: %s".formatted(node, problem)));

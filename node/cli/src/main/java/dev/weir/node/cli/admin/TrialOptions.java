@@ -144,6 +144,7 @@ final class TrialOptions {
     flags.put("database.tls.key", key);
     flags.put("cql.listen", listen);
     flags.put("cql.share", share ? CqlView.ON : CqlView.MEASURE);
+    flags.putIfAbsent("cql.protect", CqlView.MEASURE);
     // A node's own ports stay closed, so their defaults must not collide with --listen.
     flags.put("listen", "127.0.0.1:0");
     flags.put("admin.listen", "127.0.0.1:0");

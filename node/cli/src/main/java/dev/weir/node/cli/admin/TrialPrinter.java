@@ -19,13 +19,14 @@ import java.util.Map;
  */
 record TrialPrinter(CqlTrial.Report report, String datacenter, int limit) {
   void print(Output output) {
-    CqlSummary summary = new CqlSummary(List.of(report.reads()), Map.of());
+    CqlSummary summary = new CqlSummary(List.of(report.reads()), Map.of(), report.held());
     CqlReportPrinter reads = new CqlReportPrinter(summary, limit);
     if (output.isJson()) {
       output.json(json(reads));
       return;
     }
     reads.printPartitions(output);
+    reads.printHeld(output);
     TrafficView traffic = report.traffic();
     output.line(
         "requests        %,d in %s%s"
@@ -51,19 +52,21 @@ record TrialPrinter(CqlTrial.Report report, String datacenter, int limit) {
                 .formatted(saving.factor(), percent(saving)));
       }
     }
+    summary.protection().ifPresent(lines::add);
     return lines;
   }
 
   private List<String> notes(CqlSummary summary) {
     if (!hasEstimate(summary)) {
       return summary.verdict() == CqlSummary.Verdict.NOTHING_SHAREABLE
-          ? List.of(summary.explanation().getLast())
+          ? List.of(summary.explanation().get(1))
           : List.of();
     }
     List<String> lines = new ArrayList<>();
     lines.add("The slower cases assume that reads keep arriving as they did.");
     lines.add("Callers that wait for each answer would send fewer, and save less.");
-    if (percent(report.slower().getLast()) < CqlSummary.LITTLE_PERCENT) {
+    if (percent(report.slower().getLast()) < CqlSummary.LITTLE_PERCENT
+        && summary.protection().isEmpty()) {
       lines.add("If this included your peak, you do not need the endpoint.");
     } else if (report.reads().share().equals(CqlView.MEASURE)) {
       lines.add("Every read got its own query; --share turns sharing on.");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.weir.node.admin.CqlView;
 import dev.weir.node.admin.CqlView.Caller;
 import dev.weir.node.admin.CqlView.Partition;
+import dev.weir.node.admin.HeldView;
 import dev.weir.node.admin.http.HttpAnswer;
 import dev.weir.node.admin.http.HttpListener;
 import dev.weir.node.cli.CommandFixture;
@@ -218,6 +219,29 @@ class CqlCommandTest {
     JsonNode partition = json().at("/partitions/0");
     assertThat(partition.get("key").asString()).isEqualTo(key);
     assertThat(partition.get("callers")).hasSize(5);
+  }
+
+  @Test
+  void holds_areSummed_andOnlyTopListsChannels() {
+    counted("eu-1", "on", 5_000, 5_000, 0);
+    region.node("eu-1").held =
+        List.of(held(true, "7\u001b", 300, 100_000), held(false, "42", 5, 1));
+    region.node("eu-2").held = List.of(held(true, "7\u001b", 100, 500_000));
+
+    assertThat(fixture.run("cql", "report")).isZero();
+    assertThat(fixture.out())
+        .contains("400 writes", "bot (400)", "let 60 other requests pass")
+        .doesNotContain("channel 42", "do not need")
+        .matches("[ -~\n]*");
+    assertThat(json().at("/held/0/mean_wait_micros").asLong()).isEqualTo(200_000);
+    assertThat(fixture.run("top")).isZero();
+    assertThat(fixture.out()).contains("a.b 7", "channel 42");
+  }
+
+  private static HeldView held(boolean cql, String key, long held, long waitMicros) {
+    var callers = List.of(new HeldView.Caller("bot", held));
+    return new HeldView(
+        "eu", cql, cql ? "a.b" : "", key, true, false, 0, 1, held, 0, 30, waitMicros, callers);
   }
 
   private JsonNode json() {

@@ -3,6 +3,7 @@ package dev.weir.node.operations.advice.rules;
 import static java.util.Comparator.comparingLong;
 import static java.util.stream.Collectors.joining;
 
+import dev.weir.node.admin.HeldView;
 import dev.weir.node.operations.advice.Advice;
 import dev.weir.node.operations.advice.Rule;
 import dev.weir.node.operations.telemetry.DeploymentSnapshot;
@@ -38,6 +39,9 @@ final class LoadRules {
             snapshot.hot().stream()
                 .filter(hot -> hot.kind() == HotKey.Kind.CHANNEL && hot.reads() >= HOT_READS)
                 .map(hot -> hotChannel(hot, snapshot)),
+            snapshot.held().stream()
+                .filter(held -> held.lasts() && held.matters())
+                .map(held -> held(held, snapshot)),
             noSavings(snapshot).stream())
         .flatMap(findings -> findings);
   }
@@ -77,6 +81,36 @@ final class LoadRules {
     NodeDetails details = node.details().orElseThrow();
     return " %s refuses %,d/s, with %,d in flight and a limit of %,d."
         .formatted(node.node(), details.rates().refused(), details.inFlight(), details.limit());
+  }
+
+  private static Advice held(HeldView held, DeploymentSnapshot snapshot) {
+    String requests = held.writes() ? "writes" : "reads";
+    String effect =
+        held.measured()
+            ? "Set cql.protect to on, so that they cannot delay other partitions."
+            : "Weir holds them back to protect other partitions. Slow their callers down.";
+    String counts =
+        held.measured()
+            ? "%,d %s would have waited, and %,d other requests would have passed them."
+                .formatted(held.held(), requests, held.spared())
+            : "%,d %s were held for about %,d ms, and %,d refused. %,d other requests were spared that wait."
+                .formatted(
+                    held.held(),
+                    requests,
+                    held.meanWaitMicros() / 1_000,
+                    held.refused(),
+                    held.spared());
+    String callers =
+        held.callers().stream()
+            .limit(HotKey.MAX_CALLERS)
+            .map(caller -> "%s (%,d)".formatted(caller.name(), caller.held()))
+            .collect(joining(", "));
+    return Rule.HELD_PARTITION.advice(
+        held.subject(),
+        "The %s of %s exceed their share of the database. %s"
+            .formatted(requests, held.subject(), effect),
+        callers.isEmpty() ? counts : "%s Busiest callers: %s.".formatted(counts, callers),
+        Commands.in(held.region(), snapshot, "weir top"));
   }
 
   private static Advice hotChannel(HotKey hot, DeploymentSnapshot snapshot) {

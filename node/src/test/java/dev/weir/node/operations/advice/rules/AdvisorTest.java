@@ -2,6 +2,7 @@ package dev.weir.node.operations.advice.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.node.admin.HeldView;
 import dev.weir.node.operations.advice.Advice;
 import dev.weir.node.operations.advice.Advice.Severity;
 import dev.weir.node.operations.advice.Rule;
@@ -50,6 +51,32 @@ class AdvisorTest {
   @Test
   void healthyDeployment_getsNoAdvice() {
     assertThat(settled()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false, 0, 0, 500, 50000, true",
+    "false, 0, 0, 500, 49999, false",
+    "false, 0, 0, 0, 900000, false",
+    "false, 0, 10, 0, 0, true",
+    "false, 3000, 10, 500, 50000, false",
+    "true, 0, 0, 10000, 0, true",
+    "true, 0, 0, 10001, 0, false"
+  })
+  void hold_isAdvisedOnlyWhileItMatters(
+      boolean measured, long ago, long refused, long spared, long wait, boolean advised) {
+    var callers = List.of(new HeldView.Caller("%s bot", 900));
+    us.held =
+        List.of(
+            new HeldView(
+                "us", true, "a.b", "%d", true, measured, ago, 0, 1_000, refused, spared, wait,
+                callers));
+    assertThat(settled()).isEqualTo(advised ? "held-partition a.b %d" : "");
+    assertThat(advisor.current())
+        .allSatisfy(advice -> {
+          assertThat(advice.evidence()).contains("1,000 writes", "%s bot (900)");
+          assertThat(advice.command()).startsWith("weir top --admin");
+        });
   }
 
   @Test

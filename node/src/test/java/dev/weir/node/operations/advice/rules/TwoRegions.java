@@ -1,5 +1,6 @@
 package dev.weir.node.operations.advice.rules;
 
+import dev.weir.node.admin.HeldView;
 import dev.weir.node.operations.advice.Advice;
 import dev.weir.node.operations.telemetry.DatabaseState;
 import dev.weir.node.operations.telemetry.DatabaseState.Condition;
@@ -35,6 +36,7 @@ final class TwoRegions {
   long uptimeMillis = 3_600_000;
   Rates total = Rates.ZERO;
   List<HotKey> hot = List.of();
+  List<HeldView> held = List.of();
   List<Advice> findings = List.of();
 
   static HotKey hot(HotKey.Kind kind, long reads, long queries) {
@@ -55,7 +57,8 @@ final class TwoRegions {
         hot,
         List.of(),
         List.of(),
-        findings);
+        findings,
+        held);
   }
 
   private RegionState region(String name) {

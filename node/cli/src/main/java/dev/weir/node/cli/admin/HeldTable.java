@@ -1,0 +1,46 @@
+package dev.weir.node.cli.admin;
+
+import dev.weir.node.admin.AdminJson;
+import dev.weir.node.admin.CqlView;
+import dev.weir.node.admin.HeldView;
+import dev.weir.node.cli.command.Output;
+import dev.weir.node.cli.command.TextTable;
+import dev.weir.topology.ChannelId;
+import java.util.List;
+import java.util.Map;
+
+/** Prints the channels and partitions that are held back. */
+final class HeldTable {
+
+  private HeldTable() {}
+
+  static void print(Output output, List<HeldView> held, Map<ChannelId, String> names) {
+    boolean allMeasured = held.stream().allMatch(HeldView::measured);
+    String title = allMeasured ? "WOULD HOLD BACK" : "HELD BACK";
+    TextTable table =
+        TextTable.of(title, "REQUESTS", "LAST", "WAIT", "REFUSED", "SPARED", "CALLERS");
+    for (HeldView each : held) {
+      String name = each.channel().map(names::get).map(" (%s)"::formatted).orElse("");
+      table.row(
+          CqlReportPrinter.cut(each.subject() + name),
+          "%,d %s".formatted(each.held(), each.writes() ? "writes" : "reads"),
+          each.lasts() ? "now" : "%,d s ago".formatted(each.agoMillis() / 1_000),
+          each.measured() ? "would wait" : StatusSummary.latency(each.meanWaitMicros()),
+          each.measured() ? "-" : "%,d".formatted(each.refused()),
+          "%,d".formatted(each.spared()),
+          CqlReportPrinter.callers(
+              each.callers().stream()
+                  .map(it -> new CqlView.Caller(it.name(), it.held()))
+                  .toList()));
+    }
+    table.print(output);
+    output.line(
+        "SPARED counts the requests of other partitions that %s that queue."
+            .formatted(allMeasured ? "would have passed" : "passed"));
+  }
+
+  /** The same fields as in the admin API. */
+  static Map<?, ?> json(HeldView held) {
+    return AdminJson.read(AdminJson.write(held), Map.class);
+  }
+}

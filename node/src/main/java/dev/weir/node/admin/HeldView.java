@@ -1,0 +1,141 @@
+package dev.weir.node.admin;
+
+import static java.util.Comparator.comparingLong;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.summingLong;
+
+import dev.weir.node.foundation.text.ControlCharacters;
+import dev.weir.topology.ChannelId;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A channel or partition that has exceeded its share, at one node or several. {@code HeldPartition}
+ * defines the counts.
+ *
+ * @param region of the node that has held the most
+ * @param cql false for the native port
+ * @param measured whether its requests only would have waited
+ * @param callers the busiest first
+ */
+public record HeldView(
+    String region,
+    boolean cql,
+    String table,
+    String key,
+    boolean writes,
+    boolean measured,
+    long agoMillis,
+    long waiting,
+    long held,
+    long refused,
+    long spared,
+    long meanWaitMicros,
+    List<Caller> callers) {
+
+  /** The most entries of a list. */
+  public static final int MAX_LISTED = 20;
+
+  private static final int MAX_CALLERS = 5;
+  private static final int MAX_TEXT = 200;
+  private static final int CURRENT_MILLIS = 2_000;
+  private static final int MIN_HELD = 100;
+  private static final int MIN_WAIT_MICROS = 50_000;
+
+  /** One application's held requests. The application can choose its name. */
+  public record Caller(String name, long held) {
+    public Caller {
+      name = ControlCharacters.escape(name, MAX_TEXT);
+    }
+  }
+
+  /** Makes one short line of each text, because applications choose them. */
+  public HeldView {
+    region = ControlCharacters.escape(region, MAX_TEXT);
+    table = ControlCharacters.escape(table, MAX_TEXT);
+    key = ControlCharacters.escape(key, MAX_TEXT);
+    callers =
+        List.copyOf(callers).stream()
+            .sorted(comparingLong(Caller::held).reversed().thenComparing(Caller::name))
+            .limit(MAX_CALLERS)
+            .toList();
+  }
+
+  /** Adds up the entries of each {@link #identity}, and keeps the most held, current ones first. */
+  public static List<HeldView> merge(Stream<HeldView> entries) {
+    return entries.collect(groupingBy(HeldView::identity)).values().stream()
+        .map(HeldView::sum)
+        .sorted(
+            Comparator.comparing(HeldView::lasts)
+                .thenComparingLong(HeldView::held)
+                .reversed()
+                .thenComparing(HeldView::subject))
+        .limit(MAX_LISTED)
+        .toList();
+  }
+
+  private static HeldView sum(List<HeldView> same) {
+    HeldView first = Collections.max(same, comparingLong(HeldView::held));
+    long held = same.stream().mapToLong(HeldView::held).sum();
+    double waited = same.stream().mapToDouble(it -> (double) it.held * it.meanWaitMicros).sum();
+    return new HeldView(
+        first.region,
+        first.cql,
+        first.table,
+        first.key,
+        first.writes,
+        first.measured,
+        same.stream().mapToLong(HeldView::agoMillis).min().orElseThrow(),
+        same.stream().mapToLong(HeldView::waiting).sum(),
+        held,
+        same.stream().mapToLong(HeldView::refused).sum(),
+        same.stream().mapToLong(HeldView::spared).sum(),
+        Math.round(waited / Math.max(1, held)),
+        callersOf(
+            same.stream()
+                .flatMap(it -> it.callers.stream())
+                .collect(groupingBy(Caller::name, summingLong(Caller::held)))));
+  }
+
+  /** Lists the held requests by caller name. */
+  public static List<Caller> callersOf(Map<String, Long> held) {
+    return held.entrySet().stream().map(it -> new Caller(it.getKey(), it.getValue())).toList();
+  }
+
+  /** Equal for the entries that describe the same hold. */
+  public List<Object> identity() {
+    return List.of(cql, table, key, writes, measured);
+  }
+
+  /** Empty for a CQL partition, and for a native operation without a channel. */
+  public Optional<ChannelId> channel() {
+    try {
+      return cql ? Optional.empty() : Optional.of(new ChannelId(Long.parseLong(key)));
+    } catch (NumberFormatException _) {
+      return Optional.empty();
+    }
+  }
+
+  /** Such as {@code channel 42} or {@code chat.messages 42}. */
+  public String subject() {
+    return ((channel().isPresent() ? "channel" : table) + " " + key).strip();
+  }
+
+  /** Whether a request was held in the last two seconds. */
+  public boolean lasts() {
+    return agoMillis <= CURRENT_MILLIS;
+  }
+
+  /**
+   * Whether it loses 1 % of its held requests, or would delay other partitions. A measured hold has
+   * no wait to judge, so it needs a tenth of the others' requests.
+   */
+  public boolean matters() {
+    boolean delays = measured ? 10 * held >= spared : meanWaitMicros >= MIN_WAIT_MICROS;
+    return held >= MIN_HELD && (100 * refused >= held || (spared > 0 && delays));
+  }
+}
