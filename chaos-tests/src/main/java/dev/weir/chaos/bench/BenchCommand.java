@@ -166,7 +166,9 @@ public final class BenchCommand extends CommandGroup {
     @Option(
         names = "--operations",
         paramLabel = "N",
-        description = "Session operations in the flights scenario (default: 1000000).")
+        description =
+            "Session operations in the flights scenario, and reads in the case partitions (default:"
+                + " 1000000).")
     private long operations = 1_000_000;
 
     @Option(

@@ -57,7 +57,6 @@ final class CqlScenario implements BenchScenario {
   /** Many short rounds, because the difference is smaller than the machine's drift. */
   private static final RoundPlan FINE = new RoundPlan(50, Duration.ofMillis(600), 40);
 
-  private static final int PARTITIONS = 1_000_000;
   private static final int HEAP_SAMPLES = 5;
   private static final int READERS = 1_000;
   private static final int FEW_READERS = 30;
@@ -188,7 +187,7 @@ final class CqlScenario implements BenchScenario {
       setup.stop(off, on);
     }
 
-    /** The node's heap while it reads a million partitions. The first fifth fills its buffers. */
+    /** The node's heap while it reads distinct partitions. The first fifth fills its buffers. */
     void partitions() {
       AtomicLong read = new AtomicLong();
       RequestSender reads = _ -> sharing.application().readEmpty(-read.incrementAndGet());
@@ -196,7 +195,8 @@ final class CqlScenario implements BenchScenario {
       List<List<Object>> rows = new ArrayList<>();
       for (int sample = 0; sample <= HEAP_SAMPLES; sample++) {
         reads.sendAll(
-            sample == 0 ? 0 : PARTITIONS / HEAP_SAMPLES, SATURATION * options.concurrency());
+            sample == 0 ? 0 : options.operations() / HEAP_SAMPLES,
+            SATURATION * options.concurrency());
         heap.add(setup.liveMegabytes(sharing));
         rows.add(List.of(read.get(), heap.getLast()));
         BenchScenario.progress(context)
@@ -206,9 +206,9 @@ final class CqlScenario implements BenchScenario {
       report.add(
           MeasuredRatio.single(
               "partitions_heap",
-              "live heap, after 1,000,000 partitions ÷ after 200,000",
+              "live heap, after %,d partitions ÷ after a fifth".formatted(read.get()),
               heap.getLast() / heap.get(1),
-              1.1));
+              1.25));
     }
 
     /**

@@ -36,8 +36,12 @@ final class PortsOverloadTrial {
   private static final int CHANNELS = 500;
   private static final int CONNECTIONS = 8;
   private static final double MIN_SHARE_PERCENT = 25;
+  private static final double STEADY = 0.9;
   private static final ClosedLoopLoad SATURATING = new ClosedLoopLoad(32);
-  private static final Duration WARM_UP = Duration.ofSeconds(25);
+
+  /** Long, because the compilers of a throttled database take a part of its quota. */
+  private static final Duration WARM_UP = Duration.ofSeconds(55);
+
   private static final Duration OVERLOADED = Duration.ofSeconds(60);
   private static final Duration STEP = Duration.ofSeconds(6);
 
@@ -138,7 +142,14 @@ final class PortsOverloadTrial {
             "failures",
             "p99_millis");
     return new BenchReport(
-        "overload", ratios, List.of(new ResultTable("ports", columns, rows)), List.of());
+        "overload",
+        ratios,
+        List.of(new ResultTable("ports", columns, rows)),
+        capacity >= STEADY * best
+            ? List.of()
+            : List.of(
+                "the database became faster, so the load was %.1f times its capacity"
+                    .formatted(during.offered() / best)));
   }
 
   private double saturate(String phase, Duration time) {

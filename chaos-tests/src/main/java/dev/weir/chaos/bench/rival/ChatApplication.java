@@ -80,7 +80,10 @@ public final class ChatApplication implements AutoCloseable {
                     // A run opens and closes many sessions.
                     .withInt(DefaultDriverOption.SESSION_LEAK_THRESHOLD, 0)
                     .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
-                    .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0)
+                    // Without any quiet period, the driver may log an error as it closes.
+                    .withString(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_UNIT, "MILLISECONDS")
+                    .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 100)
+                    .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_TIMEOUT, 15_000)
                     .build())
             .build();
     try {
