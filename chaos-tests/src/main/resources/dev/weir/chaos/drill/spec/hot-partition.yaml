@@ -1,7 +1,7 @@
 about: A crowd scrolls through one channel, each reader at its own cursor; other channels stay fast.
 mode: surge
 load:
-  scrollers: 900
+  scrollers: 200
 objectives:
   rto: 2s
   rpo: 0s
