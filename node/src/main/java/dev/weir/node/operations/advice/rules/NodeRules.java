@@ -100,10 +100,11 @@ final class NodeRules {
           .anyMatch(node -> !withoutDatabase.contains(node.region()));
     }
     if (finding.rule().equals(Rule.CQL_NO_SAVINGS.toString())) {
-      return snapshot.hot().stream()
-          .filter(hot -> hot.kind() == HotKey.Kind.PARTITION)
-          .noneMatch(
-              hot -> hot.reads() >= LoadRules.MIN_READS && hot.savedPercent() >= USEFUL_PERCENT);
+      return snapshot.held().stream().noneMatch(held -> held.cql() && held.matters())
+          && snapshot.hot().stream()
+              .filter(hot -> hot.kind() == HotKey.Kind.PARTITION)
+              .noneMatch(hot ->
+                  hot.reads() >= LoadRules.MIN_READS && hot.savedPercent() >= USEFUL_PERCENT);
     }
     return true;
   }

@@ -80,6 +80,14 @@ class AdvisorTest {
   }
 
   @Test
+  void endpointThatProtects_isNotCalledUseless() {
+    us.findings = List.of(Rule.CQL_NO_SAVINGS.advice("us", "", "", ""));
+    us.held =
+        List.of(new HeldView("us", true, "a.b", "7", false, true, 0, 0, 1_000, 0, 9, 0, List.of()));
+    assertThat(settled()).isEqualTo("held-partition a.b 7");
+  }
+
+  @Test
   void lostDatabase_isOneFinding_withoutItsEffects() {
     us.database = Condition.DOWN;
     us.status = Status.NOT_READY;
