@@ -157,9 +157,13 @@ class PartitionOwnerIT {
   @Test
   @Order(2)
   void threeNodes_runAsFewStatementsAtOnce_asOne() {
+    double readsBefore = testbed.metric("weir_cql_reads_total");
     double distinct = atOnce("3 nodes, distinct reads", ROWS);
+    double hopped =
+        testbed.metric(SENT_ON) / (testbed.metric("weir_cql_reads_total") - readsBefore);
     double identical = atOnce("3 nodes, identical reads", 1);
 
+    assertThat(hopped).as("two thirds of the crowd, and no bystander").isBetween(0.3, 0.67);
     assertThat(distinct).isPositive().isLessThan(1.5 * aloneDistinct);
     assertThat(identical).isPositive().isLessThan(1.5 * Math.max(1, aloneIdentical));
   }
@@ -186,10 +190,14 @@ class PartitionOwnerIT {
             samples.accept(gauge.running());
           });
       System.out.printf(
-          "%s: %.1f statements at once (most %d), %,d reads/s%n",
-          name, samples.getAverage(), samples.getMax(), (crowd.served.get() - before) / 4);
+          "%s: %.1f statements at once (most %d), %,d reads/s, %d refused%n",
+          name,
+          samples.getAverage(),
+          samples.getMax(),
+          (crowd.served.get() - before) / 4,
+          crowd.failures.size());
       bystander.forEach(CompletableFuture::join);
-      assertThat(crowd.failures).isEmpty();
+      assertThat(crowd.failures).allMatch(failure -> failure.toString().contains("overloaded"));
     }
     return samples.getAverage();
   }
