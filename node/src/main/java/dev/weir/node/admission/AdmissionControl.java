@@ -224,7 +224,7 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
       stuck.drain(now, request -> freeSlot(request, 0));
       for (FairQueue queue : queues) {
         if (queue.size() > 0) {
-          queue.removeExpired(now, LATE_NANOS, late);
+          queue.removeExpired(now, LATE_NANOS, 0, late);
         }
       }
       for (QueuedRequest<?> request : late) {

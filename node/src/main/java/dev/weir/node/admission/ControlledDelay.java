@@ -21,6 +21,7 @@ final class ControlledDelay {
 
   private static final long WARM_UP_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int WARM_UP_DEQUEUES = 1_000;
+private static final int GAP_DEQUEUES = 32;
   private static final long BURST_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /** A queue must stay empty this long to end a burst or overload. */
@@ -96,7 +97,15 @@ final class ControlledDelay {
     refusals++;
   }
 
-  /** Records a database latency. */
+  boolean isRefusing() { return refusals * REFUSED_ONE_IN > dequeues; }
+
+/** The time between two dequeues if the queue got twice as fast; 0 while it is too early to say. */
+long shortestGapNanos(long nowNanos) {
+ long tookNanos = lastDequeueNanos - sinceNanos;
+ return nonEmpty && count >= GAP_DEQUEUES && nowNanos - sinceNanos > 2 * WARM_UP_NANOS ? Math.min(tookNanos / count, (long) (dequeuesTookNanos / dequeues)) / 2 : 0;
+}
+
+/** Records a database latency. */
   void answered(long tookNanos) {
     databaseNanos += SMOOTHING * (tookNanos - databaseNanos);
   }
@@ -109,7 +118,7 @@ final class ControlledDelay {
       return leftNanos > 0;
     }
     long most =
-        nonEmptyNanos <= BURST_NANOS || refusals * REFUSED_ONE_IN <= dequeues
+        nonEmptyNanos <= BURST_NANOS || !isRefusing()
             ? Math.min(leftNanos * 3 / 4, LONGEST_IN_BURST_NANOS)
             : Math.min(leftNanos / 4, LONGEST_NANOS);
     double expected = (ahead + 1) * (dequeuesTookNanos + nowNanos - lastDequeueNanos);

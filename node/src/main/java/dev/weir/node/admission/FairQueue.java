@@ -141,13 +141,22 @@ int add(QueuedRequest<?> request, boolean first) {
     }
   }
 
-  /** Moves requests with less than {@code leastNanos} left to {@code late}. */
-  void removeExpired(long nowNanos, long leastNanos, List<QueuedRequest<?>> late) {
-    int before = late.size();
-    for (ClientQueue client : List.copyOf(clients.values())) {
-      client.waiting.removeIf(
-          request -> request.leftNanos(nowNanos) < leastNanos && late.add(request));
-      retireIfIdle(client);
+  /**
+ * Moves requests to {@code late} that would have less than {@code leastNanos} left at their turn.
+ *
+ * @param gapNanos the time between two turns
+ */
+void removeExpired(long nowNanos, long leastNanos, long gapNanos, List<QueuedRequest<?>> late) {
+ int before = late.size();
+ for (ClientQueue client : List.copyOf(clients.values())) {
+  int own = client.waiting.size();
+  long kept = 0;
+  for (int i = 0; i < own; i++) {
+    QueuedRequest<?> request = client.waiting.removeFirst();
+    long ahead = kept * Math.min(clients.size(), size / own);
+    if (request.leftNanos(nowNanos) < leastNanos + ahead * gapNanos) { late.add(request); } else { client.waiting.addLast(request); kept++; }
+  }
+  retireIfIdle(client);
     }
     size -= late.size() - before;
   }

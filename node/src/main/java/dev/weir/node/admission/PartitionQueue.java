@@ -1,5 +1,6 @@
 package dev.weir.node.admission;
 
+import java.util.concurrent.TimeUnit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -22,6 +23,14 @@ final class PartitionQueue {
   private static final int MAX_CONNECTIONS = 64;
 
   private static final int REPORTED_CALLERS = 16;
+
+/** The delay that a partition of fast statements may cause in the database. */
+private static final long DELAY_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
+
+/** The same once its own requests wait long. A database answers more if it is kept busy. */
+private static final long PRESSED_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+private static final long LONG_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(1_250);
 
   private static final class CallerCount {
     final String name;
@@ -101,7 +110,10 @@ final class PartitionQueue {
     return true;
   }
 
-  boolean isReady() {
+  /** The delay that the partition may cause in the database. */
+long toleratedNanos() { return waitNanos > LONG_WAIT_NANOS || delay.isRefusing() ? PRESSED_DELAY_NANOS : DELAY_NANOS; }
+
+boolean isReady() {
     return requests.isReady();
   }
 
@@ -124,15 +136,16 @@ final class PartitionQueue {
    * Returns the requests with less than {@code leastNanos} left.
    *
    * @param passed the requests that have started without a wait since the previous tick
-   */
-  List<QueuedRequest<?>> tick(long nowNanos, long leastNanos, long passed) {
+ * @param steady whether to return also those that the queue cannot reach in time
+ */
+  List<QueuedRequest<?>> tick(long nowNanos, long leastNanos, long passed, boolean steady) {
     if (size() == 0 && connections.isEmpty()) {
       return List.of();
     }
     spared += passed;
     sumCallers();
     List<QueuedRequest<?>> late = new ArrayList<>(0);
-    requests.removeExpired(nowNanos, leastNanos, late);
+    requests.removeExpired(nowNanos, leastNanos, steady ? delay.shortestGapNanos(nowNanos) : 0, late);
     refused += late.size();
     delay.waiting(nowNanos, size());
     return late;

@@ -30,6 +30,8 @@ final class PartitionShares {
   /** Beyond this many queues, an idle one is forgotten at once. */
   private static final int MAX_REMEMBERED = 256;
 
+private static final double SMOOTHING = 0.05;
+
   private final ConcurrencyLimit limit;
   private final BooleanSupplier contended;
   private final Map<PartitionShare.Key, PartitionShare> shares = new HashMap<>();
@@ -38,7 +40,10 @@ final class PartitionShares {
   private final Set<PartitionShare> holding = new LinkedHashSet<>();
 
   private volatile Set<Long> heldKeys = Set.of();
-  private int crowdPlaces; private long latestKey;
+  /** The mean latency of the partitions without a queue. */
+private double commonNanos;
+
+private int crowdPlaces; private long latestKey;
   private long latestNanos;
 
   /** The latest arrival for a partition other than {@link #latestKey}. */
@@ -113,8 +118,7 @@ final class PartitionShares {
   /** Learns from a request that has run. Call it before {@link #release}. */
   void sample(QueuedRequest<?> request, long nowNanos, boolean succeeded) {
     if (request.share != null && request.share.queue != null) {
-      request.share.sample(request, nowNanos, succeeded, mostPlaces());
-    }
+      long common = contended.getAsBoolean() ? (long) commonNanos : 0; request.share.sample(request, nowNanos, succeeded, common, mostPlaces()); } else if (succeeded) { commonNanos += SMOOTHING * (nowNanos - request.startedNanos - commonNanos); }
   }
 
   /**
@@ -158,7 +162,9 @@ final class PartitionShares {
     Set<Long> keys = new HashSet<>();
     for (PartitionShare share : List.copyOf(holding)) {
       PartitionQueue queue = Objects.requireNonNull(share.queue);
-      late.addAll(queue.tick(nowNanos, leastNanos, passed));
+      // A share that has grown may grow further, so its past rate predicts nothing.
+boolean steady = share.places() <= 2 * PartitionShare.LEAST_PLACES;
+late.addAll(queue.tick(nowNanos, leastNanos, passed, steady));
       long idleNanos = queue.idleNanos(nowNanos);
       if (idleNanos < RECENT_NANOS) {
         keys.add(share.key.partition());

@@ -141,8 +141,7 @@ class HotPartitionTest {
 
   @Test
   void expensiveStatements_getFewerPlacesThanCheapOnes() {
-    assertThat(placesAt(40, 20)).isLessThan(9);
-    assertThat(placesAt(0.2, 1)).isGreaterThan(20);
+    assertThat(placesAt(0.05, 0.5)).isGreaterThan(2 * placesAt(40, 20));
   }
 
   private double placesAt(double millis, double seconds) {
@@ -242,7 +241,16 @@ class HotPartitionTest {
   }
 
   @Test
-  void dryRun_onlyCounts() {
+void burstOfSlowStatements_losesItsHopelessRequestsEarly() {
+ database(2, 100); bystander(1);
+ Load crowd = hot().closedLoop(1_000);
+ crowd.stopped = true;
+ database.pass(4);
+
+ assertThat(crowd.refusedMillis.size()).isBetween(500, 800);
+}
+
+@Test void dryRun_onlyCounts() {
     dryRun = true;
     bystander(20);
 
