@@ -69,6 +69,13 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
       return firstReads;
     }
 
+    /** Whether it has reads beside its leader's, or takes some along when it starts. */
+    boolean servesOthers() {
+      synchronized (group) {
+        return firstReads > 1 || (queued && !group.waiting.isEmpty());
+      }
+    }
+
     /** Reports that the query is unsent. A successor's answer would be too old for later reads. */
     void onQueued() {
       synchronized (group) {

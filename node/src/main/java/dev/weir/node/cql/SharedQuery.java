@@ -24,9 +24,9 @@ final class SharedQuery extends RequestProgress {
     }
   }
 
-  /** Whether it has started with more reads than its leader. Any thread may call. */
+  /** Whether reads beside its leader's wait for it. Any thread may call. */
   boolean servesOthers() {
-    return firstReads() > 1;
+    return flight.servesOthers();
   }
 
   int firstReads() {

@@ -55,6 +55,18 @@ class ReadCoalescerTest {
   }
 
   @Test
+  void heldQuery_servesTheReadsBehindIt_soItOutlivesItsLeader() {
+    read();
+    ReadCoalescer.Flight<FakeRead> flight = running.getFirst().flight();
+    flight.onQueued();
+    assertThat(flight.servesOthers()).isFalse();
+
+    read();
+
+    assertThat(flight.servesOthers()).isTrue();
+  }
+
+  @Test
   void afterASlowSpell_oneQueryRunsAtATimeAgain() {
     for (int i = 0; i < 6; i++) {
       read();
@@ -74,8 +86,8 @@ class ReadCoalescerTest {
     Set<FakeRead> open = new HashSet<>();
     for (int i = 0; i < 20_000 || !running.isEmpty(); i++) {
       if (!running.isEmpty() && random.nextInt(4) == 0) {
-  holdBack(random.nextInt(running.size()), () -> open.add(read()));
-} else if (i < 20_000 && random.nextInt(3) > 0) {
+        holdBack(random.nextInt(running.size()), () -> open.add(read()));
+      } else if (i < 20_000 && random.nextInt(3) > 0) {
         open.add(read());
         pass(random.nextInt(20) == 0 ? 500 : 1);
       } else if (!running.isEmpty()) {
@@ -91,11 +103,15 @@ class ReadCoalescerTest {
   }
 
   /** Lets a query wait in admission control. */
-private void holdBack(int index, Runnable meanwhile) {
- Started held = running.get(index); held.flight().onQueued(); meanwhile.run(); held.flight().onStarted(now);
- running.set(index, new Started(held.leader(), held.flight(), step++)); }
+  private void holdBack(int index, Runnable meanwhile) {
+    Started held = running.get(index);
+    held.flight().onQueued();
+    meanwhile.run();
+    held.flight().onStarted(now);
+    running.set(index, new Started(held.leader(), held.flight(), step++));
+  }
 
-private FakeRead read() {
+  private FakeRead read() {
     FakeRead read = new FakeRead();
     coalescer.submit("key", read);
     return read;
