@@ -12,6 +12,7 @@ import dev.weir.node.cql.protocol.DriverCodec;
 import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.FrameWriter;
+import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.protocol.MalformedFrameException;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.upstream.Upstream;
@@ -29,6 +30,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,6 +77,9 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   private final StatementRouter router;
   private final RequestQueue requests;
   private final PeriodicTask timer;
+
+  /** Null unless a peer has been admitted. */
+  private @Nullable PeerLink peer;
 
   private boolean admitted;
   private long requestBytes;
@@ -183,17 +188,23 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   @Override
   public boolean reserve(Frame header, long length) {
     releaseArriving();
+    if (peer != null && HopFrames.isWithdrawal(header)) {
+      // It comes before the limits, because a refusal on its stream would answer the write.
+      peer.onWithdrawal(header.stream());
+      context.metrics().requests.increment();
+      return false;
+    }
     int limit = admitted ? context.config().requestBytes() : MAX_HANDSHAKE_BYTES;
     if (length > limit) {
+      String reason =
+          "the request has %d bytes, the limit is %d %s"
+              .formatted(length, limit, admitted ? "(cql.request-size)" : "during the handshake");
+      // A peer has accepted the request, so its own limit is higher.
       return refuse(
           header,
           Refusal.TOO_LARGE,
           CqlFailures.TOO_LARGE,
-          ErrorFrames.invalid(
-              header,
-              "the request has %d bytes, the limit is %d %s"
-                  .formatted(
-                      length, limit, admitted ? "(cql.request-size)" : "during the handshake")));
+          peer == null ? ErrorFrames.invalid(header, reason) : ErrorFrames.notRun(header, reason));
     }
     boolean heavy =
         length > 0 && requestBytes + length > (admitted ? LIGHT_BYTES : LIGHT_HANDSHAKE_BYTES);
@@ -234,6 +245,9 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     if (admitted && request.hasStatements()) {
       arrived.startSpan(context.observers());
     }
+    if (peer != null) {
+      peer.onRequest(arrived);
+    }
     requests.add(arrived);
   }
 
@@ -265,6 +279,9 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   }
 
   private void respond(DriverRequest answered, Frame answer) {
+    if (peer != null) {
+      peer.onAnswer(answered);
+    }
     Frame request = answered.frame();
     requestBytes -= request.body().length;
     context.buffers().release(request.body().length);
@@ -313,6 +330,9 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     }
     Optional<String> denial = context.access().refusal(channel, session);
     admitted = denial.isEmpty();
+    if (admitted && peer == null && session.isPeer()) {
+      peer = new PeerLink(context, codec);
+    }
     denial.ifPresent(reason -> {
       audit.info("CQL connection refused to {}: {}", channel.remoteAddress(), reason);
       context.metrics().refused(Refusal.UNAUTHENTICATED);
@@ -381,6 +401,9 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
 
   private void tick() {
     upstream.tick();
+    if (peer != null) {
+      peer.tick();
+    }
     requests.startWaiting();
     if (writerBytes > 0 && context.ticker().nanos() - readNanos > UNREAD.toNanos()) {
       closeSlow("it has read none of its answers for %d s".formatted(UNREAD.toSeconds()));

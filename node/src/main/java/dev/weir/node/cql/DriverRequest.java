@@ -38,6 +38,7 @@ final class DriverRequest extends RequestProgress implements AnsweredRequest {
   private boolean fromApplication;
 
   private boolean redirected;
+  private volatile boolean withdrawn;
 
   /** Whether admission control has held it, and so tells its start. */
   private boolean queued;
@@ -168,9 +169,15 @@ final class DriverRequest extends RequestProgress implements AnsweredRequest {
     return this;
   }
 
+  /** Records that the peer's driver has disconnected, or has waited too long. */
+  void withdraw() {
+    withdrawn = true;
+  }
+
+  /** Any thread may call. */
   @Override
   public boolean isGone() {
-    return false;
+    return withdrawn;
   }
 
   @Override

@@ -201,6 +201,55 @@ class CqlHopIT {
   }
 
   @Test
+  void ownerWithoutDatabase_costsNoRead_andIsTakenBack() throws IOException {
+    startLinked(Map.of("cql.request-timeout", "1h"));
+    owner.relay.hold();
+    sendToOwner(1, read);
+    eventually(() -> {
+      owner.pass(Duration.ofMillis(20));
+      return entry.routes.getLast() == RouteOutcome.FALLEN_BACK;
+    });
+
+    assertThat(cell(driver.receive())).isEqualTo("hop");
+    assertThat(hops()).isFalse();
+    owner.relay.release();
+    eventually(this::hops);
+  }
+
+  @Test
+  void writeThatTheOwnerHolds_endsWithItsDriver() throws IOException {
+    startLinked(Map.of());
+    Execute add = driver.prepare("UPDATE hop.c SET n = n + 1 WHERE k = ?", key(3));
+    driver.call(add);
+    owner.relay.hold();
+    for (int stream = 1; stream <= 40; stream++) {
+      driver.send(stream, add);
+    }
+    eventually(() -> owner.admission.count() + owner.admission.waiting() == 40);
+    int sent = owner.admission.count();
+    long frames = owner.metric("requests");
+    driver.disconnect();
+    eventually(() -> owner.metric("requests") >= frames + 40);
+    owner.relay.release();
+
+    eventually(() -> entry.metric("connections") == 0);
+    Frame count = direct("SELECT n FROM hop.c WHERE k = 3");
+    assertThat(RawDriver.rows(count).getFirst().getFirst().getLong())
+        .isEqualTo(1 + sent)
+        .isLessThan(40);
+  }
+
+  @Test
+  void writeAboveTheOwnersLimit_runsAtItsOwnNode() throws IOException {
+    startLinked(Map.of("cql.request-size", "1"));
+    Execute large =
+        driver.prepare("UPDATE hop.t SET v = ? WHERE k = ?", ByteBuffer.allocate(1 << 20), key(10));
+
+    assertThat(driver.call(large).errorText()).isEmpty();
+    assertThat(entry.routes.getLast()).isEqualTo(RouteOutcome.FALLEN_BACK);
+  }
+
+  @Test
   void keyspaceAndAlter_crossTheHop() throws IOException {
     startLinked(Map.of());
     direct(TestEndpoint.schema("hop_altered"));

@@ -2,6 +2,10 @@ package dev.weir.node.cql.protocol;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import com.datastax.oss.protocol.internal.ProtocolConstants.StatusChangeType;
+import com.datastax.oss.protocol.internal.response.event.StatusChangeEvent;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -75,6 +79,20 @@ public final class HopFrames {
     }
     ByteBuffer.wrap(body).putShort((short) (entries - 1));
     return new Unwrapped(request.withBody(body), caller);
+  }
+
+  /** Asks the owner to leave the write on the same stream unsent. Only the write gets an answer. */
+  public static Frame withdrawal(int version) {
+    return new Frame(version, 0, 0, Opcode.EVENT, new byte[0]);
+  }
+
+  public static boolean isWithdrawal(Frame request) {
+    return request.opcode() == Opcode.EVENT;
+  }
+
+  /** Tells the entry node that the owner reaches no database node. A hop has no other event. */
+  public static Frame cutOff(int version, InetSocketAddress owner) {
+    return MessageCodec.encode(version, new StatusChangeEvent(StatusChangeType.DOWN, owner));
   }
 
   /** Tells the entry node to count the read as saved. */

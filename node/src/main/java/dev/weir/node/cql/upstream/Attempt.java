@@ -90,6 +90,13 @@ final class Attempt {
     return unsent;
   }
 
+  /** Asks a peer to leave a sent write out of the database. Its answer tells whether it has. */
+  void withdrawAtPeer() {
+    if (exchange != null) {
+      connection.withdrawAtPeer(exchange);
+    }
+  }
+
   void stop() {
     if (running) {
       running = false;

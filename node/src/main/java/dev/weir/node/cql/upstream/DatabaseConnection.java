@@ -6,6 +6,7 @@ import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.FrameDecoder;
 import dev.weir.node.cql.protocol.FrameWriter;
+import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestKind;
 import io.netty.buffer.ByteBuf;
@@ -141,8 +142,16 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
     }
     int stream = usedStreams.nextClearBit(1);
     usedStreams.set(stream);
+    exchange.stream = stream;
     inFlight.put(stream, exchange);
     Objects.requireNonNull(writer).write(stream, frame);
+  }
+
+  /** The stream is still taken, so the peer gets this before the stream's next request. */
+  void withdrawAtPeer(Exchange exchange) {
+    if (exchange.equals(inFlight.get(exchange.stream))) {
+      Objects.requireNonNull(writer).write(exchange.stream, HopFrames.withdrawal(version));
+    }
   }
 
   /** Sends a request of the connection's own. The callback runs only if the database answers. */

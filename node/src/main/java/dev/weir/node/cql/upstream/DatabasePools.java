@@ -228,6 +228,11 @@ public final class DatabasePools implements AutoCloseable {
     return coordinators.all().stream().filter(node -> !node.isHealthy()).count();
   }
 
+  /** Whether no local database node answers. */
+  public boolean isCutOff() {
+    return coordinators.all().stream().noneMatch(Coordinator::isReachable);
+  }
+
   /** Call this on an event loop. */
   Local local() {
     return locals.get(loops.currentIndex());

@@ -34,6 +34,9 @@ final class Exchange {
   /** The request has had no effect. */
   record Unsent(String reason) implements Outcome {}
 
+  /** 0 until it is sent. Only the loop of its connection uses it. */
+  int stream;
+
   private final AtomicReference<@Nullable UpstreamRequest> unsent;
   private final RequestKind kind;
   private final EventLoop loop;

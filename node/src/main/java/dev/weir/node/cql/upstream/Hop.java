@@ -34,6 +34,7 @@ final class Hop implements DatabasePools.Running {
   private final UpstreamRequest request;
   private final CompletableFuture<Frame> answer;
   private final Attempt attempt;
+  private boolean withdrawn;
 
   private Hop(
       LoginPool pool,
@@ -93,6 +94,9 @@ final class Hop implements DatabasePools.Running {
       fail(NOT_RUN);
     } else if (attempt.connection.isFrozen() && request.kind().isRepeatable()) {
       fail(LOST);
+    } else if (!withdrawn && !request.mayBeSent()) {
+      withdrawn = true;
+      attempt.withdrawAtPeer();
     }
   }
 

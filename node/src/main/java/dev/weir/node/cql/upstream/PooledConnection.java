@@ -73,6 +73,7 @@ final class PooledConnection implements DatabaseConnection.Listener {
   private volatile boolean ready;
   private volatile boolean retired;
   private volatile boolean idle;
+  private volatile boolean cutOff;
   private volatile long usedNanos;
   private volatile Optional<Frame> supported = Optional.empty();
   private volatile Optional<String> rejection = Optional.empty();
@@ -133,9 +134,9 @@ final class PooledConnection implements DatabaseConnection.Listener {
     return retired;
   }
 
-  /** Whether its node ignores a heartbeat on it. */
+  /** Whether its node ignores a heartbeat on it, or is a peer that reaches no database node. */
   boolean isFrozen() {
-    return socket.isFrozen();
+    return cutOff || socket.isFrozen();
   }
 
   /** 0 while it has requests or subscribers. */
@@ -164,6 +165,10 @@ final class PooledConnection implements DatabaseConnection.Listener {
             onRoom();
           }
         });
+  }
+
+  void withdrawAtPeer(Exchange sent) {
+    EventLoops.runOn(loop, () -> socket.withdrawAtPeer(sent));
   }
 
   void retire() {
@@ -389,7 +394,11 @@ final class PooledConnection implements DatabaseConnection.Listener {
 
   @Override
   public void onFrame(Frame frame) {
-    if (frame.opcode() == Opcode.EVENT) {
+    if (frame.opcode() == Opcode.EVENT && pools.leadToPeers()) {
+      // The next connection's login succeeds once the peer reaches the database.
+      cutOff = true;
+      retire();
+    } else if (frame.opcode() == Opcode.EVENT) {
       subscribers.forEach(subscriber -> subscriber.accept(frame));
     } else if (frame.resultKind() == ResultKind.SET_KEYSPACE) {
       keyspace = MessageCodec.decode(frame, SetKeyspace.class).keyspace;

@@ -130,6 +130,7 @@ public final class Upstream {
   /** A write's time counts from its arrival, wherever it has waited since. */
   private boolean isAbandoned(CqlRequest request) {
     return owner.isGone()
+        || request.progress().isGone()
         || (request.kind() == RequestKind.WRITE
             && pools.nanos() - request.progress().arrivedNanos()
                 > pools.limits().requestTimeout().toNanos());

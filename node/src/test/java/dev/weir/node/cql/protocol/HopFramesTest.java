@@ -21,6 +21,15 @@ class HopFramesTest {
   }
 
   @Test
+  void refusal_survivesANameThatIsCutWithinACharacter() {
+    Frame request = MessageCodec.encode(4, new Query("SELECT"));
+    for (String name : List.of("😀".repeat(600), "x" + "😀".repeat(600), "😀".substring(0, 1))) {
+      assertThat(HopFrames.forDriver(ErrorFrames.shed(request, name, "full")))
+          .matches(ErrorFrames::isShed);
+    }
+  }
+
+  @Test
   void version3_namesNoCaller() {
     Frame request = MessageCodec.encode(3, new Query("SELECT"));
     assertThat(HopFrames.unwrap(HopFrames.wrap(request, DRIVER), LINK))
