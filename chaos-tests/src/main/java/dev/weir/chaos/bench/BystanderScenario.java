@@ -4,7 +4,9 @@ import dev.weir.chaos.bench.BystanderCase.Side;
 import dev.weir.chaos.bench.load.AlternatingRounds;
 import dev.weir.chaos.bench.load.ClosedLoopLoad;
 import dev.weir.chaos.bench.load.Contender;
+import dev.weir.chaos.bench.load.CpuTime;
 import dev.weir.chaos.bench.load.CrowdRound;
+import dev.weir.chaos.bench.load.JitActivity;
 import dev.weir.chaos.bench.load.OpenLoopLoad;
 import dev.weir.chaos.bench.load.RequestSender;
 import dev.weir.chaos.bench.load.RoundPlan;
@@ -82,10 +84,25 @@ final class BystanderScenario {
     rounds.warnings().forEach(report::warn);
   }
 
+  /** Runs rounds until the JIT compilers are idle. */
+  private void warmUp(BystanderCase load, Side side) {
+    CpuTime.Meter meter = processes.meter();
+    for (int window = 0; window < plan.warmUp(); window++) {
+      long compilers = meter.compilerNanos();
+      CpuTime before = meter.read();
+      runRound(load, side, Math.min(WARMING_CALLERS, load.callers()));
+      if (!JitActivity.isBusy(
+          meter.compilerNanos() - compilers, meter.read().since(before).total())) {
+        return;
+      }
+    }
+    report.warn("%s, %s: not warm after %d windows".formatted(load, side, plan.warmUp()));
+  }
+
   private Map<Side, List<CrowdRound>> measure(BystanderCase load, List<Side> sides) {
     setup.fill(load);
     Map<Side, List<CrowdRound>> results = new EnumMap<>(Side.class);
-    sides.forEach(side -> runRound(load, side, Math.min(WARMING_CALLERS, load.callers())));
+    sides.forEach(side -> warmUp(load, side));
     for (int round = 0; round < plan.rounds(); round++) {
       List<String> words = new ArrayList<>();
       for (Side side : SideOrder.of(sides, round)) {
@@ -113,7 +130,8 @@ final class BystanderScenario {
     }
     BystanderSetup.Route route = setup.route(side);
     // A crowd that goes past the node can open its circuit breakers.
-    if (!Eventually.holdsWithin(DRAIN_LIMIT, () -> isServed(route.bystander()), ticker)) {
+    if (!load.isAlone()
+        && !Eventually.holdsWithin(DRAIN_LIMIT, () -> isServed(route.bystander()), ticker)) {
       report.warn("%s, %s: reads failed before a round".formatted(load, side));
     }
     ClosedLoopLoad loop = new ClosedLoopLoad(callers);

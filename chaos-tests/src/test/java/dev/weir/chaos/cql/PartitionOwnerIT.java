@@ -197,7 +197,7 @@ class PartitionOwnerIT {
           (crowd.served.get() - before) / 4,
           crowd.failures.size());
       bystander.forEach(CompletableFuture::join);
-      assertThat(crowd.failures).allMatch(failure -> failure.toString().contains("overloaded"));
+      assertThat(crowd.failures).isEmpty();
     }
     return samples.getAverage();
   }

@@ -31,6 +31,7 @@ final class HttpAnswers implements AutoCloseable {
       GET /top
       GET /top?limit=1
       GET /top?limit=0
+      GET /held
       GET /cql
       GET /nothing
       POST /status

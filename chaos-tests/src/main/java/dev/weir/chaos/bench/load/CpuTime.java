@@ -51,7 +51,7 @@ public record CpuTime(long clientNanos, long nodeNanos, long databaseNanos) {
     }
 
     /** Returns the part spent on JIT compilation. */
-    long compilerNanos() {
+    public long compilerNanos() {
       return JitActivity.nanos(ProcessHandle.current().pid())
           + nodes.stream().mapToLong(JitActivity::nanos).sum()
           + JitActivity.nanos(database);
@@ -77,7 +77,7 @@ public record CpuTime(long clientNanos, long nodeNanos, long databaseNanos) {
         databaseNanos + other.databaseNanos);
   }
 
-  CpuTime since(CpuTime before) {
+  public CpuTime since(CpuTime before) {
     return new CpuTime(
         clientNanos - before.clientNanos,
         nodeNanos - before.nodeNanos,
