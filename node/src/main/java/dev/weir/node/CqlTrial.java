@@ -85,7 +85,7 @@ public final class CqlTrial implements AutoCloseable {
               new AdmissionControl.Dependencies(ground.ticker(), new Random(0), (_, _) -> {}));
       started.add(
           PeriodicTask.schedule(
-              loops.group().next(), PipelineTimer.TICK, PipelineTimer.TICK, admission::tick));
+              loops.loop(0), PipelineTimer.TICK, PipelineTimer.TICK, admission::tick));
       endpoint =
           started.add(
               new CqlEndpoint(

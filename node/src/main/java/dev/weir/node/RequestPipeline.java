@@ -345,10 +345,9 @@ final class RequestPipeline implements RequestHandler, SharedStage, AutoCloseabl
         admission.limit());
   }
 
-  /** Requests in flight at the database or queued for it. */
+  /** Requests in flight at the database or queued for a slot. */
   long atDatabase() {
-    AdmissionControl admission = stage(AdmissionControl.class);
-    return (long) admission.count() + admission.waiting();
+    return stage(AdmissionControl.class).wantedSlots();
   }
 
   /** The database's current concurrency limit. */

@@ -137,6 +137,13 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
     }
   }
 
+  /** Requests that have a slot or wait for one. Those that wait for a place do not count. */
+  public int wantedSlots() {
+    synchronized (lock) {
+      return inFlight + awaitingSlots();
+    }
+  }
+
   /** Queued requests. */
   public int waiting() {
     synchronized (lock) {
@@ -193,6 +200,8 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
     if (work.isDryRun()) {
       countOnly(queued);
       dispatch(queued);
+    } else if (tryStart(queued)) {
+      dispatch(queued);
     } else if (tryEnqueue(queued)) {
       dispatchAll();
     } else {
@@ -241,6 +250,29 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
     dispatchAll();
   }
 
+  /** Skips the queues while all are empty. They also bound a native client's pending results. */
+  private boolean tryStart(QueuedRequest<?> request) {
+    if (request.port == Port.NATIVE) {
+      return false;
+    }
+    long now = dependencies.ticker().nanos();
+    synchronized (lock) {
+      if (!space.isEmpty()
+          || !hasFreeSlot(request.priority, now)
+          || !partitions.tryStart(request, now)) {
+        return false;
+      }
+      takeSlot(request);
+      return true;
+    }
+  }
+
+  private void takeSlot(QueuedRequest<?> request) {
+    request.inFlight = ++inFlight;
+    byPriority[request.priority.ordinal()]++;
+    stuck.onStart(request);
+  }
+
   /** Returns false if the request would wait too long. */
   private boolean tryEnqueue(QueuedRequest<?> queued) {
     synchronized (lock) {
@@ -286,17 +318,21 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
     return waits;
   }
 
-  /** Queues a request that has waited for its place. It waits again only if crowds fill the slots. */
+  /** Queues a request that has waited for its place. */
   private void awaitSlot(QueuedRequest<?> placed) {
-    queues.get(placed.priority.ordinal()).add(placed, partitions.crowdPlaces() <= limit.now() / 2);
+    queues.get(placed.priority.ordinal()).add(placed);
   }
 
   private boolean isContended() {
-    int wanted = inFlight;
+    return inFlight + awaitingSlots() > limit.now();
+  }
+
+  private int awaitingSlots() {
+    int requests = 0;
     for (FairQueue queue : queues) {
-      wanted += queue.size();
+      requests += queue.size();
     }
-    return wanted > limit.now();
+    return requests;
   }
 
   private boolean hasFreeSlot(Priority priority, long nowNanos) {
@@ -370,10 +406,9 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
     for (int i = priority; i < PRIORITIES.length; i++) {
       delays.get(i).dequeued(nowNanos);
     }
-    first.inFlight = ++inFlight;
-    byPriority[priority]++;
+    first.tookTurn = true;
     partitions.onStart(first, nowNanos);
-    stuck.onStart(first);
+    takeSlot(first);
     return queue.next();
   }
 
@@ -387,7 +422,6 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
             .whenComplete((answer, failure) -> {
               ended(
                   queued, answer == null ? 0 : queued.bytes + queued.work.bytesOf(answer), failure);
-              dispatchAll();
               if (failure == null) {
                 queued.complete(answer);
               } else {
@@ -409,6 +443,7 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
     long tookNanos = nowNanos - queued.startedNanos;
     boolean measured = queued.work.isMeasured(region);
     int count;
+    boolean othersWait;
     synchronized (lock) {
       count = queued.inFlight;
       measured &= count > 0;
@@ -419,9 +454,13 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
       if (measured) {
         delays.forEach(delay -> delay.answered(tookNanos));
       }
+      othersWait = !space.isEmpty();
     }
     if (measured) {
       updateLimit(nowNanos, tookNanos, count, failure);
+    }
+    if (othersWait) {
+      dispatchAll();
     }
   }
 
@@ -430,7 +469,9 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
       request.inFlight = 0;
       inFlight--;
       byPriority[request.priority.ordinal()]--;
-      queues.get(request.priority.ordinal()).ended(request, bytes);
+      if (request.tookTurn) {
+        queues.get(request.priority.ordinal()).ended(request, bytes);
+      }
     }
   }
 

@@ -21,7 +21,7 @@ final class ControlledDelay {
 
   private static final long WARM_UP_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int WARM_UP_DEQUEUES = 1_000;
-private static final int GAP_DEQUEUES = 32;
+  private static final int GAP_DEQUEUES = 32;
   private static final long BURST_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /** A queue must stay empty this long to end a burst or overload. */
@@ -32,14 +32,46 @@ private static final int GAP_DEQUEUES = 32;
 
   private static final long LONGEST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** Time constant of the mean dequeue rate; the half-life is 0.7 seconds. */
-  private static final double MEMORY_NANOS = TimeUnit.SECONDS.toNanos(1);
+  /** An overload ends once the queue moves this many times faster than at its worst. */
+  private static final double RECOVERED = 1.5;
 
   /** Weight of the latest sample in the mean database latency. */
   private static final double SMOOTHING = 0.05;
 
   /** An overloaded queue refuses more than one in this many. */
   private static final int REFUSED_ONE_IN = 100;
+
+  /** A dequeue rate whose past decays exponentially. */
+  private static final class Rate {
+    private final double memoryNanos;
+    double dequeues;
+    double tookNanos;
+
+    Rate(int memorySeconds) {
+      this.memoryNanos = TimeUnit.SECONDS.toNanos(memorySeconds);
+    }
+
+    /** Counts a dequeue, and returns the part of the past that remains. */
+    double add(long gapNanos) {
+      double kept = Math.exp(-gapNanos / memoryNanos);
+      dequeues = dequeues * kept + 1;
+      tookNanos = tookNanos * kept + gapNanos;
+      return kept;
+    }
+
+    /** The time between two dequeues; infinite before the first. */
+    double gapNanos(long idleNanos) {
+      return dequeues == 0 ? Double.POSITIVE_INFINITY : (tookNanos + idleNanos) / dequeues;
+    }
+
+    void clear() {
+      dequeues = 0;
+      tookNanos = 0;
+    }
+  }
+
+  private final Rate recent = new Rate(1);
+  private final Rate lasting = new Rate(10);
 
   private boolean known;
   private boolean nonEmpty;
@@ -51,13 +83,12 @@ private static final int GAP_DEQUEUES = 32;
   /** Dequeues since the burst began. */
   private long count;
 
-  /** Decaying count of recent dequeues. */
-  private double dequeues;
-
-  /** Decays like {@link #dequeues}. */
+  /** Decays like {@link #recent}. */
   private double refusals;
 
-  private double dequeuesTookNanos;
+  /** The longest {@link #lasting} gap since the queue began to refuse. */
+  private double worstGapNanos;
+
   private double databaseNanos;
 
   /** Records the current queue length. */
@@ -74,21 +105,25 @@ private static final int GAP_DEQUEUES = 32;
         known = true;
         sinceNanos = nowNanos;
         count = 0;
-        dequeues = 0;
         refusals = 0;
-        dequeuesTookNanos = 0;
+        recent.clear();
+        lasting.clear();
       }
     }
   }
 
   void dequeued(long nowNanos) {
     if (nonEmpty) {
-      double kept = Math.exp((lastDequeueNanos - nowNanos) / MEMORY_NANOS);
       count++;
-      refusals *= kept;
-      dequeues = dequeues * kept + 1;
-      dequeuesTookNanos = dequeuesTookNanos * kept + (nowNanos - lastDequeueNanos);
+      refusals *= recent.add(nowNanos - lastDequeueNanos);
+      lasting.add(nowNanos - lastDequeueNanos);
       lastDequeueNanos = nowNanos;
+      // Callers that retry would keep a short queue refusing, even if a long one served them all.
+      double gapNanos = lasting.gapNanos(0);
+      if (RECOVERED * gapNanos < worstGapNanos) {
+        refusals = 0;
+      }
+      worstGapNanos = isRefusing() ? Math.max(worstGapNanos, gapNanos) : 0;
     }
   }
 
@@ -97,15 +132,21 @@ private static final int GAP_DEQUEUES = 32;
     refusals++;
   }
 
-  boolean isRefusing() { return refusals * REFUSED_ONE_IN > dequeues; }
+  boolean isRefusing() {
+    return refusals * REFUSED_ONE_IN > recent.dequeues;
+  }
 
-/** The time between two dequeues if the queue got twice as fast; 0 while it is too early to say. */
-long shortestGapNanos(long nowNanos) {
- long tookNanos = lastDequeueNanos - sinceNanos;
- return nonEmpty && count >= GAP_DEQUEUES && nowNanos - sinceNanos > 2 * WARM_UP_NANOS ? Math.min(tookNanos / count, (long) (dequeuesTookNanos / dequeues)) / 2 : 0;
-}
+  /**
+   * The time between two dequeues if the queue got twice as fast; 0 while it is too early to say.
+   */
+  long shortestGapNanos(long nowNanos) {
 
-/** Records a database latency. */
+    return nonEmpty && count >= GAP_DEQUEUES && nowNanos - sinceNanos > 2 * WARM_UP_NANOS
+        ? (long) Math.min(lasting.gapNanos(0), recent.gapNanos(0)) / 2
+        : 0;
+  }
+
+  /** Records a database latency. */
   void answered(long tookNanos) {
     databaseNanos += SMOOTHING * (tookNanos - databaseNanos);
   }
@@ -117,12 +158,16 @@ long shortestGapNanos(long nowNanos) {
         || nonEmptyNanos <= BURST_NANOS && count < WARM_UP_DEQUEUES) {
       return leftNanos > 0;
     }
-    long most =
-        nonEmptyNanos <= BURST_NANOS || !isRefusing()
-            ? Math.min(leftNanos * 3 / 4, LONGEST_IN_BURST_NANOS)
-            : Math.min(leftNanos / 4, LONGEST_NANOS);
-    double expected = (ahead + 1) * (dequeuesTookNanos + nowNanos - lastDequeueNanos);
-    return expected <= dequeues * most;
+    long idleNanos = nowNanos - lastDequeueNanos;
+    double gapNanos = recent.gapNanos(idleNanos);
+    if (nonEmptyNanos > BURST_NANOS && isRefusing()) {
+      return (ahead + 1) * gapNanos <= Math.min(leftNanos / 4, LONGEST_NANOS);
+    }
+    if (leftNanos > BURST_NANOS) {
+      // The request outlasts a pause of the database.
+      gapNanos = Math.min(gapNanos, lasting.gapNanos(idleNanos));
+    }
+    return (ahead + 1) * gapNanos <= Math.min(leftNanos * 3 / 4, LONGEST_IN_BURST_NANOS);
   }
 
   /** Whether a dequeued request has enough time left for the database to answer. */

@@ -1,6 +1,5 @@
 package dev.weir.node.admission;
 
-import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -11,8 +10,7 @@ import java.util.TreeSet;
 
 /**
  * A start-time fair queue for requests of one priority. The client that has received the least
- * service, in requests and bytes, goes next. Each client's requests keep their order. A heavy
- * client therefore delays only itself.
+ * service, in requests and bytes, goes next. A heavy client therefore delays only itself.
  *
  * <p>Guarded by the lock of {@link AdmissionControl}.
  */
@@ -61,19 +59,17 @@ final class FairQueue {
   }
 
   /** Adds a request and returns an upper bound on the number of requests ahead of it. */
-  int add(QueuedRequest<?> request) { return add(request, false); }
+  int add(QueuedRequest<?> request) {
 
-/** The same, and with {@code first} ahead of its client's other requests. */
-int add(QueuedRequest<?> request, boolean first) {
     ClientQueue client = clients.computeIfAbsent(request.client, this::activate);
     if (client.waiting.isEmpty()) {
       client.virtualTime = Math.max(client.virtualTime, virtualTime);
     }
-    if (first) { client.waiting.addFirst(request); } else { client.waiting.addLast(request); }
+    int turns = client.waiting.add(request);
     size++;
 
     offer(client);
-    return Math.min(size - 1, client.waiting.size() * Math.max(1, ready.size()) - 1);
+    return Math.min(size - 1, turns * Math.max(1, ready.size()) - 1);
   }
 
   private ClientQueue activate(Object client) {
@@ -90,7 +86,8 @@ int add(QueuedRequest<?> request, boolean first) {
   /** Undoes the latest {@link #add}. */
   void withdraw(QueuedRequest<?> request) {
     ClientQueue client = clients.get(request.client);
-    if (client != null && client.waiting.removeLastOccurrence(request)) {
+    if (client != null) {
+      client.waiting.withdraw(request);
       size--;
 
       retireIfIdle(client);
@@ -115,7 +112,7 @@ int add(QueuedRequest<?> request, boolean first) {
   /** Removes the request that is next. Its client keeps the turn. */
   void skip() {
     ClientQueue client = ready.getFirst();
-    client.waiting.removeFirst();
+    var _ = client.waiting.removeFirst();
     size--;
     retireIfIdle(client);
   }
@@ -142,21 +139,28 @@ int add(QueuedRequest<?> request, boolean first) {
   }
 
   /**
- * Moves requests to {@code late} that would have less than {@code leastNanos} left at their turn.
- *
- * @param gapNanos the time between two turns
- */
-void removeExpired(long nowNanos, long leastNanos, long gapNanos, List<QueuedRequest<?>> late) {
- int before = late.size();
- for (ClientQueue client : List.copyOf(clients.values())) {
-  int own = client.waiting.size();
-  long kept = 0;
-  for (int i = 0; i < own; i++) {
-    QueuedRequest<?> request = client.waiting.removeFirst();
-    long ahead = kept * Math.min(clients.size(), size / own);
-    if (request.leftNanos(nowNanos) < leastNanos + ahead * gapNanos) { late.add(request); } else { client.waiting.addLast(request); kept++; }
-  }
-  retireIfIdle(client);
+   * Moves requests to {@code late} that would have less than {@code leastNanos} left at their turn.
+   *
+   * @param gapNanos the time between two turns
+   */
+  void removeExpired(long nowNanos, long leastNanos, long gapNanos, List<QueuedRequest<?>> late) {
+    int before = late.size();
+    for (ClientQueue client : List.copyOf(clients.values())) {
+      for (Deque<QueuedRequest<?>> lane : client.waiting.both()) {
+        int own = lane.size();
+        long kept = 0;
+        for (int i = 0; i < own; i++) {
+          QueuedRequest<?> request = lane.removeFirst();
+          long ahead = kept * Math.min(clients.size(), size / own);
+          if (request.leftNanos(nowNanos) < leastNanos + ahead * gapNanos) {
+            late.add(request);
+          } else {
+            lane.addLast(request);
+            kept++;
+          }
+        }
+      }
+      retireIfIdle(client);
     }
     size -= late.size() - before;
   }
@@ -180,7 +184,7 @@ void removeExpired(long nowNanos, long leastNanos, long gapNanos, List<QueuedReq
     /** Breaks ties between clients with equal virtual times. */
     final long number;
 
-    final Deque<QueuedRequest<?>> waiting = new ArrayDeque<>();
+    final Lanes waiting = new Lanes();
 
     /** The service received so far. The client with the lowest value goes next. */
     double virtualTime;

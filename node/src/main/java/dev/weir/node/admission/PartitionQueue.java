@@ -1,6 +1,5 @@
 package dev.weir.node.admission;
 
-import java.util.concurrent.TimeUnit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -8,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 
 /**
@@ -24,13 +24,13 @@ final class PartitionQueue {
 
   private static final int REPORTED_CALLERS = 16;
 
-/** The delay that a partition of fast statements may cause in the database. */
-private static final long DELAY_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
+  /** The delay that a partition of fast statements may cause in the database. */
+  private static final long DELAY_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
 
-/** The same once its own requests wait long. A database answers more if it is kept busy. */
-private static final long PRESSED_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  /** The same once its own requests wait long. A database answers more if it is kept busy. */
+  private static final long PRESSED_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-private static final long LONG_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(1_250);
+  private static final long LONG_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(1_250);
 
   private static final class CallerCount {
     final String name;
@@ -111,9 +111,11 @@ private static final long LONG_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(1_250)
   }
 
   /** The delay that the partition may cause in the database. */
-long toleratedNanos() { return waitNanos > LONG_WAIT_NANOS || delay.isRefusing() ? PRESSED_DELAY_NANOS : DELAY_NANOS; }
+  long toleratedNanos() {
+    return waitNanos > LONG_WAIT_NANOS || delay.isRefusing() ? PRESSED_DELAY_NANOS : DELAY_NANOS;
+  }
 
-boolean isReady() {
+  boolean isReady() {
     return requests.isReady();
   }
 
@@ -136,8 +138,8 @@ boolean isReady() {
    * Returns the requests with less than {@code leastNanos} left.
    *
    * @param passed the requests that have started without a wait since the previous tick
- * @param steady whether to return also those that the queue cannot reach in time
- */
+   * @param steady whether to return also those that the queue cannot reach in time
+   */
   List<QueuedRequest<?>> tick(long nowNanos, long leastNanos, long passed, boolean steady) {
     if (size() == 0 && connections.isEmpty()) {
       return List.of();
@@ -145,7 +147,8 @@ boolean isReady() {
     spared += passed;
     sumCallers();
     List<QueuedRequest<?>> late = new ArrayList<>(0);
-    requests.removeExpired(nowNanos, leastNanos, steady ? delay.shortestGapNanos(nowNanos) : 0, late);
+    requests.removeExpired(
+        nowNanos, leastNanos, steady ? delay.shortestGapNanos(nowNanos) : 0, late);
     refused += late.size();
     delay.waiting(nowNanos, size());
     return late;

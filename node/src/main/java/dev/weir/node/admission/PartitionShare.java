@@ -10,25 +10,23 @@ import org.jspecify.annotations.Nullable;
  * would only queue in the database, in front of other partitions' requests.
  *
  * <p>So expensive statements get few places, and cheap or distant ones get many. The median
- * decides, which ignores a pause or a rare slow statement. Its uncertainty counts in the partition's favour. Guarded by the lock of {@link
- * AdmissionControl}.
+ * decides, which ignores a pause or a rare slow statement. Its uncertainty counts in the
+ * partition's favour. Guarded by the lock of {@link AdmissionControl}.
  */
 final class PartitionShare {
 
   static final int LEAST_PLACES = 4;
-
-  
 
   /** A partition may always add this part of its best latency. */
   private static final int DELAY_ONE_IN = 4;
 
   private static final int MAX_SAMPLES = 31;
 
-/** A window of slow statements ends after this time, with fewer samples. */
-private static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  /** A window of slow statements ends after this time, with fewer samples. */
+  private static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-/** One window in this many halves the share, to see whether the latency could be better. */
-private static final int PROBE_ONE_IN = 16;
+  /** One window in this many halves the share, to see whether the latency could be better. */
+  private static final int PROBE_ONE_IN = 16;
 
   /** A share without answers gains a place this often, because its requests may be lost. */
   private static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -53,7 +51,9 @@ private static final int PROBE_ONE_IN = 16;
   /** The latest latencies of this window; null until a request is held back. */
   private long @Nullable [] samples;
 
-  private int answers; private int windows; private long windowNanos;
+  private int answers;
+  private int windows;
+  private long windowNanos;
   private long bestNanos;
   private long medianNanos;
   private long progressNanos;
@@ -69,6 +69,11 @@ private static final int PROBE_ONE_IN = 16;
     return (int) places;
   }
 
+  /** Whether its past rate predicts its next. A large share near its best latency still grows. */
+  boolean isSteady() {
+    return places() <= 2 * LEAST_PLACES || medianNanos > bestNanos + bestNanos / 2;
+  }
+
   void take(QueuedRequest<?> request, long nowNanos) {
     request.share = this;
     request.places = ++taken;
@@ -77,12 +82,13 @@ private static final int PROBE_ONE_IN = 16;
   }
 
   /**
- * Learns from a request that has ended.
- *
- * @param commonNanos the latency that other partitions cause by filling all slots; else 0
- * @param most bounds the share
- */
-void sample(QueuedRequest<?> request, long nowNanos, boolean succeeded, long commonNanos, int most) {
+   * Learns from a request that has ended.
+   *
+   * @param commonNanos the latency that other partitions cause by filling all slots; else 0
+   * @param most bounds the share
+   */
+  void sample(
+      QueuedRequest<?> request, long nowNanos, boolean succeeded, long commonNanos, int most) {
     long tookNanos = nowNanos - request.startedNanos;
     progressNanos = nowNanos;
     // An earlier, larger share and a quick failure say nothing about this share.
@@ -93,30 +99,39 @@ void sample(QueuedRequest<?> request, long nowNanos, boolean succeeded, long com
       samples = new long[MAX_SAMPLES];
     }
     windowNanos = answers == 0 ? request.startedNanos : windowNanos;
-samples[answers++ % MAX_SAMPLES] = tookNanos;
-if (answers >= 2 * places() && (answers >= MAX_SAMPLES || nowNanos - windowNanos > WINDOW_NANOS)) {
-  double factor = endWindow(samples, queue.toleratedNanos(), commonNanos);
-  places = Math.clamp(places * Math.clamp(factor, 0.5, used ? 2 : 1), LEAST_PLACES, most);
-  answers = 0; used = false;
-} }
+    samples[answers++ % MAX_SAMPLES] = tookNanos;
+    if (answers >= 2 * places()
+        && (answers >= MAX_SAMPLES || nowNanos - windowNanos > WINDOW_NANOS)) {
+      double factor = endWindow(samples, queue.toleratedNanos(), commonNanos);
+      places = Math.clamp(places * Math.clamp(factor, 0.5, used ? 2 : 1), LEAST_PLACES, most);
+      answers = 0;
+      used = false;
+    }
+  }
 
-/** Returns the factor by which the share should change. */
-private double endWindow(long[] latencies, long toleratedNanos, long commonNanos) {
-  int count = Math.min(answers, MAX_SAMPLES);
-  Arrays.sort(latencies, 0, count);
-  medianNanos = latencies[count / 2];
-  // The true median most likely lies between these two.
-  int margin = (int) Math.sqrt(count / 2.0);
-  long lowNanos = Math.max(1, latencies[count / 2 - margin]);
-  long highNanos = latencies[(count - 1) / 2 + margin];
-  // The best latency may rise at the smallest share, because the statements may have changed.
-  boolean smallest = places() == LEAST_PLACES;
-  bestNanos = bestNanos == 0 ? highNanos : Math.min(highNanos, (smallest ? 2 : 1) * bestNanos);
-  if (used && ++windows % PROBE_ONE_IN == 0) { return 0.5; }
-  double allowed = Math.max(toleratedNanos, bestNanos / (double) DELAY_ONE_IN);
-  boolean harmless = (!smallest && highNanos - bestNanos < allowed / 4) || lowNanos < commonNanos + commonNanos / DELAY_ONE_IN;
-  return harmless ? 2 : (bestNanos + allowed) / lowNanos;
-}
+  /** Returns the factor by which the share should change. */
+  private double endWindow(long[] latencies, long toleratedNanos, long commonNanos) {
+    int count = Math.min(answers, MAX_SAMPLES);
+    Arrays.sort(latencies, 0, count);
+    medianNanos = latencies[count / 2];
+    // The true median most likely lies between these two.
+    int margin = (int) Math.sqrt(count / 2.0);
+    long lowNanos = Math.max(1, latencies[count / 2 - margin]);
+    long highNanos = latencies[(count - 1) / 2 + margin];
+    boolean smallest = places() == LEAST_PLACES;
+    // A much better latency shows that the best one was measured on a cold or busy database.
+    boolean outdated = !smallest && highNanos < bestNanos - bestNanos / DELAY_ONE_IN;
+    // The best latency may rise at the smallest share, because the statements may have changed.
+    bestNanos = bestNanos == 0 ? highNanos : Math.min(highNanos, (smallest ? 2 : 1) * bestNanos);
+    if (outdated || (used && ++windows % PROBE_ONE_IN == 0)) {
+      return 0.5;
+    }
+    double allowed = Math.max(toleratedNanos, bestNanos / (double) DELAY_ONE_IN);
+    boolean harmless =
+        (!smallest && highNanos - bestNanos < allowed / 4)
+            || lowNanos < commonNanos + commonNanos / DELAY_ONE_IN;
+    return harmless ? 2 : (bestNanos + allowed) / lowNanos;
+  }
 
   /** Call regularly while requests wait. */
   void growIfStalled(long nowNanos, int most) {

@@ -30,7 +30,7 @@ final class PartitionShares {
   /** Beyond this many queues, an idle one is forgotten at once. */
   private static final int MAX_REMEMBERED = 256;
 
-private static final double SMOOTHING = 0.05;
+  private static final double SMOOTHING = 0.05;
 
   private final ConcurrencyLimit limit;
   private final BooleanSupplier contended;
@@ -40,10 +40,11 @@ private static final double SMOOTHING = 0.05;
   private final Set<PartitionShare> holding = new LinkedHashSet<>();
 
   private volatile Set<Long> heldKeys = Set.of();
-  /** The mean latency of the partitions without a queue. */
-private double commonNanos;
 
-private int crowdPlaces; private long latestKey;
+  /** The mean latency of the partitions without a queue. */
+  private double commonNanos;
+
+  private long latestKey;
   private long latestNanos;
 
   /** The latest arrival for a partition other than {@link #latestKey}. */
@@ -104,21 +105,43 @@ private int crowdPlaces; private long latestKey;
     return Math.max(PartitionShare.LEAST_PLACES, limit.now() / parts + 1);
   }
 
+  /** Gives an arriving request a place if one is free. Requires that no request waits. */
+  boolean tryStart(QueuedRequest<?> request, long nowNanos) {
+    onArrival(request, nowNanos);
+    PartitionShare share = shareOf(request);
+    boolean starts = hasPlace(share, nowNanos);
+    if (starts) {
+      request.startedNanos = nowNanos;
+      pass(request, share, nowNanos);
+    }
+    return starts;
+  }
+
   /** Gives a starting request a place, unless it has one. */
   void onStart(QueuedRequest<?> request, long nowNanos) {
     request.startedNanos = nowNanos;
     if (request.share == null) {
-      PartitionShare share =
-          shares.computeIfAbsent(PartitionShare.Key.of(request), PartitionShare::new);
-      share.take(request, nowNanos);
-      passed += share.queue == null || share.queue.idleNanos(nowNanos) > RECENT_NANOS ? 1 : 0;
+      pass(request, shareOf(request), nowNanos);
     }
+  }
+
+  private PartitionShare shareOf(QueuedRequest<?> request) {
+    return shares.computeIfAbsent(PartitionShare.Key.of(request), PartitionShare::new);
+  }
+
+  private void pass(QueuedRequest<?> request, PartitionShare share, long nowNanos) {
+    share.take(request, nowNanos);
+    passed += share.queue == null || share.queue.idleNanos(nowNanos) > RECENT_NANOS ? 1 : 0;
   }
 
   /** Learns from a request that has run. Call it before {@link #release}. */
   void sample(QueuedRequest<?> request, long nowNanos, boolean succeeded) {
     if (request.share != null && request.share.queue != null) {
-      long common = contended.getAsBoolean() ? (long) commonNanos : 0; request.share.sample(request, nowNanos, succeeded, common, mostPlaces()); } else if (succeeded) { commonNanos += SMOOTHING * (nowNanos - request.startedNanos - commonNanos); }
+      long common = contended.getAsBoolean() ? (long) commonNanos : 0;
+      request.share.sample(request, nowNanos, succeeded, common, mostPlaces());
+    } else if (succeeded) {
+      commonNanos += SMOOTHING * (nowNanos - request.startedNanos - commonNanos);
+    }
   }
 
   /**
@@ -135,7 +158,7 @@ private int crowdPlaces; private long latestKey;
     }
     share.taken--;
     if (request.heldBy != null) {
-      request.heldBy.ended(request, bytes); crowdPlaces--;
+      request.heldBy.ended(request, bytes);
     }
     if (share.queue != null) {
       fill(share, share.queue, nowNanos, placed);
@@ -151,7 +174,8 @@ private int crowdPlaces; private long latestKey;
       Consumer<QueuedRequest<?>> placed) {
     while (queue.isReady() && hasPlace(share, nowNanos)) {
       QueuedRequest<?> next = queue.next(nowNanos);
-      share.take(next, nowNanos); crowdPlaces++;
+      share.take(next, nowNanos);
+
       placed.accept(next);
     }
   }
@@ -162,9 +186,7 @@ private int crowdPlaces; private long latestKey;
     Set<Long> keys = new HashSet<>();
     for (PartitionShare share : List.copyOf(holding)) {
       PartitionQueue queue = Objects.requireNonNull(share.queue);
-      // A share that has grown may grow further, so its past rate predicts nothing.
-boolean steady = share.places() <= 2 * PartitionShare.LEAST_PLACES;
-late.addAll(queue.tick(nowNanos, leastNanos, passed, steady));
+      late.addAll(queue.tick(nowNanos, leastNanos, passed, share.isSteady()));
       long idleNanos = queue.idleNanos(nowNanos);
       if (idleNanos < RECENT_NANOS) {
         keys.add(share.key.partition());
@@ -190,10 +212,7 @@ late.addAll(queue.tick(nowNanos, leastNanos, passed, steady));
     }
   }
 
-  /** The places of requests that have waited for them. */
-int crowdPlaces() { return crowdPlaces; }
-
-boolean isHeld(long key) {
+  boolean isHeld(long key) {
     return heldKeys.contains(key);
   }
 

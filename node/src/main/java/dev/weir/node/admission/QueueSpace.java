@@ -49,6 +49,10 @@ final class QueueSpace {
     return request.port == Port.NATIVE ? request.bytes : 0;
   }
 
+  boolean isEmpty() {
+    return weight == 0;
+  }
+
   int requests() {
     return Arrays.stream(requests).sum();
   }

@@ -31,6 +31,9 @@ final class QueuedRequest<T> extends CompletableFuture<T> {
   /** The queue that has held it back, since {@link #heldNanos}. */
   @Nullable PartitionQueue heldBy;
 
+  /** Whether it has left its priority's queue for a slot. */
+  boolean tookTurn;
+
   long heldNanos;
   long startedNanos;
 

@@ -127,7 +127,10 @@ final class CqlWork implements RoutedWork<Frame> {
       return error.frame;
     }
     if (failure.code() == ErrorCode.OVERLOADED) {
-      return ErrorFrames.shed(request.frame(), name().toString(), failure.getMessage());
+      // The in-flight limit concerns this node alone, so the driver should try another.
+      return reachedAdmission
+          ? ErrorFrames.shed(request.frame(), name().toString(), failure.getMessage())
+          : ErrorFrames.notRun(request.frame(), failure.getMessage());
     }
     if (failure.code() != ErrorCode.CONNECTION_LOST) {
       log.error("a CQL request failed in the node", failure);
@@ -222,7 +225,8 @@ final class CqlWork implements RoutedWork<Frame> {
   @Override
   public long leftNanos(long nowNanos) {
     boolean servesOthers = request.progress() instanceof SharedQuery query && query.servesOthers();
-    return origin.upstream().isGone() && !servesOthers ? 0 : deadlineNanos - nowNanos;
+    boolean gone = origin.upstream().isGone() || request.progress().isGone();
+    return gone && !servesOthers ? 0 : deadlineNanos - nowNanos;
   }
 
   /** Without samples, a load of conditions or scans would keep the limit at its first value. */

@@ -197,8 +197,9 @@ class AdmissionControlTest {
     answerOneIn(2, 1_600);
     assertThat(work.waiting(Priority.HOME)).isEqualTo(1_400);
     assertThat(ask(unmeasured)).as("a queue that serves all is no overload").isNotDone();
-begun(hasFour, 200);
-assertRefused(ask(unmeasured)); answerOneIn(2, 1_150);
+    begun(hasFour, 200);
+    assertRefused(ask(unmeasured));
+    answerOneIn(2, 1_150);
     assertRefused(ask(unmeasured.within(new Deadline(nowNanos + 1_000 * MILLI))));
     assertThat(ask(unmeasured)).isNotDone();
   }

@@ -1,23 +1,23 @@
 package dev.weir.node.admission;
 
-import java.util.ArrayList;
-import dev.weir.topology.ChannelId;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
-import dev.weir.messages.Deadline;
-import java.time.Duration;
-import dev.weir.messages.Get;
-import java.util.List;
-import dev.weir.messages.MessageId;
-import java.util.Random;
-import java.util.SplittableRandom;
-import java.util.function.Supplier;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.messages.Call;
+import dev.weir.messages.Deadline;
+import dev.weir.messages.Get;
+import dev.weir.messages.MessageId;
+import dev.weir.topology.ChannelId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -41,28 +41,73 @@ class HotPartitionTest {
 
   private void database(int servers, double millis) {
     database = new SimulatedDatabase(servers, millis * 1e6, new SplittableRandom(1));
-    admission = AdmissionControl.withoutNativePort(
-        new AdmissionLimits(4_096, true, 32, 1, 0), Duration.ofSeconds(2),
-        new AdmissionControl.Dependencies(database::nowNanos, new Random(1), (_, _) -> {}));
+    admission =
+        AdmissionControl.withoutNativePort(
+            new AdmissionLimits(4_096, true, 32, 1, 0),
+            Duration.ofSeconds(2),
+            new AdmissionControl.Dependencies(database::nowNanos, new Random(1), (_, _) -> {}));
     stages = new InFlightLimitHandler(admission, 4_096).then(admission);
     every(20, admission::tick);
   }
 
   private void every(double millis, Runnable task) {
-    database.after(millis * 1e6, () -> { task.run(); every(millis, task); });
+    database.after(
+        millis * 1e6,
+        () -> {
+          task.run();
+          every(millis, task);
+        });
   }
 
-  private record FakeWork(Port port, long key, String caller, long deadlineNanos, boolean isDryRun) implements Work<Object> {
-    @Override public Name name() { return new Name("chat.messages", "(" + key + ")"); }
-    @Override public boolean isWrite() { return false; }
-    @Override public boolean isRepeatable() { return true; }
-    @Override public Priority priority() { return Priority.HOME; }
-    @Override public String callerName() { return caller; }
-    @Override public long bytes() { return 100; }
-    @Override public long bytesOf(Object answer) { return 100; }
-    @Override public long leftNanos(long nowNanos) { return deadlineNanos - nowNanos; }
-    @Override public boolean isMeasured(int region) { return true; }
-    @Override public void onQueued() {}
+  private record FakeWork(Port port, long key, String caller, long deadlineNanos, boolean isDryRun)
+      implements Work<Object> {
+    @Override
+    public Name name() {
+      return new Name("chat.messages", "(" + key + ")");
+    }
+
+    @Override
+    public boolean isWrite() {
+      return false;
+    }
+
+    @Override
+    public boolean isRepeatable() {
+      return true;
+    }
+
+    @Override
+    public Priority priority() {
+      return Priority.HOME;
+    }
+
+    @Override
+    public String callerName() {
+      return caller;
+    }
+
+    @Override
+    public long bytes() {
+      return 100;
+    }
+
+    @Override
+    public long bytesOf(Object answer) {
+      return 100;
+    }
+
+    @Override
+    public long leftNanos(long nowNanos) {
+      return deadlineNanos - nowNanos;
+    }
+
+    @Override
+    public boolean isMeasured(int region) {
+      return true;
+    }
+
+    @Override
+    public void onQueued() {}
   }
 
   /** The requests of one kind, and what became of them. */
@@ -71,7 +116,8 @@ class HotPartitionTest {
     private final LongSupplier keys;
     private final List<Double> millis = new ArrayList<>();
     private final List<Double> refusedMillis = new ArrayList<>();
-    private Supplier<CompletionStage<Object>> query = () -> database.handle(GET, CALL).handle((_, _) -> "any answer");
+    private Supplier<CompletionStage<Object>> query =
+        () -> database.handle(GET, CALL).handle((_, _) -> "any answer");
     private int started;
     private boolean stopped;
 
@@ -81,10 +127,18 @@ class HotPartitionTest {
     }
 
     void ask(Consumer<Boolean> then) {
-      if (stopped) { return; }
+      if (stopped) {
+        return;
+      }
       long begun = database.nowNanos();
       var work = new FakeWork(port, keys.getAsLong(), connection, begun + 10_000_000_000L, dryRun);
-      stages.run(work, () -> { started++; return query.get(); })
+      stages
+          .run(
+              work,
+              () -> {
+                started++;
+                return query.get();
+              })
           .whenComplete((_, failure) -> {
             (failure == null ? millis : refusedMillis).add((database.nowNanos() - begun) / 1e6);
             then.accept(failure == null);
@@ -108,9 +162,13 @@ class HotPartitionTest {
     }
   }
 
-  private Load hot() { return new Load("shop", () -> HOT); }
+  private Load hot() {
+    return new Load("shop", () -> HOT);
+  }
 
-  private Load cold() { return new Load("shop", () -> ++coldKeys); }
+  private Load cold() {
+    return new Load("shop", () -> ++coldKeys);
+  }
 
   private Load bystander(int perSecond) {
     Load load = cold().perSecond(perSecond);
@@ -209,6 +267,60 @@ class HotPartitionTest {
   }
 
   @Test
+  void crowdThatWaitsLong_outlastsAPauseOfTheDatabase() {
+    bystander(20);
+    Load crowd = hot().closedLoop(3_000);
+    database.pass(8);
+
+    delay(crowd, 1_000, 1);
+    database.pass(4);
+
+    assertThat(crowd.refusedMillis.size()).isZero();
+  }
+
+  @Test
+  void crowdThatWasRefused_isServedWhole_onceTheDatabaseRecovers() {
+    bystander(20);
+    Load crowd = hot().closedLoop(3_000);
+    delay(crowd, 200, 8);
+    database.pass(10);
+    int refused = crowd.refusedMillis.size();
+
+    database.pass(3);
+
+    assertThat(crowd.refusedMillis.size()).isPositive().isEqualTo(refused);
+  }
+
+  /** Lets time pass while each statement of a load takes this long. */
+  private void delay(Load load, double millis, double seconds) {
+    var usual = load.query;
+    load.query =
+        () -> {
+          var answer = new CompletableFuture<>();
+          database.after(millis * 1e6, () -> answer.complete("any answer"));
+          return answer;
+        };
+    database.pass(seconds);
+    load.query = usual;
+  }
+
+  /** The connection gets fewer slots than a share has places, so its crowd is never held. */
+  @Test
+  void bystanderOnTheCrowdsConnection_passesIt_whileOtherConnectionsFillTheSlots() {
+    database(2, 10);
+    for (int i = 0; i < 20; i++) {
+      new Load("busy-" + i, () -> ++coldKeys).closedLoop(10);
+    }
+    Load bystander = bystander(2);
+
+    hot().closedLoop(100);
+    database.pass(10);
+
+    assertThat(bystander.refusedMillis).isEmpty();
+    assertThat(bystander.millis).hasSizeGreaterThan(20).allMatch(millis -> millis < 1_500);
+  }
+
+  @Test
   void crowdBesideALoadThatFillsAllSlots_hasNoErrors() {
     Load many = cold().closedLoop(500);
     Load crowd = hot().closedLoop(500);
@@ -241,16 +353,18 @@ class HotPartitionTest {
   }
 
   @Test
-void burstOfSlowStatements_losesItsHopelessRequestsEarly() {
- database(2, 100); bystander(1);
- Load crowd = hot().closedLoop(1_000);
- crowd.stopped = true;
- database.pass(4);
+  void burstOfSlowStatements_losesItsHopelessRequestsEarly() {
+    database(2, 100);
+    bystander(1);
+    Load crowd = hot().closedLoop(1_000);
+    crowd.stopped = true;
+    database.pass(4);
 
- assertThat(crowd.refusedMillis.size()).isBetween(500, 800);
-}
+    assertThat(crowd.refusedMillis.size()).isBetween(500, 800);
+  }
 
-@Test void dryRun_onlyCounts() {
+  @Test
+  void dryRun_onlyCounts() {
     dryRun = true;
     bystander(20);
 

@@ -1,26 +1,26 @@
 package dev.weir.node.cql;
 
-import java.util.ArrayList;
-import org.junit.jupiter.api.BeforeAll;
-import java.nio.ByteBuffer;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.time.Duration;
-import com.datastax.oss.protocol.internal.request.Execute;
-import dev.weir.node.cql.protocol.Frame;
-import dev.weir.node.admission.HeldPartition;
-import java.io.IOException;
-import java.util.List;
-import java.util.Map;
-import org.junit.jupiter.params.ParameterizedTest;
-import com.datastax.oss.protocol.internal.request.Query;
-import org.junit.jupiter.api.Test;
 import static dev.weir.node.cql.RawDriver.cell;
 import static dev.weir.node.cql.TestEndpoint.direct;
 import static dev.weir.node.cql.TestEndpoint.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
+import com.datastax.oss.protocol.internal.request.Execute;
+import com.datastax.oss.protocol.internal.request.Query;
+import dev.weir.node.admission.HeldPartition;
+import dev.weir.node.cql.protocol.Frame;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a driver sees of a partition's share. The relay holds the answers, so places stay taken. */
 class CqlProtectionIT {
@@ -31,11 +31,13 @@ class CqlProtectionIT {
   @BeforeAll
   static void createTables() throws IOException {
     direct(TestEndpoint.schema("guard"));
-    direct("INSERT INTO guard.t (k, v) VALUES (2, 'calm')"); direct("CREATE TABLE guard.likes (k int PRIMARY KEY, n counter)");
+    direct("INSERT INTO guard.t (k, v) VALUES (2, 'calm')");
+    direct("CREATE TABLE guard.likes (k int PRIMARY KEY, n counter)");
   }
 
   /** Sends one statement more than the share holds, on the streams from 0. */
-  private static void crowd(TestEndpoint weir, RawDriver driver, IntFunction<String> text) throws IOException {
+  private static void crowd(TestEndpoint weir, RawDriver driver, IntFunction<String> text)
+      throws IOException {
     List<Execute> crowd = new ArrayList<>();
     for (int i = 0; i <= PLACES; i++) {
       crowd.add(driver.prepare(text.apply(i), KEY));
@@ -56,7 +58,8 @@ class CqlProtectionIT {
     return "UPDATE guard.likes SET n = n + %d WHERE k = ?".formatted(number < PLACES ? 1 : 100);
   }
 
-  private static long likes() throws IOException { return RawDriver.rows(direct("SELECT sum(n) FROM guard.likes")).getFirst().getFirst().getLong();
+  private static long likes() throws IOException {
+    return RawDriver.rows(direct("SELECT sum(n) FROM guard.likes")).getFirst().getFirst().getLong();
   }
 
   @Test
@@ -81,7 +84,8 @@ class CqlProtectionIT {
   }
 
   @Test
-  void writeThatRunsOutOfTime_isRefusedByName_andHasNotRun() throws IOException { long before = likes();
+  void writeThatRunsOutOfTime_isRefusedByName_andHasNotRun() throws IOException {
+    long before = likes();
     try (var weir = new TestEndpoint(Map.of("cql.request-timeout", "1s"))) {
       RawDriver driver = weir.connect();
       crowd(weir, driver, CqlProtectionIT::write);
@@ -92,7 +96,8 @@ class CqlProtectionIT {
       driver.receive(PLACES);
 
       assertThat(refusal.errorCode()).isEqualTo(ErrorCode.CONFIG_ERROR);
-      assertThat(refusal.errorText()).startsWith("Weir: overloaded, not run: guard.likes (0x00000001)");
+      assertThat(refusal.errorText())
+          .startsWith("Weir: overloaded, not run: guard.likes (0x00000001)");
       assertThat(likes()).isEqualTo(before + PLACES);
     }
   }
