@@ -157,6 +157,7 @@ final class ChannelFlights {
           && flight.crossRegion == context.crossRegion()
           && PageOverlap.mayHold(larger, wanted)
           && !tailBatches.endsTooEarly(larger, wanted)
+          && tailBatches.lags(larger) == tailBatches.lags(wanted)
           && flight.refusal(call, context, settings).isEmpty()) {
         found = (Flight<A>) flight;
       }
@@ -178,7 +179,7 @@ final class ChannelFlights {
     return context.shares()
         && request instanceof History wanted
         && PageOverlap.cursorOf(wanted).isPresent()
-        && tailBatches.mustWaitFor(latest.values(), context, lastSequence)
+        && tailBatches.mustWaitFor(latest.values(), context, lastSequence, tailBatches.lags(wanted))
         && joinTailBatch(waiter, wanted, call, context);
   }
 
@@ -208,7 +209,7 @@ final class ChannelFlights {
     List<Flight<?>> started = new ArrayList<>(0);
     for (TailReadBatch ready : tailBatches.list()) {
       JoinContext context = ready.startContext(nowNanos);
-      if (!tailBatches.mustWaitFor(latest.values(), context, ready.sequence)) {
+      if (!tailBatches.mustWaitFor(latest.values(), context, ready.sequence, ready.lagging)) {
         tailBatches.remove(ready);
         if (ready.size() > 0) {
           Flight<Page> flight = start(ready, context);
@@ -263,6 +264,11 @@ final class ChannelFlights {
   /** Records that one page cannot reach from before this id to the newest message. */
   void markTooFarBack(MessageId cursor) {
     tailBatches.markTooFarBack(cursor);
+  }
+
+  /** Records that the cursors below this id lag. */
+  void markLagging(MessageId id) {
+    tailBatches.markLagging(id);
   }
 
   /** Creates a flight. An older flight of the same request keeps running. */

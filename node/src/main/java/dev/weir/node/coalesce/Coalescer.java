@@ -259,6 +259,12 @@ public final class Coalescer implements RequestHandler {
       return;
     }
     count(completed);
+    if (flight.request instanceof History asked
+        && asked.slice() instanceof Slice.Since
+        && served.answer() instanceof Page page
+        && page.messages().size() > TailReadBatches.MAX_LAG) {
+      table.markLagging(asked.channel(), page.messages().get(TailReadBatches.MAX_LAG).id());
+    }
     flight.completion = new FlightCompletion<>(flight, served, ownership, completed.size());
     List<Waiter<A>> unserved = flight.completion.distribute(completed);
     if (!unserved.isEmpty()) {

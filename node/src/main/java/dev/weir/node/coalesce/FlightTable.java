@@ -136,6 +136,11 @@ final class FlightTable {
     update(channel, flights -> flights.markTooFarBack(cursor));
   }
 
+  /** Records that the cursors below this id lag. */
+  void markLagging(ChannelId channel, MessageId id) {
+    update(channel, flights -> flights.markLagging(id));
+  }
+
   /** Creates the flights that are due in all channels: ready batches and hedges. */
   List<Flight<?>> startDueFlights(long nowNanos, RetryBudget budget) {
     List<Flight<?>> started = new ArrayList<>(0);

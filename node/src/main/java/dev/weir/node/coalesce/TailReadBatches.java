@@ -13,16 +13,21 @@ import java.util.List;
 
 /**
  * One channel's batches of tail reads. Reads that are more than a page behind are not batched.
- * Guarded by the stripe's lock.
+ * Lagging reads have their own batches, because their long queries would delay followers. Guarded
+ * by the stripe's lock.
  */
 final class TailReadBatches {
 
+  /** A cursor lags if more messages than this lie above it. */
+  static final int MAX_LAG = 50;
+
   private final FlightSettings settings;
 
-  /** At most one local and one cross-region batch have space left. */
+  /** At most one batch of each kind has space left: local or cross-region, lagging or not. */
   private final List<TailReadBatch> all = new ArrayList<>(0);
 
   private MessageId tooFarBack = MessageId.MIN;
+  private MessageId lagsBelow = MessageId.MIN;
 
   TailReadBatches(FlightSettings settings) {
     this.settings = settings;
@@ -39,9 +44,21 @@ final class TailReadBatches {
 
   /** Whether this is a tail read known to be more than a page behind. */
   boolean isFarBack(History wanted) {
-    return PageOverlap.cursorOf(wanted)
-        .filter(cursor -> cursor.compareTo(tooFarBack) < 0)
-        .isPresent();
+    return startsBelow(wanted, tooFarBack);
+  }
+
+  /** Records that the cursors below this id lag. */
+  void markLagging(MessageId id) {
+    lagsBelow = id.compareTo(lagsBelow) > 0 ? id : lagsBelow;
+  }
+
+  /** Whether this is a tail read known to lag. */
+  boolean lags(History wanted) {
+    return startsBelow(wanted, lagsBelow);
+  }
+
+  private static boolean startsBelow(History read, MessageId id) {
+    return PageOverlap.cursorOf(read).filter(cursor -> cursor.compareTo(id) < 0).isPresent();
   }
 
   /** Whether the running read's page will be full before it covers the wanted range. */
@@ -56,8 +73,11 @@ final class TailReadBatches {
    * ignored, because clients that page forward always keep one running. Flights that are more than
    * a page behind are ignored too. A local read never waits for a forwarded flight, because two
    * nodes could then wait for each other.
+   *
+   * @param lagging whether the waiting reads lag; only those wait for a lagging flight
    */
-  boolean mustWaitFor(Collection<Flight<?>> flights, JoinContext context, long last) {
+  boolean mustWaitFor(
+      Collection<Flight<?>> flights, JoinContext context, long last, boolean lagging) {
     for (Flight<?> flight : flights) {
       if (flight.request instanceof History running
           && flight.sequence <= last
@@ -65,6 +85,7 @@ final class TailReadBatches {
           && (flight.here || !context.here())
           && PageOverlap.cursorOf(running).isPresent()
           && !isFarBack(running)
+          && (lagging || !lags(running))
           && context.nanos() - flight.createdNanos <= settings.joinCutOff().toNanos()) {
         return true;
       }
@@ -78,13 +99,15 @@ final class TailReadBatches {
    * @param sequence the sequence number for a new batch
    */
   TailReadBatch open(History wanted, JoinContext context, long sequence) {
+    boolean lagging = lags(wanted);
     for (TailReadBatch batch : all) {
       if (batch.crossRegion == context.crossRegion()
+          && batch.lagging == lagging
           && batch.size() < settings.waitersPerFlight()) {
         return batch;
       }
     }
-    TailReadBatch first = new TailReadBatch(wanted, context, sequence);
+    TailReadBatch first = new TailReadBatch(wanted, context, sequence, lagging);
     all.add(first);
     return first;
   }
@@ -111,12 +134,14 @@ final class TailReadBatches {
     /** Its order among the channel's flights and batches. It waits only for earlier ones. */
     final long sequence;
 
+    final boolean lagging;
     private MessageId lowest;
     private boolean allTheSame = true;
 
-    TailReadBatch(History first, JoinContext context, long sequence) {
+    TailReadBatch(History first, JoinContext context, long sequence, boolean lagging) {
       super(first, context);
       this.sequence = sequence;
+      this.lagging = lagging;
       this.lowest = PageOverlap.cursorOf(first).orElseThrow();
     }
 

@@ -81,6 +81,30 @@ class TailReadsTest {
   }
 
   @Test
+  void laggingReaders_shareQueriesOfTheirOwn_whichNoFollowerAwaits() {
+    write(900);
+    List.of(895, 890, 100).forEach(place -> follow(place, 50));
+    answerAll();
+    fixture.queries.clear();
+
+    List.of(400, 300, 200, 895, 890).forEach(place -> follow(place, 50));
+    CompletableFuture<?> batched = follow(885, 50);
+    assertThat(fixture.queries).hasSize(2);
+    answer(fixture.queries.get(1));
+    answer(fixture.queries.get(2));
+    assertThat(batched).isCompleted();
+    answerAll();
+    assertThat(fixture.queries)
+        .map(query -> ((History) query.request()).slice())
+        .containsExactly(
+            Slice.after(CoalescerFixture.id(400)),
+            Slice.after(CoalescerFixture.id(895)),
+            Slice.since(CoalescerFixture.id(885)),
+            Slice.since(CoalescerFixture.id(200)));
+    assertAnswered();
+  }
+
+  @Test
   void stuckFlight_delaysQueuedReadsNoLongerThanTheCutOff() {
     write(10);
     follow(5, 50);

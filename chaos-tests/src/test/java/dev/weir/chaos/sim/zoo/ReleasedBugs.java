@@ -44,7 +44,8 @@ final class ReleasedBugs {
             .in(
                 GATHERINGS,
                 "mustWaitFor",
-                callGives("TailReadBatches.isFarBack", ReplacementValue.of(false))),
+                callGives("TailReadBatches.isFarBack", ReplacementValue.of(false)))
+            .in(GATHERINGS, "lags", returns(ReplacementValue.of(false))),
         PlantedBug.of(
                 "late-messages-missed",
                 "A follower never reads below its cursor, where slow appends arrive.",
