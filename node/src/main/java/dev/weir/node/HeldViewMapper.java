@@ -5,9 +5,13 @@ import dev.weir.node.admission.HeldPartition;
 import dev.weir.node.admission.Port;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /** Maps held partitions to their form in the admin API and in telemetry. */
 final class HeldViewMapper {
+
+  /** A statement's words up to its first possible literal. A key starts with a parenthesis. */
+  private static final Pattern FIRST_WORDS = Pattern.compile("(?s)^(?!\\()([\\w .,\"]*+).+");
 
   private HeldViewMapper() {}
 
@@ -16,12 +20,20 @@ final class HeldViewMapper {
     return HeldView.merge(partitions.stream().map(each -> view(region, each)));
   }
 
+  /** A write without a known key is named by its text, whose content no observer may see. */
+  private static String keyOf(HeldPartition partition) {
+    String key = partition.name().key();
+    return partition.port() == Port.CQL && partition.writes()
+        ? FIRST_WORDS.matcher(key).replaceFirst("$1…")
+        : key;
+  }
+
   private static HeldView view(String region, HeldPartition partition) {
     return new HeldView(
         region,
         partition.port() == Port.CQL,
         partition.name().table(),
-        partition.name().key(),
+        keyOf(partition),
         partition.writes(),
         partition.dryRun(),
         partition.ago().toMillis(),

@@ -1,0 +1,29 @@
+package dev.weir.node;
+
+import static java.time.Duration.ZERO;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.weir.node.admission.HeldPartition;
+import dev.weir.node.admission.Port;
+import dev.weir.node.admission.Work;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class HeldViewMapperTest {
+
+  @Test
+  void heldWrite_showsItsKey_butNoContent() {
+    assertThat(shown("(7, 'eu')")).isEqualTo("(7, 'eu')");
+    assertThat(shown("UPDATE t SET pin = 1234 WHERE k IN (1, 2)")).isEqualTo("UPDATE t SET pin …");
+    assertThat(shown("INSERT INTO t (k, v) VALUES (now(), 'secret')")).isEqualTo("INSERT INTO t …");
+    assertThat(shown("INSERT INTO t JSON $$secret")).isEqualTo("INSERT INTO t JSON …");
+    assertThat(shown("/* a */ UPDATE t SET v = 'secret'")).isEqualTo("…");
+  }
+
+  private static String shown(String key) {
+    Work.Name name = new Work.Name("a.t", key);
+    var held = new HeldPartition(Port.CQL, name, true, false, ZERO, 4, 0, 1, 0, 0, ZERO, Map.of());
+    return HeldViewMapper.of("eu", List.of(held)).getFirst().key();
+  }
+}
