@@ -62,13 +62,16 @@ final class LateWrites {
     return recordedSinceMillis;
   }
 
-  /** Asks all regions, because replication can deliver a message before its record. */
+  /**
+   * Asks all regions, because replication can deliver a message before its record. An EVENTUAL read
+   * may be stale, and so waits for no other region.
+   */
   CompletionStage<Long> lastMillis(Partition partition, Call call) {
     events.record(StoreEvent.INDEX_READ);
     return database
         .readWithin(
             select.bind(partition.channel().value(), partition.bucket()),
-            call.at(ReadLevel.STRONG),
+            call.level() == ReadLevel.EVENTUAL ? call : call.at(ReadLevel.STRONG),
             database.leftNanos(call) / TIME_PARTS)
         .thenApply(result -> {
           Row row = result.one();

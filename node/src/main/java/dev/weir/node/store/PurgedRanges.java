@@ -11,13 +11,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers which rows are left among many tombstones, so that pages read them by id. A read that
- * meets the tombstones starts one background scan of all replicas.
+ * meets the tombstones starts one background scan of all replicas. Pages renew a range that they
+ * use.
  *
- * <p><b>A range is used only while it lists every acknowledged message within it.</b> A scan that
- * starts at R covers ids below R - drift - {@link LateWrites#AFTER}. For a message among them:
+ * <p><b>A range is used only while it lists every message that a recording node has
+ * acknowledged.</b> A scan that starts at R covers ids below R - drift - {@link LateWrites#AFTER}.
+ * For a message among them:
  *
  * <pre>
  *  1. It was sent before its id was late: it was stored before R, and the scan finds it.
@@ -30,8 +34,11 @@ import java.util.concurrent.CompletionStage;
  */
 final class PurgedRanges {
 
-  /** Bounds the effect of a row without a record, such as one from a restored backup. */
-  static final Duration MAX_AGE = Duration.ofHours(1);
+  /** Bounds how long a row without a record stays hidden. Only a scan can find such a row. */
+  static final Duration MAX_AGE = Duration.ofMinutes(10);
+
+  /** A range in use is scanned again at this age, so that no page meets its tombstones. */
+  static final Duration RENEWED_AFTER = MAX_AGE.dividedBy(2);
 
   /** The least time between two scans of a bucket. */
   static final Duration PAUSE = Duration.ofSeconds(30);
@@ -69,23 +76,52 @@ final class PurgedRanges {
         : tables
             .lateWrites
             .lastMillis(partition, call)
-            .handle((late, error) -> error == null ? dropOutdated(partition, late) : List.of());
+            .handle((late, error) ->
+                error == null ? renewing(partition, dropOutdated(partition, late)) : List.of());
+  }
+
+  private List<PurgedRange> renewing(Partition partition, List<PurgedRange> ranges) {
+    long asOfMillis = asOfMillis();
+    for (PurgedRange each : ranges) {
+      if (asOfMillis - each.asOfMillis() >= RENEWED_AFTER.toMillis()
+          && limiter.tryAcquire(partition)) {
+        Scan scan = new Scan(partition, each.range(), ScanDirection.DOWN, asOfMillis);
+        // Once compaction has dropped the tombstones, a plain read costs less.
+        finish(
+            scan.next()
+                .thenRun(() -> {
+                  if (scan.metTombstones) {
+                    scan.publish();
+                  } else {
+                    var _ = retain(partition, range -> !range.equals(each));
+                  }
+                }));
+      }
+    }
+    return ranges;
+  }
+
+  /** The {@link PurgedRange#asOfMillis} of a scan that starts at this moment. */
+  private long asOfMillis() {
+    return tables.wall.millis() - tables.settings.clockDrift().toMillis();
   }
 
   private List<PurgedRange> dropOutdated(Partition partition, long lateMillis) {
-    long outdatedMillis = Math.max(lateMillis, tables.wall.millis() - MAX_AGE.toMillis());
+    long outdatedMillis = Math.max(lateMillis, asOfMillis() - MAX_AGE.toMillis());
+    return retain(partition, range -> range.asOfMillis() > outdatedMillis);
+  }
+
+  private List<PurgedRange> retain(Partition partition, Predicate<PurgedRange> stays) {
     List<PurgedRange> left =
         buckets
             .asMap()
-            .computeIfPresent(
-                partition,
-                (_, all) -> all.stream().filter(it -> it.asOfMillis() > outdatedMillis).toList());
+            .computeIfPresent(partition, (_, all) -> all.stream().filter(stays).toList());
     return left == null ? List.of() : left;
   }
 
   /** Reports a read that met many tombstones. The scan goes on from its start, in its direction. */
   void foundTombstones(ChannelId channel, BucketRange read, ScanDirection direction) {
-    long asOfMillis = tables.wall.millis() - tables.settings.clockDrift().toMillis();
+    long asOfMillis = asOfMillis();
     long settled = MessageId.floor(asOfMillis - LateWrites.AFTER.toMillis()).value() - 1;
     Partition partition = new Partition(channel, read.bucket());
     if (read.low() > settled
@@ -97,7 +133,7 @@ final class PurgedRanges {
         direction == ScanDirection.DOWN
             ? direction.within(read.bucket(), Math.min(read.high(), settled), Long.MIN_VALUE)
             : direction.within(read.bucket(), read.low(), settled);
-    var _ =
+    finish(
         tables
             .lateWrites
             .lastMillis(partition, Call.by(Deadline.in(Deadline.MAX, tables.ticker)))
@@ -107,27 +143,32 @@ final class PurgedRanges {
               for (PurgedRange each : known) {
                 unknown = each.before(unknown, direction);
               }
-              return lateMillis >= asOfMillis || known.size() >= MAX_RANGES_PER_BUCKET
-                  ? CompletableFuture.completedStage(false)
-                  : new Scan(partition, unknown, direction, asOfMillis).next();
-            })
-            .whenComplete((listed, error) -> {
-              limiter.release();
-              if (error != null) {
-                tables.events.record(StoreEvent.MARK_FAILED);
-              } else if (listed) {
-                tables.events.record(StoreEvent.RANGE_MARKED_PURGED);
+              if (lateMillis >= asOfMillis || known.size() >= MAX_RANGES_PER_BUCKET) {
+                return CompletableFuture.completedStage(null);
               }
-            });
+              Scan scan = new Scan(partition, unknown, direction, asOfMillis);
+              return scan.next().whenComplete((_, _) -> scan.publish());
+            }));
   }
 
+  private void finish(CompletionStage<Void> scan) {
+    var _ =
+        scan.whenComplete((_, error) -> {
+          limiter.release();
+          if (error != null) {
+            tables.events.record(StoreEvent.MARK_FAILED);
+          }
+        });
+  }
+
+  /** Adds a range, in place of those that it overlaps. */
   private static List<PurgedRange> merged(List<PurgedRange> known, PurgedRange found) {
     List<PurgedRange> all = new ArrayList<>();
     PurgedRange grown = found;
     for (PurgedRange each : known) {
       if (each.adjoins(grown) && each.ids().size() + grown.ids().size() <= MAX_IDS_PER_RANGE) {
         grown = grown.plus(each);
-      } else {
+      } else if (!each.overlaps(found.range())) {
         all.add(each);
       }
     }
@@ -145,6 +186,8 @@ final class PurgedRanges {
     private int idsLeft = MAX_IDS_PER_RANGE;
     private int reads;
     private int timeouts;
+    private boolean metTombstones;
+    private @Nullable PurgedRange listed;
 
     Scan(Partition partition, BucketRange range, ScanDirection direction, long asOfMillis) {
       this.partition = partition;
@@ -153,10 +196,19 @@ final class PurgedRanges {
       this.asOfMillis = asOfMillis;
     }
 
-    /** Completes at the scan's end, with whether it has read anything. */
-    CompletionStage<Boolean> next() {
+    /** Lets pages use the part that has been read. */
+    void publish() {
+      PurgedRange found = listed;
+      if (found != null) {
+        buckets.asMap().merge(partition, List.of(found), (known, _) -> merged(known, found));
+        tables.events.record(StoreEvent.RANGE_MARKED_PURGED);
+      }
+    }
+
+    /** Completes at the scan's end. */
+    CompletionStage<Void> next() {
       if (rest.isEmpty() || idsLeft == 0 || reads == MAX_READS_PER_SCAN) {
-        return CompletableFuture.completedStage(reads > 0);
+        return CompletableFuture.completedStage(null);
       }
       reads++;
       BucketRange part = direction.first(rest, span);
@@ -167,28 +219,29 @@ final class PurgedRanges {
           .thenCompose(stage -> stage);
     }
 
-    private CompletionStage<Boolean> onIds(BucketRange part, MessageTable.Ids found) {
+    private CompletionStage<Void> onIds(BucketRange part, MessageTable.Ids found) {
+      metTombstones |= found.manyTombstones();
       if (found.ids().isEmpty() && !found.complete()) {
         return narrowed(part, new IllegalStateException("only deleted rows were found"));
       }
       long edge = found.complete() ? direction.end(part) : found.ids().getLast();
       BucketRange covered = direction.within(part.bucket(), direction.start(part), edge);
-      PurgedRange listed = new PurgedRange(covered, found.ids(), asOfMillis);
-      buckets.asMap().merge(partition, List.of(listed), (known, _) -> merged(known, listed));
+      PurgedRange more = new PurgedRange(covered, found.ids(), asOfMillis);
+      listed = listed == null ? more : listed.plus(more);
       idsLeft -= found.ids().size();
       rest = direction.beyond(rest, edge);
       span = found.manyTombstones() ? span : 2 * Math.min(span, Long.MAX_VALUE / 2);
       return next();
     }
 
-    private CompletionStage<Boolean> onFailure(BucketRange part, Throwable error) {
+    private CompletionStage<Void> onFailure(BucketRange part, Throwable error) {
       timeouts += DriverErrors.isTombstoneFailure(error) ? 0 : 1;
       return DriverErrors.mayNeedSmallerRange(error) && timeouts <= MAX_TIMEOUTS_PER_SCAN
           ? narrowed(part, error)
           : CompletableFuture.failedStage(error);
     }
 
-    private CompletionStage<Boolean> narrowed(BucketRange part, Throwable error) {
+    private CompletionStage<Void> narrowed(BucketRange part, Throwable error) {
       span = part.span() / BucketScan.NARROWING;
       return span < BucketRange.SMALLEST_SPAN ? CompletableFuture.failedStage(error) : next();
     }

@@ -124,6 +124,8 @@ final class PurgedChannelIT {
     assertThat(store.takeTombstoneScans()).isEmpty();
 
     left.add(writer.append(writer.idAgo(Duration.ofMinutes(30), 1)));
+    Page eventual = reader.execute(newest(), reader.call().at(ReadLevel.EVENTUAL));
+    assertThat(StoreFixture.idsOf(eventual.messages())).isEqualTo(newestFirst());
     assertAllShow();
 
     scan();
@@ -152,17 +154,33 @@ final class PurgedChannelIT {
   }
 
   @Test
-  void rowFromOutsideTheDeployment_showsAtStrong_andToAllWithinAnHour() {
+  void rowFromOutsideTheDeployment_showsAtStrong_andToAllWithinTenMinutes() {
     openStores(1);
     purge(3_000, index -> index % 300 == 0);
     scan();
     appendWithoutRecord();
     Page strong = reader.execute(newest(), reader.call().at(ReadLevel.STRONG));
     assertThat(StoreFixture.idsOf(strong.messages())).isEqualTo(newestFirst());
-    wall.advance(PurgedRanges.MAX_AGE.dividedBy(2));
+    wall.advance(Duration.ofMinutes(4));
     opening();
-    wall.advance(PurgedRanges.MAX_AGE.dividedBy(2));
+    wall.advance(Duration.ofMinutes(6));
     assertAllShow();
+  }
+
+  @Test
+  void rangeInUse_isRenewed_soThatNoPageMeetsItsTombstones() {
+    openStores(2);
+    purge(6_000, index -> index % 600 == 0);
+    scan();
+    for (int round = 0; round < 3; round++) {
+      appendWithoutRecord();
+      wall.advance(PurgedRanges.RENEWED_AFTER);
+      events.forget();
+      opening();
+      await().until(() -> events.count(StoreEvent.RANGE_MARKED_PURGED) > 0);
+      assertAllShow();
+      assertThat(store.takeTombstoneScans()).isEmpty();
+    }
   }
 
   @Test
