@@ -9,6 +9,7 @@ import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.client.ClientConfig;
 import dev.weir.messages.Ticker;
 import dev.weir.node.cli.command.CommandContext;
+import dev.weir.node.embedded.DatabaseTuning;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -36,12 +37,16 @@ record BenchRegion(RegionPlan plan, LocalCluster cluster, Ticker ticker, Consume
   }
 
   /** Starts only the database. Blocks until it is ready. */
-  static BenchRegion startDatabase(RegionPlan plan, CommandContext context, BenchOptions options)
+  static BenchRegion startDatabase(
+      RegionPlan plan, DatabaseTuning database, CommandContext context, BenchOptions options)
       throws IOException {
     Consumer<String> progress = BenchScenario.progress(context);
     LocalCluster cluster =
         LocalCluster.startDatabases(
-            List.of(plan), tuning(options), BenchScenario.directory(), progress);
+            List.of(plan),
+            new ClusterTuning(database, tuning(options).nodeJvm()),
+            BenchScenario.directory(),
+            progress);
     return new BenchRegion(plan, cluster, context.ticker(), progress);
   }
 

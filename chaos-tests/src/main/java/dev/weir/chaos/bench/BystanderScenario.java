@@ -11,10 +11,12 @@ import dev.weir.chaos.bench.load.OpenLoopLoad;
 import dev.weir.chaos.bench.load.RequestSender;
 import dev.weir.chaos.bench.load.RoundPlan;
 import dev.weir.chaos.bench.load.SideOrder;
+import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.Eventually;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.node.cli.command.CommandContext;
+import dev.weir.node.embedded.DatabaseTuning;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,6 +34,10 @@ final class BystanderScenario {
 
   /** These run the same code as the whole crowd, and leave a shorter backlog. */
   private static final int WARMING_CALLERS = 32;
+
+  /** Syncs its commit log periodically, as Cassandra and ScyllaDB do by default. */
+  private static final DatabaseTuning DATABASE =
+      ClusterTuning.FAST.database().disposable(ClusterTuning.FAST.database().heapMegabytes());
 
   private final BystanderReport report = new BystanderReport();
   private final CqlSetup processes;
@@ -63,7 +69,7 @@ final class BystanderScenario {
           "the cases %s have none of the sides %s; leave out --side"
               .formatted(options.cases(), sides));
     }
-    try (var processes = new CqlSetup(context, options);
+    try (var processes = new CqlSetup(context, options, DATABASE);
         var setup = new BystanderSetup(processes, context.clock())) {
       var scenario = new BystanderScenario(context, options, processes, setup);
       scenario.warmUp(cases.values().stream().flatMap(List::stream).distinct().toList());

@@ -6,6 +6,7 @@ import dev.weir.chaos.bench.load.CpuTime;
 import dev.weir.chaos.bench.load.InvalidMeasurementException;
 import dev.weir.chaos.bench.load.RequestSender;
 import dev.weir.chaos.bench.rival.ChatApplication;
+import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.CpuQuota;
 import dev.weir.chaos.cluster.Freeze;
 import dev.weir.chaos.cluster.NodeMetrics;
@@ -13,6 +14,7 @@ import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.node.cli.command.CommandContext;
 import dev.weir.node.embedded.CassandraMember;
+import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.topology.NodeAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -61,7 +63,12 @@ final class CqlSetup implements AutoCloseable {
 
   /** Starts the database. Blocks until it is ready. */
   CqlSetup(CommandContext context, BenchOptions options) throws IOException {
-    region = BenchRegion.startDatabase(PLAN, context, options);
+    this(context, options, ClusterTuning.FAST.database());
+  }
+
+  CqlSetup(CommandContext context, BenchOptions options, DatabaseTuning database)
+      throws IOException {
+    region = BenchRegion.startDatabase(PLAN, database, context, options);
     try {
       direct = connect(DATABASE, 1);
     } catch (RuntimeException e) {
