@@ -29,7 +29,7 @@ final class Lanes {
 
   /** Adds a request, and returns the number of turns up to its own. */
   int add(QueuedRequest<?> request) {
-    if (endsWith(others, request.key)) {
+    if (crowd.isEmpty() && endsWith(others, request.key)) {
       crowd.addLast(others.removeLast());
     }
     var lane = request.heldBy != null || endsWith(crowd, request.key) ? crowd : others;
