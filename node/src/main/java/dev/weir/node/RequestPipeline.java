@@ -190,7 +190,10 @@ final class RequestPipeline implements RequestHandler, SharedStage, AutoCloseabl
         metrics::routed,
         budget,
         () -> stage(InFlightLimitHandler.class).isExceeded(),
-        new HotKeys(key -> stage(AdmissionControl.class).isHeld(key), ticker));
+        new HotKeys(
+            key -> stage(AdmissionControl.class).isHeld(key),
+            key -> stage(AdmissionControl.class).isAlone(key),
+            ticker));
   }
 
   private RequestHandler multiRegionWrites(RequestHandler next) {

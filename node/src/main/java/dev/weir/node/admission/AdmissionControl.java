@@ -181,6 +181,11 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
     return partitions.isHeld(key);
   }
 
+  /** Whether all recent requests had this key, as of the latest tick. Takes no lock. */
+  public boolean isAlone(long key) {
+    return partitions.isAlone(key);
+  }
+
   /** The partitions' shares in memory. */
   int shares() {
     synchronized (lock) {

@@ -12,13 +12,15 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The shares of all partitions. A share exists while it has a request, and for a minute after it
  * has held one back. A partition that is alone on the node needs no share.
  *
- * <p>Guarded by the lock of {@link AdmissionControl}, except for {@link #isHeld}.
+ * <p>Guarded by the lock of {@link AdmissionControl}, except for {@link #isHeld} and {@link
+ * #isAlone}.
  */
 final class PartitionShares {
 
@@ -40,6 +42,7 @@ final class PartitionShares {
   private final Set<PartitionShare> holding = new LinkedHashSet<>();
 
   private volatile Set<Long> heldKeys = Set.of();
+  private volatile LongPredicate alone = _ -> true;
 
   /** The mean latency of the partitions without a queue. */
   private double commonNanos;
@@ -200,6 +203,7 @@ final class PartitionShares {
       }
     }
     heldKeys = keys;
+    publishAlone(nowNanos);
     passed = 0;
     return late;
   }
@@ -210,6 +214,17 @@ final class PartitionShares {
     if (share.taken == 0) {
       shares.remove(share.key);
     }
+  }
+
+  private void publishAlone(long nowNanos) {
+    long latest = latestKey;
+    boolean none = nowNanos - latestNanos >= RECENT_NANOS;
+    boolean one = nowNanos - otherNanos >= RECENT_NANOS;
+    alone = key -> none || (one && key == latest);
+  }
+
+  boolean isAlone(long key) {
+    return alone.test(key);
   }
 
   boolean isHeld(long key) {

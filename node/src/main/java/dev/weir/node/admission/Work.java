@@ -52,7 +52,7 @@ public interface Work<T> {
   /** Whether its latency reflects the load of this region's database. */
   boolean isMeasured(int region);
 
-  /** Whether other nodes have sent it here, whose other requests this node does not see. */
+  /** Whether it comes from a node that serves other partitions, which this node does not see. */
   default boolean hasBystanders() {
     return false;
   }

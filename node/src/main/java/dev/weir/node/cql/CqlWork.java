@@ -151,16 +151,22 @@ final class CqlWork implements RoutedWork<Frame> {
   }
 
   @Override
+  public boolean hasBystanders() {
+    return caller.bystanders();
+  }
+
+  @Override
   public int requests() {
     return request.progress() instanceof SharedQuery query ? query.firstReads() : 1;
   }
 
   @Override
-  public CompletionStage<Frame> sendTo(NodeId peer) {
+  public CompletionStage<Frame> sendTo(NodeId peer, boolean bystanders) {
+    HopFrames.Caller sender = caller.withBystanders(bystanders);
     var answer = new CompletableFuture<Frame>();
     EventLoops.runOn(
         origin.loop(),
-        () -> origin.upstream().hop(origin.context().peers(), peer, request, caller, answer));
+        () -> origin.upstream().hop(origin.context().peers(), peer, request, sender, answer));
     return answer.thenApply(frame -> {
       request.progress().onSentToPeer(peer);
       if (HopFrames.isJoined(frame) && request.progress() instanceof SharedQuery query) {
@@ -204,7 +210,8 @@ final class CqlWork implements RoutedWork<Frame> {
 
   @Override
   public Object caller() {
-    return caller;
+    // A connection keeps its turn when bystanders come or go.
+    return caller.withBystanders(false);
   }
 
   @Override

@@ -105,9 +105,12 @@ final class DriverSession {
     return driver == DriverKind.PEER;
   }
 
-  /** This connection as admission control knows it, here and at an owner. */
+  /**
+   * This connection as admission control knows it, here and at an owner. A peer may have
+   * bystanders.
+   */
   HopFrames.Caller asCaller() {
-    return new HopFrames.Caller(hashCode(), caller);
+    return new HopFrames.Caller(hashCode(), caller, isPeer());
   }
 
   boolean wants(String eventType) {

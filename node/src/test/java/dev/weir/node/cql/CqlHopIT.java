@@ -162,6 +162,28 @@ class CqlHopIT {
     assertThat(entry.routes).containsOnly(RouteOutcome.SENT_ON);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void bulkLoad_isHeldAtItsOwner_onlyIfItsOwnNodeHasABystander(boolean bystander)
+      throws IOException {
+    startLinked(Map.of());
+    Execute write = driver.prepare("UPDATE hop.t SET v = 'hop' WHERE k = ?", key(1));
+    driver.call(write);
+    if (bystander) {
+      driver.query("SELECT v FROM hop.t LIMIT 1");
+    }
+    entry.admission.tick();
+    owner.relay.hold();
+    for (int stream = 1; stream <= 40; stream++) {
+      driver.send(stream, write);
+    }
+
+    eventually(() -> owner.admission.count() + owner.admission.waiting() == 40);
+    assertThat(owner.admission.waiting() > 0).isEqualTo(bystander);
+    owner.relay.release();
+    driver.receive(40);
+  }
+
   @Test
   void frozenOwner_costsNoRead_andIsTakenBack() throws IOException {
     startLinked(Map.of());

@@ -135,7 +135,7 @@ final class TestEndpoint implements AutoCloseable {
         routes::add,
         retries,
         () -> false,
-        new HotKeys(_ -> true, nanos::get));
+        new HotKeys(_ -> true, admission::isAlone, nanos::get));
   }
 
   /** Runs statements on the shared database, past any endpoint, and returns the last answer. */

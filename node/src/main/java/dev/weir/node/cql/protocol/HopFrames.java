@@ -26,8 +26,16 @@ public final class HopFrames {
   /** An answer's flag that CQL leaves unused: the read has shared another read's query. */
   private static final int JOINED = 0x80;
 
-  /** A driver's connection, with its name in the report. */
-  public record Caller(int connection, String name) {}
+  /**
+   * A driver's connection, with its name in the report.
+   *
+   * @param bystanders whether it is at another node that serves other partitions too
+   */
+  public record Caller(int connection, String name, boolean bystanders) {
+    public Caller withBystanders(boolean present) {
+      return present == bystanders ? this : new Caller(connection, name, present);
+    }
+  }
 
   /** A request as the entry node would have sent it to the database, and its driver. */
   public record Unwrapped(Frame frame, Caller caller) {}
@@ -45,7 +53,7 @@ public final class HopFrames {
       return request;
     }
     byte[] name = caller.name().getBytes(UTF_8);
-    int valueBytes = Integer.BYTES + Short.BYTES + name.length;
+    int valueBytes = Integer.BYTES + Short.BYTES + name.length + Byte.BYTES;
     ByteBuffer body =
         ByteBuffer.allocate(
             2 * Short.BYTES + CALLER.length() + Integer.BYTES + valueBytes + rest.remaining());
@@ -53,6 +61,7 @@ public final class HopFrames {
         .putShort((short) CALLER.length())
         .put(CALLER.getBytes(UTF_8));
     body.putInt(valueBytes).putInt(caller.connection()).putShort((short) name.length).put(name);
+    body.put((byte) (caller.bystanders() ? 1 : 0));
     return with(request, request.flags() | Frame.CUSTOM_PAYLOAD, body.put(rest).array());
   }
 
@@ -71,7 +80,11 @@ public final class HopFrames {
     var value = new BodyReader(BodyReader.bytesOf(reader.readValue()));
     int connection = value.readInt();
     String name = value.readString();
-    var caller = new Caller(connection, name.substring(0, Math.min(name.length(), MAX_NAME)));
+    var caller =
+        new Caller(
+            connection,
+            name.substring(0, Math.min(name.length(), MAX_NAME)),
+            value.readByte() != 0);
     int from = reader.position() - (entries > 1 ? Short.BYTES : 0);
     byte[] body = Arrays.copyOfRange(request.body(), from, request.body().length);
     if (entries == 1) {

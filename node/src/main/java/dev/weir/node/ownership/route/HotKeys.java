@@ -22,6 +22,7 @@ public final class HotKeys {
   static final int MAX_KEYS = 1_024;
 
   private final LongPredicate held;
+  private final LongPredicate alone;
   private final Ticker ticker;
   private final TopChannels rates;
 
@@ -31,8 +32,14 @@ public final class HotKeys {
   /** When each hot key was last seen busy. */
   private final Map<Long, Long> hot = new ConcurrentHashMap<>();
 
-  /** A key is also hot once admission control has {@code held} it. */
-  public HotKeys(LongPredicate held, Ticker ticker) {
+  /**
+   * Creates an empty set.
+   *
+   * @param held whether admission control holds a key back, which makes it hot
+   * @param alone whether admission control sees no other key
+   */
+  public HotKeys(LongPredicate held, LongPredicate alone, Ticker ticker) {
+    this.alone = alone;
     this.held = held;
     this.ticker = ticker;
     this.rates = new TopChannels(ticker);
@@ -55,6 +62,11 @@ public final class HotKeys {
 
   void end(long key, int requests) {
     unanswered.computeIfPresent(key, (_, count) -> count == requests ? null : count - requests);
+  }
+
+  /** Whether this node has requests beside a hot key's, for its database or for an owner. */
+  boolean hasBystanders(long key) {
+    return hot.size() > 1 || !alone.test(key);
   }
 
   private boolean isFrequent(long key) {

@@ -140,7 +140,13 @@ public final class OwnerRouting implements RequestHandler, SharedStage {
     CompletionStage<T> answer =
         hotKeys.start(work.key(), requests)
             ? tryOwner(
-                now, range, new Trip<>(work.isWrite(), work.isRepeatable(), routed::sendTo, rest))
+                now,
+                range,
+                new Trip<>(
+                    work.isWrite(),
+                    work.isRepeatable(),
+                    peer -> routed.sendTo(peer, hotKeys.hasBystanders(work.key())),
+                    rest))
             : rest.get();
     return answer.whenComplete((_, _) -> hotKeys.end(work.key(), requests));
   }

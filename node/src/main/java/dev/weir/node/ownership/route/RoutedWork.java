@@ -13,17 +13,14 @@ public interface RoutedWork<T> extends Work<T> {
   /** Whether it serves another node's request, and so has to stay here. */
   boolean isForwarded();
 
-  @Override
-  default boolean hasBystanders() {
-    return isForwarded();
-  }
-
   /** The number of requests that wait for its answer. */
   int requests();
 
   /**
    * Lets a peer serve it. Fails with {@code NOT_CONNECTED} if it has not run there, and with {@code
    * CONNECTION_LOST} if it may have.
+   *
+   * @param bystanders becomes its {@link #hasBystanders} there
    */
-  CompletionStage<T> sendTo(NodeId peer);
+  CompletionStage<T> sendTo(NodeId peer, boolean bystanders);
 }

@@ -7,8 +7,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class HopFramesTest {
-  private static final HopFrames.Caller LINK = new HopFrames.Caller(1, "link");
-  private static final HopFrames.Caller DRIVER = new HopFrames.Caller(-2, "10.0.0.5 (café)");
+  private static final HopFrames.Caller LINK = new HopFrames.Caller(1, "link", true);
+  private static final HopFrames.Caller DRIVER = new HopFrames.Caller(-2, "10.0.0.5 (café)", false);
 
   @Test
   void unwrap_restoresTheRequest_withItsOwnPayload() {

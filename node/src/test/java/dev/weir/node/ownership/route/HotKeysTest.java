@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class HotKeysTest {
   private long nanos;
-  private final HotKeys keys = new HotKeys(key -> key < 0, () -> nanos);
+  private final HotKeys keys = new HotKeys(key -> key < 0, _ -> true, () -> nanos);
 
   private boolean ask(long key) {
     boolean hot = keys.start(key, 1);
@@ -50,5 +50,14 @@ class HotKeysTest {
   void heldKeys_areHot_upToALimit() {
     assertThat(LongStream.range(-2L * HotKeys.MAX_KEYS, 0).filter(this::ask).count())
         .isEqualTo(HotKeys.MAX_KEYS);
+  }
+
+  @Test
+  void secondHotKey_isABystander_thoughAdmissionControlSeesNeither() {
+    ask(-1);
+    assertThat(keys.hasBystanders(-1)).isFalse();
+
+    ask(-2);
+    assertThat(keys.hasBystanders(-1)).isTrue();
   }
 }
