@@ -74,7 +74,11 @@ class CommandsTest {
           new Seal(
               "2026-12-27",
               1091,
-              "cf324309f09b79055ccb3ccc674cf04a84eedecb37a5376fa67e9cbb0b0ae353"));
+              "cf324309f09b79055ccb3ccc674cf04a84eedecb37a5376fa67e9cbb0b0ae353"),
+          new Seal(
+              "2026-12-27, shares",
+              1094,
+              "1453ff4b14fdcb22339ab704822c55cb877d181c72ccdbac8f854b0b99484316"));
 
   private final Set<String> lines = new LinkedHashSet<>();
 

@@ -59,7 +59,11 @@ class ConfigKeysTest {
           new Seal(
               "2026-12-27, routing",
               128,
-              "7c3f845827126dc633eb7a5e43f246f478a2ea0e8593c977f2f7b57187a1a6c6"));
+              "7c3f845827126dc633eb7a5e43f246f478a2ea0e8593c977f2f7b57187a1a6c6"),
+          new Seal(
+              "2026-12-27, shares",
+              132,
+              "70fc60e8ce4c34297cc15a2e5de3fab1098e38ea15984204453ce957f1cf6ff7"));
 
   /** Such as {@code text, json}, or {@code true or false}. */
   private static final Pattern CHOICE = Pattern.compile("[a-z-]+((, | or )[a-z-]+)+");

@@ -69,7 +69,11 @@ class RunningNodesIT {
           new Seal(
               "2026-12-27",
               497,
-              "bc21181935bfb0a606f1adc327e06b191b6d8be0484a97248af1eb802774f753"));
+              "bc21181935bfb0a606f1adc327e06b191b6d8be0484a97248af1eb802774f753"),
+          new Seal(
+              "2026-12-27, shares",
+              499,
+              "41f9d34e56fb0190aa2079b9e11f67b525e181ad65098fe92a4b4d33be706553"));
   private static final ReleasedList ROUTES =
       ReleasedList.named(
           "http.txt",
@@ -106,7 +110,11 @@ class RunningNodesIT {
           new Seal(
               "2026-12-27",
               411,
-              "1c359d26fd762a9ab314f57846951404569f0655a2b35a86e1423974ea7b1f24"));
+              "1c359d26fd762a9ab314f57846951404569f0655a2b35a86e1423974ea7b1f24"),
+          new Seal(
+              "2026-12-27, shares",
+              413,
+              "90895725111f34abe382e85758ac049d7add43d510a2f8e88023634fd6c12b0a"));
   private static final ReleasedList METRICS =
       ReleasedList.named(
           "metrics.txt",
@@ -147,7 +155,11 @@ class RunningNodesIT {
           new Seal(
               "2026-12-27, routing",
               175,
-              "9953efae863b56ed226c3fe7b3f2375e7fc89c29a921f1cc89f9d91f4088bc70"));
+              "9953efae863b56ed226c3fe7b3f2375e7fc89c29a921f1cc89f9d91f4088bc70"),
+          new Seal(
+              "2026-12-27, shares",
+              176,
+              "539f9681b75a6126892c4a955cd313a7fb6d4bc3cdfa8ff2473bc3e9531f1fcd"));
 
   /** A released result that was wrong: there is no such message. The list also has status 1. */
   private static final String CORRECTED = "weir delete 42 1: status 0";

@@ -34,7 +34,11 @@ class SchemaStepsTest {
           new Seal(
               "2026-12-25, storage format",
               10,
-              "12e13f013a2f4523eb21cf4605eba9810f912031bf51af78749b1abc65d50019"));
+              "12e13f013a2f4523eb21cf4605eba9810f912031bf51af78749b1abc65d50019"),
+          new Seal(
+              "2026-12-27, shares",
+              11,
+              "941a83b66309715aad9e95c7587ea7a29ebeb24a8459c56ba25a1286a77c8b85"));
 
   @Test
   void releasedSteps_keepEveryByte() throws IOException {
