@@ -100,6 +100,7 @@ class PartitionOwnerIT {
     }
     gauge = new StatementGauge(testbed.database().target().contactPoint(), HOT);
     startNodes(1);
+    atOnce("1 cold node", ROWS);
     aloneDistinct = atOnce("1 node, distinct reads", ROWS);
     aloneIdentical = atOnce("1 node, identical reads", 1);
     reader.close();
@@ -157,10 +158,15 @@ class PartitionOwnerIT {
   @Test
   @Order(2)
   void threeNodes_runAsFewStatementsAtOnce_asOne() {
+    // A cold owner's own delay hides the database's, so its share starts too large.
+    atOnce("3 cold nodes", ROWS);
+    atOnce("3 warming nodes", ROWS);
+    double hopsBefore = testbed.metric(SENT_ON);
     double readsBefore = testbed.metric("weir_cql_reads_total");
     double distinct = atOnce("3 nodes, distinct reads", ROWS);
     double hopped =
-        testbed.metric(SENT_ON) / (testbed.metric("weir_cql_reads_total") - readsBefore);
+        (testbed.metric(SENT_ON) - hopsBefore)
+            / (testbed.metric("weir_cql_reads_total") - readsBefore);
     double identical = atOnce("3 nodes, identical reads", 1);
 
     assertThat(hopped).as("two thirds of the crowd, and no bystander").isBetween(0.3, 0.67);
