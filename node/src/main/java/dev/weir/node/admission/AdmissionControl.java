@@ -445,7 +445,7 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
 
   private void ended(QueuedRequest<?> queued, long bytes, @Nullable Throwable failure) {
     long nowNanos = dependencies.ticker().nanos();
-    long tookNanos = nowNanos - queued.startedNanos;
+    long tookNanos = (nowNanos - queued.startedNanos) / queued.work.roundTrips();
     boolean measured = queued.work.isMeasured(region);
     int count;
     boolean othersWait;

@@ -52,6 +52,11 @@ public interface Work<T> {
   /** Whether its latency reflects the load of this region's database. */
   boolean isMeasured(int region);
 
+  /** The database's round trips for it. The concurrency limit judges the latency of one. */
+  default int roundTrips() {
+    return 1;
+  }
+
   /** Whether it comes from a node that serves other partitions, which this node does not see. */
   default boolean hasBystanders() {
     return false;

@@ -11,6 +11,7 @@ import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.routing.PartitionKey;
 import dev.weir.node.cql.statements.CqlHandler;
 import dev.weir.node.cql.statements.CqlRequest;
+import dev.weir.node.cql.statements.Partition;
 import dev.weir.node.cql.upstream.Upstream;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.ownership.route.RoutedWork;
@@ -30,6 +31,8 @@ import org.slf4j.LoggerFactory;
 final class CqlWork implements RoutedWork<Frame> {
 
   private static final Logger log = LoggerFactory.getLogger(CqlWork.class);
+
+  private static final int PAXOS_ROUND_TRIPS = 4;
 
   /** The connection that a statement came over. */
   record Origin(EndpointContext context, Upstream upstream, EventLoop loop) {}
@@ -240,6 +243,12 @@ final class CqlWork implements RoutedWork<Frame> {
   @Override
   public boolean isMeasured(int region) {
     return true;
+  }
+
+  /** A scan counts like a condition. */
+  @Override
+  public int roundTrips() {
+    return request.partition().map(Partition::conditional).orElse(true) ? PAXOS_ROUND_TRIPS : 1;
   }
 
   @Override

@@ -33,6 +33,7 @@ class HotPartitionTest {
   private SharedStage stages;
   private Port port = Port.CQL;
   private boolean dryRun;
+  private int roundTrips = 1;
   private long coldKeys;
 
   HotPartitionTest() {
@@ -59,7 +60,8 @@ class HotPartitionTest {
         });
   }
 
-  private record FakeWork(Port port, long key, String caller, long deadlineNanos, boolean isDryRun)
+  private record FakeWork(
+      Port port, long key, String caller, long deadlineNanos, boolean isDryRun, int roundTrips)
       implements Work<Object> {
     @Override
     public Name name() {
@@ -131,7 +133,9 @@ class HotPartitionTest {
         return;
       }
       long begun = database.nowNanos();
-      var work = new FakeWork(port, keys.getAsLong(), connection, begun + 10_000_000_000L, dryRun);
+      var work =
+          new FakeWork(
+              port, keys.getAsLong(), connection, begun + 10_000_000_000L, dryRun, roundTrips);
       stages
           .run(
               work,
@@ -223,6 +227,18 @@ class HotPartitionTest {
 
     assertThat(crowd.refusedMillis.size()).isZero();
     assertThat(crowd.millis.size()).isGreaterThan(14_500);
+  }
+
+  @Test
+  void conditionsAcrossRegions_getAllSlotsThatTheyNeed() {
+    database(2_000, 300);
+    roundTrips = 4;
+    Load conditions = cold().perSecond(1_000);
+
+    database.pass(15);
+
+    assertThat(conditions.refusedMillis.size()).isZero();
+    assertThat(admission.waiting()).isZero();
   }
 
   @Test
