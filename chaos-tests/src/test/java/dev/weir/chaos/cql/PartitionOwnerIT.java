@@ -170,6 +170,7 @@ class PartitionOwnerIT {
     double identical = atOnce("3 nodes, identical reads", 1);
 
     assertThat(hopped).as("two thirds of the crowd, and no bystander").isBetween(0.3, 0.67);
+    assertThat(aloneDistinct).isLessThan(CROWD / 10.0);
     assertThat(distinct).isPositive().isLessThan(1.5 * aloneDistinct);
     assertThat(identical).isPositive().isLessThan(1.5 * Math.max(1, aloneIdentical));
   }
