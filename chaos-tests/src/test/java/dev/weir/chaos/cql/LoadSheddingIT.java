@@ -58,7 +58,10 @@ class LoadSheddingIT {
         RawConnection probe = new RawConnection(testbed.database().target().address());
         ExecutorService threads = Executors.newCachedThreadPool()) {
       fill(testbed.database());
-      testbed.startRegion(List.of(Testbed.node("eu", 1)), Map.of("cql.request-timeout", "3s"));
+      // Admission control would keep the database from shedding.
+      testbed.startRegion(
+          List.of(Testbed.node("eu", 1)),
+          Map.of("cql.request-timeout", "3s", "cql.protect", "off"));
 
       List<Future<?>> readers = new ArrayList<>();
       for (int i = 0; i < CONNECTIONS; i++) {
