@@ -39,6 +39,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 final class DrillLoadTest {
@@ -50,22 +51,15 @@ final class DrillLoadTest {
 
   @Test
   void stormAndSurge_keepToTheChannelsOfTheDrill() {
-    DrillSpec spec =
-        DrillSpec.read(
-            ShippedDrills.file("hot-channel-storm"),
-            Map.of("load.hot-reads", "200", "load.surge", "6400"));
-    try (ProtocolServer node = new ProtocolServer(acceptor())) {
-      RegionEndpoints eu =
-          new RegionEndpoints(new Region("eu"), 0, List.of(node.start()), List.of());
-      try (DrillLoad drillLoad =
-          new DrillLoad(
-              spec, List.of(eu), ClientConfig.Security.NONE, FIRST_CHANNEL, System::nanoTime)) {
-        drillLoad.startHotReads();
-        await().until(() -> !channels.isEmpty());
-        drillLoad.raiseSurge();
-        await().until(() -> channels.size() > 10);
-      }
-    }
+    run(
+        "hot-channel-storm",
+        Map.of("load.hot-reads", "200", "load.surge", "6400"),
+        load -> {
+          load.startHotReads();
+          await().until(() -> !channels.isEmpty());
+          load.raiseSurge();
+          await().until(() -> channels.size() > 10);
+        });
     assertThat(channels)
         .allSatisfy(
             channel -> assertThat(channel).isBetween(FIRST_CHANNEL, FIRST_CHANNEL + 10_000));
@@ -73,38 +67,43 @@ final class DrillLoadTest {
 
   @Test
   void everyHotRead_reachesTheNode() {
-    DrillSpec spec =
-        DrillSpec.read(ShippedDrills.file("hot-channel-storm"), Map.of("load.hot-reads", "5000"));
-    try (ProtocolServer node = new ProtocolServer(acceptor())) {
-      RegionEndpoints eu =
-          new RegionEndpoints(new Region("eu"), 0, List.of(node.start()), List.of());
-      try (DrillLoad drillLoad =
-          new DrillLoad(
-              spec, List.of(eu), ClientConfig.Security.NONE, FIRST_CHANNEL, System::nanoTime)) {
-        drillLoad.startHotReads();
-        await().until(() -> drillLoad.extra().reads() > 500);
-        long answered = drillLoad.extra().reads();
-        assertThat(readsAtNode.get()).isGreaterThanOrEqualTo(answered);
-      }
-    }
+    run(
+        "hot-channel-storm",
+        Map.of("load.hot-reads", "5000"),
+        load -> {
+          load.startHotReads();
+          await().until(() -> load.extra().reads() > 500);
+          long answered = load.extra().reads();
+          assertThat(readsAtNode.get()).isGreaterThanOrEqualTo(answered);
+        });
   }
 
   @Test
   void scrollers_readOneChannelOfTheDrill_atDifferentCursors() {
     DrillSpec spec =
-        DrillSpec.read(ShippedDrills.file("hot-partition"), Map.of("load.scrollers", "8"));
+        run(
+            "hot-partition",
+            Map.of("load.scrollers", "8"),
+            load -> {
+              load.startScrollers();
+              await().until(() -> load.extra().reads() > 500);
+            });
+    assertThat(channels).containsExactly(FIRST_CHANNEL + spec.load().channels());
+    assertThat(Set.copyOf(cursors).size()).isGreaterThan(500);
+  }
+
+  private DrillSpec run(String drill, Map<String, String> settings, Consumer<DrillLoad> steps) {
+    DrillSpec spec = DrillSpec.read(ShippedDrills.file(drill), settings);
     try (ProtocolServer node = new ProtocolServer(acceptor())) {
       RegionEndpoints eu =
           new RegionEndpoints(new Region("eu"), 0, List.of(node.start()), List.of());
-      try (DrillLoad drillLoad =
+      try (DrillLoad load =
           new DrillLoad(
               spec, List.of(eu), ClientConfig.Security.NONE, FIRST_CHANNEL, System::nanoTime)) {
-        drillLoad.startScrollers();
-        await().until(() -> drillLoad.extra().reads() > 500);
+        steps.accept(load);
       }
     }
-    assertThat(channels).containsExactly(FIRST_CHANNEL + spec.load().channels());
-    assertThat(Set.copyOf(cursors).size()).isGreaterThan(500);
+    return spec;
   }
 
   private ConnectionAcceptor acceptor() {
