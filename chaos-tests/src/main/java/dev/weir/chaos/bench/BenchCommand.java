@@ -195,7 +195,7 @@ public final class BenchCommand extends CommandGroup {
         paramLabel = "SIDE",
         split = ",",
         description =
-            "Sides of the bystander scenario: direct, endpoint, shared, client, off (default:"
+            "Sides of the bystander scenario: direct, few, endpoint, shared, client, off (default:"
                 + " all).")
     private List<String> sides = List.of();
 

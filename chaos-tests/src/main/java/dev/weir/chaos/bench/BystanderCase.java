@@ -25,10 +25,15 @@ enum BystanderCase {
   /** Inserts into one partition, without a bystander. */
   BULK;
 
+  private static final int FEW_CALLERS = 32;
+
   /** The way of the crowd and the bystander to the database. */
   enum Side {
     /** CQL without Weir. */
     DIRECT,
+    /** CQL without Weir, from a crowd that limits itself. It shows what any limit costs. */
+    FEW,
+
     /** CQL through the endpoint; the bystander has its own connection. */
     ENDPOINT,
     /** CQL through the endpoint; the bystander uses the crowd's connections. */
@@ -52,6 +57,15 @@ enum BystanderCase {
       case CONDITIONS -> List.of(Side.DIRECT, Side.ENDPOINT, Side.SHARED);
       case SCAN, BULK -> List.of(Side.DIRECT, Side.ENDPOINT, Side.OFF);
     };
+  }
+
+  int callers(Side side) {
+    return side == Side.FEW ? FEW_CALLERS : callers();
+  }
+
+  /** Many callers of an expensive statement would leave a long backlog. */
+  int warmingCallers(Side side) {
+    return this == TOMBSTONES || this == CONDITIONS ? FEW_CALLERS : callers(side);
   }
 
   int callers() {

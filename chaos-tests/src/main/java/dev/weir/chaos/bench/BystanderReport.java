@@ -34,7 +34,7 @@ final class BystanderReport {
     results.forEach((side, rounds) -> {
       CrowdRound total = CrowdRound.total(rounds);
       addRows(load, side, total);
-      if (side == Side.DIRECT || side == Side.OFF) {
+      if (side == Side.DIRECT || side == Side.FEW || side == Side.OFF) {
         return;
       }
       bystanderFailures += total.failures().size();
@@ -48,6 +48,7 @@ final class BystanderReport {
     });
     if (load.sides().contains(Side.OFF)) {
       judgeThroughput(load, Side.DIRECT, results);
+      judgeThroughput(load, Side.FEW, results);
       judgeThroughput(load, Side.OFF, results);
     }
   }

@@ -28,12 +28,9 @@ import java.util.function.Consumer;
 /** Measures what a crowd on one partition does to a bystander that reads other partitions. */
 final class BystanderScenario {
 
-  private static final RoundPlan PLAN = new RoundPlan(7, Duration.ofSeconds(1), 8);
+  private static final RoundPlan PLAN = new RoundPlan(7, Duration.ofSeconds(1), 20);
   private static final double BYSTANDER_RATE = 200;
   private static final Duration DRAIN_LIMIT = Duration.ofSeconds(15);
-
-  /** These run the same code as the whole crowd, and leave a shorter backlog. */
-  private static final int WARMING_CALLERS = 32;
 
   /** Syncs its commit log periodically, as Cassandra and ScyllaDB do by default. */
   private static final DatabaseTuning DATABASE =
@@ -96,7 +93,7 @@ final class BystanderScenario {
     for (int window = 0; window < plan.warmUp(); window++) {
       long compilers = meter.compilerNanos();
       CpuTime before = meter.read();
-      runRound(load, side, Math.min(WARMING_CALLERS, load.callers()));
+      runRound(load, side, load.warmingCallers(side));
       if (!JitActivity.isBusy(
           meter.compilerNanos() - compilers, meter.read().since(before).total())) {
         return;
@@ -112,7 +109,7 @@ final class BystanderScenario {
     for (int round = 0; round < plan.rounds(); round++) {
       List<String> words = new ArrayList<>();
       for (Side side : SideOrder.of(sides, round)) {
-        CrowdRound result = runRound(load, side, load.callers());
+        CrowdRound result = runRound(load, side, load.callers(side));
         results.computeIfAbsent(side, _ -> new ArrayList<>()).add(result);
         words.add(
             "%s %.0f/s".formatted(side, result.crowd().perSecond())

@@ -72,7 +72,7 @@ final class BystanderSetup implements AutoCloseable {
 
   private Supplier<Route> open(Side side) {
     return switch (side) {
-      case DIRECT -> cqlRoute(side, setup.direct(), CqlSetup.DATABASE);
+      case DIRECT, FEW -> cqlRoute(side, setup.direct(), CqlSetup.DATABASE);
       case ENDPOINT, SHARED -> cqlRoute(side, endpoint.application(), endpoint.address());
       case CLIENT -> {
         Route route = clientRoute();

@@ -8,6 +8,7 @@ import dev.weir.chaos.bench.CqlSetup.Side;
 import dev.weir.chaos.bench.load.AlternatingRounds;
 import dev.weir.chaos.bench.load.ClosedLoopLoad;
 import dev.weir.chaos.bench.load.Contender;
+import dev.weir.chaos.bench.load.CpuTime;
 import dev.weir.chaos.bench.load.LoadGenerator;
 import dev.weir.chaos.bench.load.OpenLoopLoad;
 import dev.weir.chaos.bench.load.RequestSender;
@@ -181,10 +182,22 @@ final class CqlScenario implements BenchScenario {
       Endpoint on = setup.start(Map.of("cql.protect", "on"));
       Load reads = unsharedReads();
       Load load = new Load(reads.label(), FINE, reads.generator(), reads.request());
-      new Comparison(load, setup.through("protect off", off), setup.through("protect on", on))
+      new Comparison(load, withoutCompilers("protect off", off), withoutCompilers("protect on", on))
           .ratios.judge(
-              "protect_cost", "node CPU per read", ReportBuilder::nodeMicros, atMost(1.05));
+              "protect_cost",
+              "node CPU per read, compilers aside",
+              ReportBuilder::nodeMicros,
+              atMost(1.05));
       setup.stop(off, on);
+    }
+
+    /** For minutes, the JIT compilers take a fifth of a node's time, in bursts. */
+    private Side withoutCompilers(String name, Endpoint endpoint) {
+      CpuTime.Meter all = setup.through(name, endpoint).meter();
+      return new Side(
+          name,
+          List.of(endpoint.application()),
+          new CpuTime.Meter(all.nodes(), all.database(), false));
     }
 
     /** The node's heap while it reads distinct partitions. The first fifth fills its buffers. */

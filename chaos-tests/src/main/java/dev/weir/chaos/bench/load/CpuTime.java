@@ -20,11 +20,16 @@ public record CpuTime(long clientNanos, long nodeNanos, long databaseNanos) {
    *
    * @param nodes the process ids of the nodes, whose times are added up
    * @param database the database's process id
+   * @param withCompilers whether the nodes' time includes their JIT compilers; false needs Linux
    */
-  public record Meter(List<Long> nodes, long database) {
+  public record Meter(List<Long> nodes, long database, boolean withCompilers) {
 
     public Meter {
       nodes = List.copyOf(nodes);
+    }
+
+    public Meter(List<Long> nodes, long database) {
+      this(nodes, database, true);
     }
 
     public Meter(long node, long database) {
@@ -35,7 +40,9 @@ public record CpuTime(long clientNanos, long nodeNanos, long databaseNanos) {
     public CpuTime read() {
       return new CpuTime(
           nanos(ProcessHandle.current().pid()),
-          nodes.stream().mapToLong(CpuTime::nanos).sum(),
+          nodes.stream()
+              .mapToLong(node -> withCompilers ? nanos(node) : JitActivity.otherNanos(node))
+              .sum(),
           nanos(database));
     }
 

@@ -24,20 +24,29 @@ public final class JitActivity {
 
   /** Returns the compiler threads' CPU time since the process started; 0 if unknown. */
   public static long nanos(long pid) {
+    return nanosOfThreads(pid, true);
+  }
+
+  /** Returns the CPU time of all other live threads; 0 if unknown. */
+  static long otherNanos(long pid) {
+    return nanosOfThreads(pid, false);
+  }
+
+  private static long nanosOfThreads(long pid, boolean compilers) {
     Path threads = Path.of("/proc", Long.toString(pid), "task");
     if (!Files.isDirectory(threads)) {
       return 0;
     }
     try (Stream<Path> all = Files.list(threads)) {
-      return all.mapToLong(JitActivity::nanosOfThread).sum();
+      return all.mapToLong(thread -> nanosOfThread(thread, compilers)).sum();
     } catch (IOException | UncheckedIOException e) {
       return 0; // The process has ended.
     }
   }
 
-  private static long nanosOfThread(Path thread) {
+  private static long nanosOfThread(Path thread, boolean compiler) {
     try {
-      return Files.readString(thread.resolve("comm")).matches("C[12] Compiler.*\\s*")
+      return Files.readString(thread.resolve("comm")).matches("C[12] Compiler.*\\s*") == compiler
           ? Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ")[0])
           : 0;
     } catch (IOException e) {
