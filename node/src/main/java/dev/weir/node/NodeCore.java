@@ -289,7 +289,7 @@ public final class NodeCore implements AutoCloseable {
 
   /** Returns the stages that a CQL statement takes. */
   SharedStage sharedStages() {
-    return pipeline;
+    return pipeline.sharedStages();
   }
 
   /** Returns the partitions of both ports that were held back within a minute, most held first. */

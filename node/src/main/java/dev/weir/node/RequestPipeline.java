@@ -13,7 +13,6 @@ import dev.weir.node.admission.HeldPartition;
 import dev.weir.node.admission.InFlightLimitHandler;
 import dev.weir.node.admission.RequestValidation;
 import dev.weir.node.admission.SharedStage;
-import dev.weir.node.admission.Work;
 import dev.weir.node.coalesce.Coalescer;
 import dev.weir.node.coalesce.CrossRegionReads;
 import dev.weir.node.coalesce.FlightEvents;
@@ -41,7 +40,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -58,7 +56,7 @@ import java.util.function.UnaryOperator;
  * <p>No stage blocks or owns a thread. Any thread may call {@link #handle}; one timer thread drives
  * all timeouts.
  */
-final class RequestPipeline implements RequestHandler, SharedStage, AutoCloseable {
+final class RequestPipeline implements RequestHandler, AutoCloseable {
 
   /** Each comment says what the stage does, then why it stands before the next one. */
   private List<RequestHandler> buildStages() {
@@ -151,11 +149,12 @@ final class RequestPipeline implements RequestHandler, SharedStage, AutoCloseabl
     return answer;
   }
 
-  @Override
-  public <T> CompletionStage<T> run(Work<T> work, Supplier<CompletionStage<T>> rest) {
-    CompletionStage<T> answer = sharedStages.run(work, rest);
-    timer.used();
-    return answer;
+  /**
+   * A statement does not wake the timer, because its timeouts are far longer than the timer's
+   * sleep.
+   */
+  SharedStage sharedStages() {
+    return sharedStages;
   }
 
   private RequestHandler validation(RequestHandler next) {
@@ -308,7 +307,9 @@ final class RequestPipeline implements RequestHandler, SharedStage, AutoCloseabl
         return 0;
       }
     }
-    if (stage(InFlightLimitHandler.class).count() > 0 || !stage(CatchUpRepair.class).isIdle()) {
+    if (stage(InFlightLimitHandler.class).hasNativeRequests()
+        || stage(AdmissionControl.class).waiting() > 0
+        || !stage(CatchUpRepair.class).isIdle()) {
       return 0;
     }
     return stage(Failover.class).idleNanos();

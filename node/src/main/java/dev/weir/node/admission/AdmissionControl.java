@@ -13,10 +13,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +43,9 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
   /** Idle clients of a priority whose mean answer size is remembered. */
   private static final int MAX_IDLE = 1_024;
 
+  /** Weight of the latest sample in the mean latency. */
+  private static final double SMOOTHING = 0.05;
+
   private static final Priority[] PRIORITIES = Priority.values();
 
   private final RequestHandler next;
@@ -69,6 +71,9 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
   private final PartitionShares partitions;
   private final StuckRequests stuck;
   private int inFlight;
+
+  /** The mean latency of the database. */
+  private double databaseNanos;
 
   /**
    * Clock, randomness and listener.
@@ -195,12 +200,16 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
 
   @Override
   public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
-    return run(new NativeWork<>(request, call), () -> next.handle(request, call));
+    return Reply.future(reply ->
+        run(
+            new NativeWork<>(request, call),
+            later -> later.await(() -> next.handle(request, call)),
+            reply));
   }
 
   @Override
-  public <T> CompletionStage<T> run(Work<T> work, Supplier<CompletionStage<T>> rest) {
-    QueuedRequest<T> queued = new QueuedRequest<>(work, rest);
+  public <T> void run(Work<T> work, Consumer<Reply<T>> rest, Reply<T> reply) {
+    QueuedRequest<T> queued = new QueuedRequest<>(work, rest, reply);
     work.onQueued();
     if (work.isDryRun()) {
       countOnly(queued);
@@ -212,7 +221,6 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
     } else {
       refuse(queued);
     }
-    return queued;
   }
 
   /** The request takes a place, even beyond its share, and no slot. */
@@ -276,6 +284,7 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
     request.inFlight = ++inFlight;
     byPriority[request.priority.ordinal()]++;
     stuck.onStart(request);
+    retryAfterHint.record(request.startedNanos, true);
   }
 
   /** Returns false if the request would wait too long. */
@@ -305,6 +314,7 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
   private boolean tryAwaitSlot(QueuedRequest<?> queued, long nowNanos) {
     FairQueue queue = queues.get(queued.priority.ordinal());
     ControlledDelay delay = delays.get(queued.priority.ordinal());
+    queued.queuedNanos = nowNanos;
     int ahead = queue.add(queued);
     for (int i = 0; i < queued.priority.ordinal(); i++) {
       ahead += queues.get(i).size();
@@ -401,10 +411,10 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
       return tryAwaitPlace(first, holding, nowNanos) ? null : first;
     }
     int priority = first.priority.ordinal();
-    long leftNanos = first.leftNanos(nowNanos);
-    if (!delays.get(priority).isInTime(leftNanos) || (first.heldBy != null && leftNanos <= 0)) {
+    if (!delays.get(priority).isInTime(first, nowNanos, databaseNanos)
+        || (first.heldBy != null && first.leftNanos(nowNanos) <= 0)) {
       queue.skip();
-      first.refusal = first.heldBy == null ? reason(first.priority) : Reason.PARTITION;
+      first.refusal = first.heldBy == null ? Reason.LIMIT : Reason.PARTITION;
       partitions.release(first, 0, nowNanos, this::awaitSlot);
       return first;
     }
@@ -418,52 +428,32 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
   }
 
   private <T> void dispatch(QueuedRequest<T> queued) {
-    if (!queued.work.isDryRun()) {
-      retryAfterHint.record(queued.startedNanos, true);
-    }
-    queued.work.onStarted(queued.startedNanos);
-    var _ =
-        callRest(queued)
-            .whenComplete((answer, failure) -> {
-              ended(
-                  queued, answer == null ? 0 : queued.bytes + queued.work.bytesOf(answer), failure);
-              if (failure == null) {
-                queued.complete(answer);
-              } else {
-                queued.completeExceptionally(failure);
-              }
-            });
-  }
 
-  private static <T> CompletionStage<T> callRest(QueuedRequest<T> queued) {
-    try {
-      return queued.rest.get();
-    } catch (RuntimeException e) {
-      return CompletableFuture.failedStage(e);
-    }
+    queued.work.onStarted(queued.startedNanos);
+    queued.rest.accept((answer, failure) -> {
+      ended(queued, answer == null ? 0 : queued.bytes + queued.work.bytesOf(answer), failure);
+      queued.reply.accept(answer, failure);
+    });
   }
 
   private void ended(QueuedRequest<?> queued, long bytes, @Nullable Throwable failure) {
     long nowNanos = dependencies.ticker().nanos();
-    long tookNanos = (nowNanos - queued.startedNanos) / queued.work.roundTrips();
+    long tookNanos = (nowNanos - queued.startedNanos) / queued.roundTrips;
     boolean measured = queued.work.isMeasured(region);
-    int count;
     boolean othersWait;
     synchronized (lock) {
-      count = queued.inFlight;
-      measured &= count > 0;
+      int count = queued.inFlight;
       stuck.onEnd(queued, nowNanos, failure == null);
       freeSlot(queued, bytes);
       partitions.sample(queued, nowNanos, failure == null);
       partitions.release(queued, bytes, nowNanos, this::awaitSlot);
-      if (measured) {
-        delays.forEach(delay -> delay.answered(tookNanos));
+      if (measured && count > 0) {
+        databaseNanos += SMOOTHING * (tookNanos - databaseNanos);
+        updateLimit(nowNanos, tookNanos, count, failure);
       }
       othersWait = !space.isEmpty();
     }
-    if (measured) {
-      updateLimit(nowNanos, tookNanos, count, failure);
-    }
+
     if (othersWait) {
       dispatchAll();
     }
@@ -493,7 +483,9 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
   }
 
   private void refuse(QueuedRequest<?> queued) {
-    retryAfterHint.record(dependencies.ticker().nanos(), false);
+    synchronized (lock) {
+      retryAfterHint.record(dependencies.ticker().nanos(), false);
+    }
     Reason reason = Objects.requireNonNull(queued.refusal);
     dependencies.events().refused(queued.priority, reason);
     String cause =
@@ -501,7 +493,8 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
             ? "the database's concurrency limit is " + limit.now()
             : (queued.port == Port.NATIVE ? "channel " + queued.work.name() : "the partition")
                 + " uses its whole share of the database";
-    queued.completeExceptionally(
+    queued.reply.accept(
+        null,
         new WeirException(
             ErrorCode.OVERLOADED,
             "admission control: " + cause + ", and the queue is too long",

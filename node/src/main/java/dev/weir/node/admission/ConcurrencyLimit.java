@@ -22,6 +22,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>The limit is updated once per window. A window needs both {@value #WINDOW_MILLIS} ms and
  * {@value #SAMPLES} samples, because a slow database yields few samples.
+ *
+ * <p>Guarded by the lock of {@link AdmissionControl}, except for {@link #now}.
  */
 final class ConcurrencyLimit {
 
@@ -39,9 +41,6 @@ final class ConcurrencyLimit {
   private final Gradient2Limit gradient;
 
   private volatile int limit;
-
-  /** Guards the fields below. */
-  private final Object lock = new Object();
 
   private final LittlesLawBound latencyBound;
   private boolean begun;
@@ -80,23 +79,15 @@ final class ConcurrencyLimit {
 
   /** Records a success. {@code inFlight} counts the requests at its start, itself included. */
   void answered(long nowNanos, long tookNanos, int inFlight) {
-    if (min == max) {
-      return;
-    }
-    synchronized (lock) {
+    if (min < max) {
       sample(nowNanos, tookNanos, inFlight);
     }
   }
 
   /** Ignores failures that are faster than the mean, because they say nothing about load. */
   void unanswered(long nowNanos, long tookNanos, int inFlight) {
-    if (min == max) {
-      return;
-    }
-    synchronized (lock) {
-      if (tookNanos >= meanNanos) {
-        sample(nowNanos, tookNanos, inFlight);
-      }
+    if (min < max && tookNanos >= meanNanos) {
+      sample(nowNanos, tookNanos, inFlight);
     }
   }
 

@@ -12,7 +12,8 @@ import java.util.concurrent.TimeUnit;
  *       times over.
  *   <li>A queue that has stood for five seconds and refuses requests is overloaded. A longer queue
  *       then adds latency but no throughput. The expected wait must be within one second and a
- *       quarter of the request's remaining time.
+ *       quarter of the request's remaining time. CQL statements that have waited much longer are
+ *       stale: they carry no deadline, and their drivers have most likely given up.
  * </ul>
  *
  * <p>Guarded by the lock of {@link AdmissionControl}.
@@ -28,18 +29,21 @@ final class ControlledDelay {
   private static final long CALM_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** Caps the wait of requests with distant deadlines. */
-  private static final long LONGEST_IN_BURST_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long LONGEST_IN_BURST_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final long LONGEST_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Exceeds {@link #LONGEST_NANOS}, because later arrivals of other clients may go first. */
+  private static final long STALE_NANOS = TimeUnit.MILLISECONDS.toNanos(1_750);
 
   /** An overload ends once the queue moves this many times faster than at its worst. */
   private static final double RECOVERED = 1.5;
 
-  /** Weight of the latest sample in the mean database latency. */
-  private static final double SMOOTHING = 0.05;
-
   /** An overloaded queue refuses more than one in this many. */
   private static final int REFUSED_ONE_IN = 100;
+
+  /** No statement is stale below one refusal for this many dequeues, so a burst stays whole. */
+  private static final int STALE_ONE_IN = 4;
 
   /** A dequeue rate whose past decays exponentially. */
   private static final class Rate {
@@ -88,8 +92,6 @@ final class ControlledDelay {
 
   /** The longest {@link #lasting} gap since the queue began to refuse. */
   private double worstGapNanos;
-
-  private double databaseNanos;
 
   /** Records the current queue length. */
   void waiting(long nowNanos, int requests) {
@@ -140,15 +142,13 @@ final class ControlledDelay {
    * The time between two dequeues if the queue got twice as fast; 0 while it is too early to say.
    */
   long shortestGapNanos(long nowNanos) {
-
     return nonEmpty && count >= GAP_DEQUEUES && nowNanos - sinceNanos > 2 * WARM_UP_NANOS
         ? (long) Math.min(lasting.gapNanos(0), recent.gapNanos(0)) / 2
         : 0;
   }
 
-  /** Records a database latency. */
-  void answered(long tookNanos) {
-    databaseNanos += SMOOTHING * (tookNanos - databaseNanos);
+  private boolean isOverloaded(long nowNanos) {
+    return nonEmpty && nowNanos - sinceNanos > BURST_NANOS && isRefusing();
   }
 
   /** Whether a request may queue behind {@code ahead} others. */
@@ -160,7 +160,7 @@ final class ControlledDelay {
     }
     long idleNanos = nowNanos - lastDequeueNanos;
     double gapNanos = recent.gapNanos(idleNanos);
-    if (nonEmptyNanos > BURST_NANOS && isRefusing()) {
+    if (isOverloaded(nowNanos)) {
       return (ahead + 1) * gapNanos <= Math.min(leftNanos / 4, LONGEST_NANOS);
     }
     if (leftNanos > BURST_NANOS) {
@@ -170,8 +170,14 @@ final class ControlledDelay {
     return (ahead + 1) * gapNanos <= Math.min(leftNanos * 3 / 4, LONGEST_IN_BURST_NANOS);
   }
 
-  /** Whether a dequeued request has enough time left for the database to answer. */
-  boolean isInTime(long leftNanos) {
-    return !nonEmpty || leftNanos > databaseNanos;
+  /** Whether a dequeued request has time for the database's mean latency, and is not stale. */
+  boolean isInTime(QueuedRequest<?> request, long nowNanos, double databaseNanos) {
+    boolean stale =
+        request.port == Port.CQL
+            && nowNanos - request.queuedNanos > STALE_NANOS
+            && isOverloaded(nowNanos)
+            && refusals * STALE_ONE_IN > recent.dequeues;
+    return !nonEmpty
+        || (request.leftNanos(nowNanos) > request.roundTrips * databaseNanos && !stale);
   }
 }

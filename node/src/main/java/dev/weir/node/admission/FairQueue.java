@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A start-time fair queue for requests of one priority. The client that has received the least
@@ -101,6 +102,10 @@ final class FairQueue {
     if (client.isIdle()) {
       clients.remove(client.client);
       idle.put(client.client, client);
+      if (maxIdle == 0) {
+        // Forgotten clients would otherwise return ahead of one with a backlog, again and again.
+        virtualTime = Math.max(virtualTime, client.virtualTime);
+      }
     }
   }
 
@@ -120,7 +125,17 @@ final class FairQueue {
   /** Dequeues the next request. Requires {@link #isReady}. */
   QueuedRequest<?> next() {
     ClientQueue client = ready.removeFirst();
-    virtualTime = client.virtualTime;
+    virtualTime = Math.max(virtualTime, client.virtualTime);
+    return begin(client);
+  }
+
+  /** Dequeues a client's request out of turn, and charges for it. Null if none may start. */
+  @Nullable QueuedRequest<?> nextOf(Object caller) {
+    ClientQueue client = clients.get(caller);
+    return client != null && ready.remove(client) ? begin(client) : null;
+  }
+
+  private QueuedRequest<?> begin(ClientQueue client) {
     size--;
     QueuedRequest<?> request = client.begin();
 

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 
 /**
  * Limits unanswered requests to the database and to other nodes. Waiters cost no work and have
@@ -38,6 +38,10 @@ public final class InFlightLimitHandler implements RequestHandler, SharedStage {
     return inFlight.get() + statements.get();
   }
 
+  public boolean hasNativeRequests() {
+    return inFlight.get() > 0;
+  }
+
   /** The requests of both ports, in native ones. */
   private static int weighed(int requests, int statements) {
     return requests + statements * Port.CQL.weight / Port.NATIVE.weight;
@@ -50,30 +54,38 @@ public final class InFlightLimitHandler implements RequestHandler, SharedStage {
 
   @Override
   public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
-    return run(new NativeWork<>(request, call), () -> next.handle(request, call));
+    return Reply.future(reply ->
+        run(
+            new NativeWork<>(request, call),
+            later -> later.await(() -> next.handle(request, call)),
+            reply));
   }
 
   @Override
-  public <T> CompletionStage<T> run(Work<T> work, Supplier<CompletionStage<T>> rest) {
+  public <T> void run(Work<T> work, Consumer<Reply<T>> rest, Reply<T> reply) {
     if (work.isDryRun()) {
-      return rest.get();
+      rest.accept(reply);
+      return;
     }
     boolean isNative = work.port() == Port.NATIVE;
     AtomicInteger count = isNative ? inFlight : statements;
     int own = count.incrementAndGet();
     if ((isNative ? weighed(own, statements.get()) : weighed(inFlight.get(), own)) > max) {
       count.decrementAndGet();
-      return refused();
+      reply.accept(null, refusal());
+      return;
     }
-    return rest.get().whenComplete((answer, failure) -> count.decrementAndGet());
+    rest.accept((answer, failure) -> {
+      count.decrementAndGet();
+      reply.accept(answer, failure);
+    });
   }
 
-  private <T> CompletionStage<T> refused() {
-    return CompletableFuture.failedFuture(
-        new WeirException(
-            ErrorCode.OVERLOADED,
-            "this node has reached its in-flight limit of %d requests".formatted(max),
-            BACK_OFF));
+  private WeirException refusal() {
+    return new WeirException(
+        ErrorCode.OVERLOADED,
+        "this node has reached its in-flight limit of %d requests".formatted(max),
+        BACK_OFF);
   }
 
   /**
@@ -88,7 +100,7 @@ public final class InFlightLimitHandler implements RequestHandler, SharedStage {
       public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
         if (reentered.incrementAndGet() > max) {
           reentered.decrementAndGet();
-          return refused();
+          return CompletableFuture.failedFuture(refusal());
         }
         inFlight.decrementAndGet();
         return entry

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The requests that wait for a place in one {@link PartitionShare}, and their counts. Guarded by
@@ -27,10 +28,16 @@ final class PartitionQueue {
   /** The delay that a partition of fast statements may cause in the database. */
   private static final long DELAY_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
 
+  /** The same for writes. They are so cheap that a database is efficient only with batches. */
+  private static final long WRITES_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
   /** The same once its own requests wait long. A database answers more if it is kept busy. */
   private static final long PRESSED_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   private static final long LONG_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(1_250);
+
+  /** A connection keeps its turn this long, so that its answers share system calls. */
+  private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   private static final class CallerCount {
     final String name;
@@ -46,11 +53,17 @@ final class PartitionQueue {
   private final Port port;
   private final Work.Name name;
   private final boolean dryRun;
+  private final long usualDelayNanos;
 
   /** The connections since the latest {@link #tick}. */
   private final Map<Object, CallerCount> connections = new LinkedHashMap<>();
 
   private final Map<String, Long> callers = new TreeMap<>();
+
+  /** The connection that is being served, since {@link #turnNanos}. */
+  private @Nullable Object turn;
+
+  private long turnNanos;
   private long heldNanos;
   private long held;
   private long refused;
@@ -62,6 +75,7 @@ final class PartitionQueue {
     this.port = first.port();
     this.name = first.name();
     this.dryRun = first.isDryRun();
+    this.usualDelayNanos = first.isWrite() ? WRITES_DELAY_NANOS : DELAY_NANOS;
   }
 
   int size() {
@@ -105,14 +119,16 @@ final class PartitionQueue {
       refused++;
       return false;
     }
-    request.heldNanos = nowNanos;
+    request.queuedNanos = nowNanos;
     delay.waiting(nowNanos, size());
     return true;
   }
 
   /** The delay that the partition may cause in the database. */
   long toleratedNanos() {
-    return waitNanos > LONG_WAIT_NANOS || delay.isRefusing() ? PRESSED_DELAY_NANOS : DELAY_NANOS;
+    return waitNanos > LONG_WAIT_NANOS || delay.isRefusing()
+        ? PRESSED_DELAY_NANOS
+        : usualDelayNanos;
   }
 
   boolean isReady() {
@@ -121,10 +137,17 @@ final class PartitionQueue {
 
   /** Requires {@link #isReady}. Call {@link #ended} when the request gives up its place. */
   QueuedRequest<?> next(long nowNanos) {
-    QueuedRequest<?> request = requests.next();
+    QueuedRequest<?> request =
+        turn != null && nowNanos - turnNanos < TURN_NANOS ? requests.nextOf(turn) : null;
+    if (request == null) {
+      request = requests.next();
+      turn = request.client;
+      turnNanos = nowNanos;
+    }
     request.heldBy = this;
     heldNanos = nowNanos;
-    waitNanos += SMOOTHING * (nowNanos - request.heldNanos - waitNanos);
+    waitNanos += SMOOTHING * (nowNanos - request.queuedNanos - waitNanos);
+    request.queuedNanos = nowNanos;
     delay.dequeued(nowNanos);
     delay.waiting(nowNanos, size());
     return request;

@@ -178,7 +178,6 @@ final class PartitionShares {
     while (queue.isReady() && hasPlace(share, nowNanos)) {
       QueuedRequest<?> next = queue.next(nowNanos);
       share.take(next, nowNanos);
-
       placed.accept(next);
     }
   }

@@ -1,26 +1,25 @@
 package dev.weir.node.admission;
 
 import dev.weir.node.admission.AdmissionEvents.Reason;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request in admission control, and the future of its answer. Its fields change under the lock of
- * {@link AdmissionControl}.
+ * A request in admission control. Its fields change under the lock of {@link AdmissionControl}.
  *
  * @param <T> its answer
  */
-final class QueuedRequest<T> extends CompletableFuture<T> {
+final class QueuedRequest<T> {
 
   final Work<T> work;
-  final Supplier<CompletionStage<T>> rest;
+  final Consumer<Reply<T>> rest;
+  final Reply<T> reply;
   final long key;
   final Port port;
   final Priority priority;
   final Object client;
   final long bytes;
+  final int roundTrips;
 
   /** Set once it is to be refused. */
   @Nullable Reason refusal;
@@ -28,13 +27,15 @@ final class QueuedRequest<T> extends CompletableFuture<T> {
   /** The share in which it has a place. */
   @Nullable PartitionShare share;
 
-  /** The queue that has held it back, since {@link #heldNanos}. */
+  /** The queue that has held it back. */
   @Nullable PartitionQueue heldBy;
 
   /** Whether it has left its priority's queue for a slot. */
   boolean tookTurn;
 
-  long heldNanos;
+  /** When it entered its latest queue. */
+  long queuedNanos;
+
   long startedNanos;
 
   /** Requests in flight when this one started, itself included; 0 while it has no slot. */
@@ -43,14 +44,21 @@ final class QueuedRequest<T> extends CompletableFuture<T> {
   /** The places of its share that were taken when it got one, its own included. */
   int places;
 
-  QueuedRequest(Work<T> work, Supplier<CompletionStage<T>> rest) {
+  /** Its neighbours in {@link StuckRequests}. */
+  @Nullable QueuedRequest<?> older;
+
+  @Nullable QueuedRequest<?> newer;
+
+  QueuedRequest(Work<T> work, Consumer<Reply<T>> rest, Reply<T> reply) {
     this.work = work;
     this.rest = rest;
+    this.reply = reply;
     this.key = work.key();
     this.port = work.port();
     this.priority = work.priority();
     this.client = work.caller();
     this.bytes = work.bytes();
+    this.roundTrips = work.roundTrips();
   }
 
   /** The time until the last caller stops waiting. */

@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
  * Computes the retry-after time of refused requests, between {@link #MIN} and {@link #MAX}. The
  * time grows with the recent refusal rate. Jitter keeps clients from retrying together.
  *
- * <p>Thread-safe if the random generator is.
+ * <p>{@link #record} is guarded by the lock of {@link AdmissionControl}.
  */
 final class RetryAfterHint {
 
@@ -23,10 +23,7 @@ final class RetryAfterHint {
 
   private final RandomGenerator random;
 
-  /** Guards the fields below. */
-  private final Object lock = new Object();
-
-  private double pressure;
+  private volatile double pressure;
   private boolean begun;
   private long stepNanos;
   private int requests;
@@ -38,30 +35,26 @@ final class RetryAfterHint {
 
   /** Records that a request was admitted or refused. */
   void record(long nowNanos, boolean taken) {
-    synchronized (lock) {
-      if (!begun) {
-        begun = true;
-        stepNanos = nowNanos;
-      }
-      long steps = (nowNanos - stepNanos) / STEP_NANOS;
-      if (steps > 0) {
-        double kept = Math.pow(DECAY, steps);
-        double latest = requests == 0 ? 0 : refused / (double) requests;
-        pressure = kept * pressure + (1 - DECAY) * kept / DECAY * latest;
-        stepNanos += steps * STEP_NANOS;
-        requests = 0;
-        refused = 0;
-      }
-      requests++;
-      refused += taken ? 0 : 1;
+    if (!begun) {
+      begun = true;
+      stepNanos = nowNanos;
     }
+    long steps = (nowNanos - stepNanos) / STEP_NANOS;
+    if (steps > 0) {
+      double kept = Math.pow(DECAY, steps);
+      double latest = requests == 0 ? 0 : refused / (double) requests;
+      pressure = kept * pressure + (1 - DECAY) * kept / DECAY * latest;
+      stepNanos += steps * STEP_NANOS;
+      requests = 0;
+      refused = 0;
+    }
+    requests++;
+    refused += taken ? 0 : 1;
   }
 
   /** The fraction of requests refused over about the last half second. */
   double pressure() {
-    synchronized (lock) {
-      return pressure;
-    }
+    return pressure;
   }
 
   Duration hint() {

@@ -1,7 +1,6 @@
 package dev.weir.node.admission;
 
-import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 
 /** A stage of the request pipeline that serves both ports. Thread-safe, and does not block. */
 public interface SharedStage {
@@ -11,15 +10,15 @@ public interface SharedStage {
    *
    * @param rest runs the later stages; any thread may call it
    */
-  <T> CompletionStage<T> run(Work<T> work, Supplier<CompletionStage<T>> rest);
+  <T> void run(Work<T> work, Consumer<Reply<T>> rest, Reply<T> reply);
 
   /** Returns a stage that runs this one, and then {@code next}. */
   default SharedStage then(SharedStage next) {
     SharedStage first = this;
     return new SharedStage() {
       @Override
-      public <T> CompletionStage<T> run(Work<T> work, Supplier<CompletionStage<T>> rest) {
-        return first.run(work, () -> next.run(work, rest));
+      public <T> void run(Work<T> work, Consumer<Reply<T>> rest, Reply<T> reply) {
+        first.run(work, later -> next.run(work, rest, later), reply);
       }
     };
   }

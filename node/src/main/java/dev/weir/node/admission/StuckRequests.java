@@ -1,9 +1,8 @@
 package dev.weir.node.admission;
 
-import java.util.LinkedHashSet;
-import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the CQL requests that are slow while later ones are fast. They wait for a frozen replica,
@@ -21,8 +20,10 @@ final class StuckRequests {
 
   private static final double SMOOTHING = 0.05;
 
-  /** Oldest first. */
-  private final SequencedSet<QueuedRequest<?>> running = new LinkedHashSet<>();
+  /** The ends of the list of running statements. A hash set would cost each statement more. */
+  private @Nullable QueuedRequest<?> oldest;
+
+  private @Nullable QueuedRequest<?> newest;
 
   private double meanNanos;
 
@@ -35,13 +36,33 @@ final class StuckRequests {
 
   void onStart(QueuedRequest<?> request) {
     if (request.port == Port.CQL) {
-      running.add(request);
+      link(newest, request);
+      newest = request;
     }
   }
 
+  private void link(@Nullable QueuedRequest<?> older, @Nullable QueuedRequest<?> newer) {
+    if (older == null) {
+      oldest = newer;
+    } else {
+      older.newer = newer;
+    }
+    if (newer == null) {
+      newest = older;
+    } else {
+      newer.older = older;
+    }
+  }
+
+  private void remove(QueuedRequest<?> request) {
+    link(request.older, request.newer);
+    request.older = null;
+    request.newer = null;
+  }
+
   void onEnd(QueuedRequest<?> request, long nowNanos, boolean succeeded) {
-    if (request.port == Port.CQL) {
-      running.remove(request);
+    if (request.older != null || request.equals(oldest)) {
+      remove(request);
     }
     if (succeeded) {
       meanNanos += SMOOTHING * (nowNanos - request.startedNanos - meanNanos);
@@ -51,10 +72,11 @@ final class StuckRequests {
 
   /** Passes each stuck request to {@code stuck}, once. */
   void drain(long nowNanos, Consumer<QueuedRequest<?>> stuck) {
-    while (!running.isEmpty()
-        && overtakenNanos - running.getFirst().startedNanos > 0
-        && nowNanos - running.getFirst().startedNanos > Math.max(SLOW_NANOS, TIMES * meanNanos)) {
-      stuck.accept(running.removeFirst());
+    while (oldest != null
+        && overtakenNanos - oldest.startedNanos > 0
+        && nowNanos - oldest.startedNanos > Math.max(SLOW_NANOS, TIMES * meanNanos)) {
+      stuck.accept(oldest);
+      remove(oldest);
     }
   }
 }

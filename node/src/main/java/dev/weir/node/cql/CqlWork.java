@@ -4,6 +4,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admission.Port;
 import dev.weir.node.admission.Priority;
+import dev.weir.node.admission.Reply;
 import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.HopFrames;
@@ -17,6 +18,7 @@ import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.ownership.route.RoutedWork;
 import dev.weir.topology.NodeId;
 import io.netty.channel.EventLoop;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -60,6 +62,7 @@ final class CqlWork implements RoutedWork<Frame> {
   private boolean left;
 
   private boolean waited;
+  private boolean ended;
 
   CqlWork(Origin origin, CqlRequest request, HopFrames.Caller caller, boolean forwarded) {
     this.caller = caller;
@@ -69,18 +72,21 @@ final class CqlWork implements RoutedWork<Frame> {
     this.key = origin.context().pools().partitions().hashOf(request);
     // A read may have waited for its own driver to take earlier answers.
     long fromNanos =
-        isWrite() ? request.progress().arrivedNanos() : origin.context().ticker().nanos();
+        isWrite() || request.progress() instanceof SharedQuery
+            ? request.progress().arrivedNanos()
+            : origin.context().ticker().nanos();
     this.deadlineNanos = fromNanos + origin.context().config().requestTimeout().toNanos();
   }
 
   /** Runs the stages, and then {@code next} unless one of them answers. */
   void run(CqlHandler next, Consumer<Frame> respond) {
-    var _ =
-        origin
-            .context()
-            .stages()
-            .run(this, () -> send(next))
-            .whenComplete((answer, failure) ->
+    origin
+        .context()
+        .stages()
+        .run(
+            this,
+            reply -> EventLoops.runOn(origin.loop(), () -> send(next, reply)),
+            (answer, failure) ->
                 EventLoops.runOn(origin.loop(), () -> respond(answer, failure, respond)));
     // Only here is it certain that no node has the statement yet, so that reads may still join it.
     if (reachedAdmission && !left) {
@@ -89,37 +95,41 @@ final class CqlWork implements RoutedWork<Frame> {
     }
   }
 
-  private CompletionStage<Frame> send(CqlHandler next) {
-    var answer = new CompletableFuture<Frame>();
-    EventLoops.runOn(
-        origin.loop(),
-        () -> {
-          left = true;
-          if (waited) {
-            request.progress().onStarted(origin.context().ticker().nanos());
-          }
-          try {
-            next.handle(request, frame -> complete(answer, frame));
-          } catch (RuntimeException e) {
-            answer.completeExceptionally(e);
-          }
-        });
-    return answer;
-  }
-
-  private void complete(CompletableFuture<Frame> answer, Frame frame) {
-    WeirException meaning = CqlFailures.of(frame.errorCode(), request.kind());
-    if (meaning == null) {
-      answer.complete(frame);
-    } else {
-      answer.completeExceptionally(new ErrorAnswer(meaning, frame));
+  private void send(CqlHandler next, Reply<Frame> reply) {
+    left = true;
+    if (waited) {
+      request.progress().onStarted(origin.context().ticker().nanos());
+    }
+    try {
+      next.handle(request, frame -> complete(reply, frame));
+    } catch (RuntimeException e) {
+      end(reply, null, e);
     }
   }
 
-  private void respond(Frame answer, @Nullable Throwable failure, Consumer<Frame> respond) {
+  private void complete(Reply<Frame> reply, Frame frame) {
+    WeirException meaning = CqlFailures.of(frame.errorCode(), request.kind());
+    if (meaning == null) {
+      end(reply, frame, null);
+    } else {
+      end(reply, null, new ErrorAnswer(meaning, frame));
+    }
+  }
+
+  /** A call that has thrown may still answer. */
+  private void end(Reply<Frame> reply, @Nullable Frame answer, @Nullable Throwable failure) {
+    if (!ended) {
+      ended = true;
+      reply.accept(answer, failure);
+    }
+  }
+
+  private void respond(
+      @Nullable Frame answer, @Nullable Throwable failure, Consumer<Frame> respond) {
     left = true;
     try {
-      respond.accept(failure == null ? answer : frameOf(WeirException.of(failure)));
+      respond.accept(
+          failure == null ? Objects.requireNonNull(answer) : frameOf(WeirException.of(failure)));
     } catch (RuntimeException e) {
       log.error("cannot answer a CQL request", e);
     }

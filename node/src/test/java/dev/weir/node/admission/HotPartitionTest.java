@@ -136,14 +136,13 @@ class HotPartitionTest {
       var work =
           new FakeWork(
               port, keys.getAsLong(), connection, begun + 10_000_000_000L, dryRun, roundTrips);
-      stages
-          .run(
-              work,
-              () -> {
-                started++;
-                return query.get();
-              })
-          .whenComplete((_, failure) -> {
+      stages.run(
+          work,
+          reply -> {
+            started++;
+            reply.await(query);
+          },
+          (_, failure) -> {
             (failure == null ? millis : refusedMillis).add((database.nowNanos() - begun) / 1e6);
             then.accept(failure == null);
           });
@@ -272,14 +271,69 @@ class HotPartitionTest {
   void requestsThatCannotBeServedInTime_areRefusedAtOnce_andDoNotRun() {
     Load bystander = bystander(100);
     Load crowd = hot().perSecond(2_700);
-    database.pass(11);
+    database.pass(15);
     crowd.stopped = true;
     database.pass(2);
 
     assertThat(crowd.refusedMillis).isNotEmpty().allMatch(millis -> millis == 0);
-    assertThat(crowd.started).isEqualTo(crowd.millis.size()).isGreaterThan(9_500);
+    assertThat(crowd.started).isEqualTo(crowd.millis.size()).isGreaterThan(13_000);
     assertThat(crowd.millis.getLast()).as("overload shortens the queue").isLessThan(1_500);
     assertThat(bystander.refusedMillis.size()).isZero();
+  }
+
+  @Test
+  void crowdThatWaitsSixSeconds_hasNoErrors() {
+    bystander(20);
+    Load crowd = hot().closedLoop(6_000);
+
+    database.pass(15);
+
+    assertThat(crowd.refusedMillis.size()).isZero();
+  }
+
+  @Test
+  void overload_spendsLittleOnRequestsWhoseDriversHaveGivenUp() {
+    Load load = cold().perSecond(3_000);
+
+    database.pass(15);
+
+    assertThat(load.millis.stream().filter(millis -> millis < 2_000).count()).isGreaterThan(12_000);
+  }
+
+  @Test
+  void connectionsOfACrowd_areServedInRuns_andEqually() {
+    database(2, 0.1);
+    bystander(20);
+    StringBuilder order = new StringBuilder();
+    List<Load> crowd = List.of(new Load("a", () -> HOT), new Load("b", () -> HOT));
+    for (Load each : crowd) {
+      var usual = each.query;
+      each.query =
+          () -> {
+            order.append(each.connection);
+            return usual.get();
+          };
+    }
+    crowd.getFirst().closedLoop(1_000);
+    crowd.getLast().closedLoop(200);
+
+    database.pass(0.3);
+
+    assertThat(order.toString()).contains("a".repeat(20) + "b".repeat(20));
+    assertThat(crowd.getFirst().started - crowd.getLast().started).isBetween(-100, 100);
+  }
+
+  @Test
+  void connectionWithABacklog_isServedBesideManyWithOneRequest() {
+    bystander(20);
+    for (int i = 0; i < 50; i++) {
+      new Load("single-" + i, () -> HOT).closedLoop(1);
+    }
+    Load backlog = hot().closedLoop(20);
+
+    database.pass(5);
+
+    assertThat(backlog.millis.size()).isBetween(80, 1_500);
   }
 
   @Test

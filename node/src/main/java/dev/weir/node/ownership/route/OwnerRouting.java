@@ -7,6 +7,7 @@ import dev.weir.messages.Request;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
+import dev.weir.node.admission.Reply;
 import dev.weir.node.admission.SharedStage;
 import dev.weir.node.admission.Work;
 import dev.weir.node.foundation.requests.QueuedCaller;
@@ -123,32 +124,39 @@ public final class OwnerRouting implements RequestHandler, SharedStage {
   }
 
   @Override
-  public <T> CompletionStage<T> run(Work<T> work, Supplier<CompletionStage<T>> rest) {
+  public <T> void run(Work<T> work, Consumer<Reply<T>> rest, Reply<T> reply) {
     RangeTable now = table.get().orElse(null);
     if (now == null || !(work instanceof RoutedWork<T> routed)) {
-      return rest.get();
+      rest.accept(reply);
+      return;
     }
     int range = now.rangeOf(new ChannelId(work.key()));
     if (routed.isForwarded()) {
       outcomes.accept(roleIn(now, range));
-      return rest.get();
+      rest.accept(reply);
+      return;
     }
     if (owns(now, range) || work.isDryRun() || !routed.mayHop()) {
-      return rest.get();
+      rest.accept(reply);
+      return;
     }
     int requests = routed.requests();
-    CompletionStage<T> answer =
-        hotKeys.start(work.key(), requests)
-            ? tryOwner(
-                now,
-                range,
-                new Trip<>(
-                    work.isWrite(),
-                    work.isRepeatable(),
-                    peer -> routed.sendTo(peer, hotKeys.hasBystanders(work.key())),
-                    rest))
-            : rest.get();
-    return answer.whenComplete((_, _) -> hotKeys.end(work.key(), requests));
+    Reply<T> counted =
+        (answer, failure) -> {
+          hotKeys.end(work.key(), requests);
+          reply.accept(answer, failure);
+        };
+    if (!hotKeys.start(work.key(), requests)) {
+      rest.accept(counted);
+      return;
+    }
+    Trip<T> trip =
+        new Trip<>(
+            work.isWrite(),
+            work.isRepeatable(),
+            peer -> routed.sendTo(peer, hotKeys.hasBystanders(work.key())),
+            () -> Reply.future(rest));
+    counted.await(() -> tryOwner(now, range, trip));
   }
 
   /** One thread calls this every few milliseconds. */
