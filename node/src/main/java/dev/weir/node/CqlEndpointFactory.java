@@ -9,8 +9,11 @@ import dev.weir.node.cql.discovery.CqlMember;
 import dev.weir.node.cql.routing.DriverRing;
 import dev.weir.node.cql.routing.Ring;
 import dev.weir.node.cql.upstream.Database;
+import dev.weir.node.cql.upstream.OtherRegions;
 import dev.weir.node.cql.upstream.PeerPools;
+import dev.weir.node.failover.RemoteRegionConfig;
 import dev.weir.node.failover.bridge.RegionBridge;
+import dev.weir.node.failover.bridge.RegionDigest;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.requests.RetryBudget;
 import dev.weir.node.ownership.OwnershipStatus;
@@ -18,11 +21,16 @@ import dev.weir.node.store.CqlStore;
 import dev.weir.node.store.driver.DatabaseNode;
 import dev.weir.node.store.driver.StoreConnection;
 import dev.weir.topology.NodeAddress;
+import dev.weir.topology.NodeId;
+import dev.weir.topology.Region;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +38,7 @@ import org.slf4j.LoggerFactory;
 /** Builds a node's CQL endpoint from its store and its view of the regions. */
 record CqlEndpointFactory(
     NodeConfig config, NodeCore core, CqlStore store, Optional<RegionBridge> bridge) {
-  private static final Logger log = LoggerFactory.getLogger(CqlEndpointFactory.class);
+  private static final Logger log = LoggerFactory.getLogger(CqlEndpointFactory.class); private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[0-9.]+|[0:]+:1");
 
   /**
    * Returns an endpoint that is not listening yet; empty if none is configured. Blocks.
@@ -51,7 +59,7 @@ record CqlEndpointFactory(
             core.membership()::isDraining,
             this::others,
             this::remote,
-            this::peers);
+            this::peers, new OtherRegions.Contacts(config.regions().stream().map(RemoteRegionConfig::region).toList(), this::endpointsOf, store.connection().login().map(StoreConnection.Login::saslToken)));
     StoreConnection connection = store.connection();
     String datacenter = connection.localDatacenter();
     var ring = new DriverRing(store::metadata, datacenter);
@@ -176,4 +184,16 @@ record CqlEndpointFactory(
                 each.rack()))
         .toList();
   }
+
+private List<Database.Node> endpointsOf(Region region) {
+return bridge.stream().flatMap(some -> some.remoteRegions().all().stream()).filter(status -> status.region().equals(region))
+.flatMap(status -> status.digest().stream()).flatMap(CqlEndpointFactory::endpointsIn).toList(); }
+
+/** Another host's loopback address would lead to this host. */
+private static Stream<Database.Node> endpointsIn(RegionDigest digest) {
+Map<NodeId, String> hosts = new HashMap<>();
+digest.nodes().forEach(node -> hosts.put(node.node(), node.address().host()));
+return digest.endpoints().stream()
+.map(each -> PeerPools.node(each.node(), hosts.getOrDefault(each.node(), each.address().getHostString()), each.address(), each.datacenter()))
+.filter(node -> !node.address().getAddress().isLoopbackAddress() || LOOPBACK.matcher(node.address().getHostString()).matches()); }
 }

@@ -10,6 +10,7 @@ import dev.weir.node.admission.AdmissionControl;
 import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.cql.SlowdownEstimate;
 import dev.weir.node.cql.routing.DriverRing;
+import dev.weir.node.cql.upstream.OtherRegions;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.foundation.requests.RequestObservers;
@@ -75,7 +76,7 @@ public final class CqlTrial implements AutoCloseable {
               () -> false,
               List::of,
               List::of,
-              List::of);
+              List::of, OtherRegions.Contacts.NONE);
       var retries = new RetryBudget(config.failover().retryCredit());
       var ring = new DriverRing(topology::metadata, datacenter);
       admission =

@@ -1,7 +1,5 @@
 package dev.weir.node.copy;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.CqlSessionBuilder;
 import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
@@ -66,7 +64,7 @@ record DatabaseAccess(
 
   /** Returns the login in the form of SASL PLAIN. */
   Optional<ByteBuffer> saslToken() {
-    return login.map(user -> UTF_8.encode("\0" + user.username() + "\0" + user.password()));
+    return login.map(Login::saslToken);
   }
 
   private static DriverConfigLoader configuration(List<String> keyspaces, int threads) {

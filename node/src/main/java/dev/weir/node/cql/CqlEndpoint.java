@@ -12,6 +12,7 @@ import dev.weir.node.cql.mirror.Mirror;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.cql.upstream.Database;
 import dev.weir.node.cql.upstream.DatabasePools;
+import dev.weir.node.cql.upstream.OtherRegions;
 import dev.weir.node.cql.upstream.PeerPools;
 import dev.weir.node.foundation.auth.ServerSecurity;
 import dev.weir.node.foundation.eventloops.EventLoops;
@@ -65,7 +66,7 @@ public final class CqlEndpoint implements AutoCloseable {
       BooleanSupplier draining,
       Supplier<List<CqlMember>> others,
       Supplier<List<CqlMember>> remote,
-      Supplier<List<Database.Node>> peers) {}
+      Supplier<List<Database.Node>> peers, OtherRegions.Contacts regions) {}
 
   /**
    * What the endpoint reports to.
@@ -130,7 +131,7 @@ public final class CqlEndpoint implements AutoCloseable {
             database,
             stages,
             pools,
-            new PeerPools(pools, region.peers(), access.towardsPeers()),
+            new PeerPools(pools, region.peers(), access.towardsPeers()), new OtherRegions(region.regions(), true, database, pools, access.towardsPeers(), loops.loop(0)),
             () -> topology.orElseThrow(),
             prepared,
             new Mirror(prepared, loops, ticker),
@@ -202,7 +203,7 @@ public final class CqlEndpoint implements AutoCloseable {
     return address;
   }
 
-  private synchronized void refresh(InetSocketAddress address) {
+  private synchronized void refresh(InetSocketAddress address) { context.regions().refresh();
     CqlMember.State state =
         stopping || region.draining().getAsBoolean()
             ? CqlMember.State.LEAVING
@@ -228,7 +229,10 @@ public final class CqlEndpoint implements AutoCloseable {
     }
   }
 
-  /** Returns the part that repeats writes on a second database. Any thread may call. */
+  /** Returns the way to the other regions' endpoints. Any thread may call. */
+public OtherRegions regions() { return context.regions(); }
+
+/** Returns the part that repeats writes on a second database. Any thread may call. */
   public Mirror mirror() {
     return context.mirror();
   }
@@ -300,7 +304,7 @@ public final class CqlEndpoint implements AutoCloseable {
     forEachConnection(connection -> DriverConnection.abort(connection.channel()));
     context.mirror().stop();
     context.pools().close();
-    context.peers().close();
+    context.peers().close(); context.regions().close();
     handshakes.close();
   }
 

@@ -118,7 +118,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     codec = new DriverCodec(writer, this);
     session = new DriverSession(((InetSocketAddress) channel.remoteAddress()).getHostString());
     events = new DriverEvents(session, codec, channel.eventLoop());
-    upstream = new Upstream(context.pools(), channel.eventLoop(), this);
+    upstream = new Upstream(context.pools(), context.regions(), channel.eventLoop(), this);
     router = new StatementRouter(context, session, upstream, channel.eventLoop());
     requests = new RequestQueue(context, session, writer, this::route, this::respond);
     timer = PeriodicTask.schedule(channel.eventLoop(), TICK, TICK, this::tick);
@@ -440,7 +440,9 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     return !channel.isOpen();
   }
 
-  @Override
+  @Override public boolean isPeer() { return session.isPeer(); }
+
+@Override
   public void onDatabaseEvent(Frame event) {
     events.fromDatabase(event);
   }

@@ -7,6 +7,7 @@ import dev.weir.node.cql.mirror.Mirror;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.cql.upstream.Database;
 import dev.weir.node.cql.upstream.DatabasePools;
+import dev.weir.node.cql.upstream.OtherRegions;
 import dev.weir.node.cql.upstream.PeerPools;
 import dev.weir.node.foundation.requests.RequestObservers;
 import java.time.InstantSource;
@@ -19,7 +20,7 @@ record EndpointContext(
     Database database,
     SharedStage stages,
     DatabasePools pools,
-    PeerPools peers,
+    PeerPools peers, OtherRegions regions,
     Supplier<CqlTopology> topology,
     PreparedStatements prepared,
     Mirror mirror,

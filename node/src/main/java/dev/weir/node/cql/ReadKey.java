@@ -13,8 +13,9 @@ final class ReadKey {
    * @param login names the pool, and so the credentials and the options that change results
    * @param keyspace empty before the first USE
    * @param forwarded whether the query serves a peer, and so takes no hop and no copy's target
-   */
-  record Scope(String login, String keyspace, boolean forwarded) {}
+   * @param regional whether it serves another region, and so never fails over
+*/
+  record Scope(String login, String keyspace, boolean forwarded, boolean regional) {}
 
   private final Scope scope;
   private final int version;
@@ -34,7 +35,9 @@ final class ReadKey {
     this.hash = (int) checksum.getValue() ^ scope.login().hashCode() ^ scope.keyspace().hashCode();
   }
 
-  int bytes() {
+  boolean isRegional() { return scope.regional(); }
+
+int bytes() {
     return body.length;
   }
 

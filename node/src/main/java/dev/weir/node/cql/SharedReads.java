@@ -75,7 +75,7 @@ final class SharedReads {
     if (measuring) {
       request.next().handle(request.read(), request.respond());
     } else {
-      forwarded.add(request.key());
+      if (!request.key().isRegional()) { forwarded.add(request.key()); }
       coalescer.submit(request.key(), new Waiter(request));
     }
   }

@@ -68,13 +68,17 @@ final class StatementRouter {
   }
 
   /** The steps of a peer's statement. That peer has dated it, counted it and served the copy. */
-  private CqlHandler stepsOfOwner(HopFrames.Caller caller) {
+  private CqlHandler stepsOfPeer(HopFrames.Caller caller) { if (caller.equals(HopFrames.Caller.NODE)) {
+// A region's switch waits for these few statements, so none queues behind its crowd.
+return link(List.of(this::findPartition)); }
+// A statement from another region may still hop to its owner in this one.
+boolean forwarded = !session.isRegional();
     return link(
         List.of(
             preparation::askForAlterableColumns,
-            this::shareForwardedRead,
+            shareForwardedRead(forwarded, caller.regional()),
             this::findPartition,
-            protect(() -> caller, true)));
+            protect(() -> caller, forwarded)));
   }
 
   /** A longer read is not shared, because its key would hold a second copy of it. */
@@ -174,7 +178,7 @@ final class StatementRouter {
     HopFrames.Unwrapped plain = HopFrames.unwrap(frame, session.asCaller());
     Route route = inspect(request, plain.frame());
     boolean runsOnData = route.handler().equals(steps) && route.request().isOnData();
-    return runsOnData ? new Route(route.request(), stepsOfOwner(plain.caller())) : route;
+    return runsOnData ? new Route(route.request(), stepsOfPeer(plain.caller())) : route;
   }
 
   /** False for a driver's control connection, which reads only system tables. */
@@ -217,7 +221,7 @@ final class StatementRouter {
         request,
         upstream
             .supported(options)
-            .thenApply(answer -> DriverSession.supported(options.version(), answer, servesHops)),
+            .thenApply(answer -> DriverSession.supported(options.version(), answer, servesHops, context.database().datacenter())),
         respond);
   }
 
@@ -243,7 +247,8 @@ final class StatementRouter {
   }
 
   private void rewriteSystemTables(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
-    if (!SystemTables.isReadBy(request.statement())) {
+    // Another region's node puts its own view into the database's answer.
+if (!SystemTables.isReadBy(request.statement()) || session.isRegional()) {
       next.handle(request, respond);
       return;
     }
@@ -274,11 +279,11 @@ final class StatementRouter {
         request.prepared().map(PreparedStatements.Entry::partitionKey).orElse(List.of());
     PartitionKey partition = PartitionKey.of(statement, variables, parameters.values());
     HotPartitions.Counts counts = context.hotPartitions().countRead(partition, session.caller());
-    ReadKey key = keyOf(request, false);
+    ReadKey key = keyOf(request, false, false);
     CqlHandler query = next;
     if (context.sharedReads().isForwardedToo(key) && context.mirror().turnedPercent() == 0) {
       // The read joins those of the peers, so that the region has one query.
-      key = keyOf(request, true);
+      key = keyOf(request, true, false);
       query = link(List.of(this::findPartition, protect(session::asCaller, true)));
     }
     context
@@ -286,20 +291,13 @@ final class StatementRouter {
         .share(new SharedReads.Request(request, key, counts, loop, query, respond));
   }
 
-  private void shareForwardedRead(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
-    if (mayShare(request)) {
-      context
-          .sharedReads()
-          .shareForwarded(
-              new SharedReads.Request(request, keyOf(request, true), null, loop, next, respond));
-    } else {
-      next.handle(request, respond);
-    }
-  }
+  private Step shareForwardedRead(boolean forwarded, boolean regional) { return (request, next, respond) -> {
+if (mayShare(request)) { ReadKey key = keyOf(request, forwarded, regional);
+context.sharedReads().shareForwarded(new SharedReads.Request(request, key, null, loop, next, respond)); } else { next.handle(request, respond); } }; }
 
-  private ReadKey keyOf(CqlRequest read, boolean forwarded) {
+private ReadKey keyOf(CqlRequest read, boolean forwarded, boolean regional) {
     return new ReadKey(
-        new ReadKey.Scope(upstream.loginKey(), read.keyspace(), forwarded),
+        new ReadKey.Scope(upstream.loginKey(), read.keyspace(), forwarded, regional),
         read.parameters().orElseThrow());
   }
 

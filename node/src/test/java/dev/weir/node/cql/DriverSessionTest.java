@@ -43,9 +43,9 @@ class DriverSessionTest {
     Frame startup = RawDriver.frame(new Startup(Map.of(MARK, "", "TABLETS_ROUTING_V1", "")));
 
     assertThat(
-            MessageCodec.decode(DriverSession.supported(4, supported, false), Supported.class)
+            MessageCodec.decode(DriverSession.supported(4, supported, false, "eu"), Supported.class)
                 .options)
-        .containsOnlyKeys(MARK, RATE_LIMIT, "COMPRESSION");
+        .containsOnlyKeys(MARK, RATE_LIMIT, "COMPRESSION", "WEIR_REGION");
     assertThat(new DriverSession("host").admit(startup).message().readStringMap())
         .containsOnlyKeys(MARK, "CQL_VERSION");
   }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 class FrameParsingTest {
   private static final ByteBuffer VALUE = ByteBuffer.wrap(new byte[] {1, 2, 3});
-  private static final ReadKey.Scope SCOPE = new ReadKey.Scope("login", "chat", false);
+  private static final ReadKey.Scope SCOPE = new ReadKey.Scope("login", "chat", false, false);
 
   private static Frame execute(int consistency, long timestamp) {
     return RawDriver.frame(
@@ -120,7 +120,7 @@ class FrameParsingTest {
                         List.of("19042"),
                         "TABLETS_ROUTING_V1",
                         List.of("")))),
-            false);
+            false, "eu");
     Frame requested =
         new DriverSession("host")
             .admit(
@@ -129,7 +129,7 @@ class FrameParsingTest {
 
     assertThat(MessageCodec.decode(offered, Supported.class).options)
         .isEqualTo(
-            Map.of("CQL_VERSION", List.of("3.3.1"), "COMPRESSION", List.of("lz4", "snappy")));
+            Map.of("CQL_VERSION", List.of("3.3.1"), "COMPRESSION", List.of("lz4", "snappy"), "WEIR_REGION", List.of("eu")));
     assertThat(requested.message().readStringMap()).containsOnlyKeys("CQL_VERSION");
   }
 }

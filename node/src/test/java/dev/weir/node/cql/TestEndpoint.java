@@ -11,6 +11,7 @@ import dev.weir.node.cql.discovery.CqlMember;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.routing.Ring;
 import dev.weir.node.cql.upstream.Database;
+import dev.weir.node.cql.upstream.OtherRegions;
 import dev.weir.node.embedded.SharedCassandra;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
@@ -18,6 +19,7 @@ import dev.weir.node.foundation.requests.RequestObservers;
 import dev.weir.node.foundation.requests.RetryBudget;
 import dev.weir.node.ownership.route.HotKeys;
 import dev.weir.node.ownership.route.OwnerRouting;
+import dev.weir.node.store.driver.StoreConnection;
 import dev.weir.topology.Epoch;
 import dev.weir.topology.Member;
 import dev.weir.topology.NodeAddress;
@@ -50,7 +52,7 @@ import javax.net.SocketFactory;
  * it.
  */
 final class TestEndpoint implements AutoCloseable {
-  static final NodeId OWNER = new NodeId("owner");
+  static final NodeId OWNER = new NodeId("owner"); static final Region FAR = new Region("far");
 
   final DatabaseRelay relay;
 
@@ -60,7 +62,7 @@ final class TestEndpoint implements AutoCloseable {
   final List<CqlMember> others = new CopyOnWriteArrayList<>();
   final List<CqlMember> remote = new CopyOnWriteArrayList<>();
   final List<Database.Node> peers = new CopyOnWriteArrayList<>();
-  final List<OwnerRouting.RouteOutcome> routes = new CopyOnWriteArrayList<>();
+  final List<Database.Node> far = new CopyOnWriteArrayList<>(); final List<OwnerRouting.RouteOutcome> routes = new CopyOnWriteArrayList<>();
   final AtomicBoolean draining = new AtomicBoolean();
   final AtomicLong nanos = new AtomicLong();
   final RetryBudget retries = new RetryBudget(10);
@@ -83,7 +85,7 @@ final class TestEndpoint implements AutoCloseable {
     Map<String, String> flags = new HashMap<>(settings);
     flags.put("cql.listen", "127.0.0.1:0");
     NodeConfig config = NodeConfig.read(Optional.empty(), Map.of(), flags);
-    nodes.add(new Database.Node(new UUID(0, 1), relay.address(), "eu", "rack1", true));
+    String datacenter = settings.getOrDefault("database.local-datacenter", "eu"); nodes.add(new Database.Node(new UUID(0, 1), relay.address(), datacenter, "rack1", true));
     admission =
         AdmissionControl.withoutNativePort(
             config.limits(),
@@ -100,9 +102,8 @@ final class TestEndpoint implements AutoCloseable {
                 draining::get,
                 () -> List.copyOf(others),
                 () -> List.copyOf(remote),
-                () -> List.copyOf(peers)),
-            new Database(
-                "eu",
+                () -> List.copyOf(peers), new OtherRegions.Contacts(List.of(FAR), _ -> List.copyOf(far), config.store().connection().login().map(StoreConnection.Login::saslToken))),
+            new Database(datacenter,
                 () -> nodes,
                 config.store().connection().tls().map(tls -> tls::engine),
                 settings.containsKey("database.tls.certificate"),

@@ -27,7 +27,9 @@ public final class BodyReader {
     return bytes;
   }
 
-  int position() {
+  boolean hasMore() { return position < body.length; }
+
+int position() {
     return position;
   }
 
@@ -88,7 +90,14 @@ public final class BodyReader {
     return map;
   }
 
-  private String readText(int length) {
+  /** Decodes a cell of the type {@code map<text, text>}. */
+public static Map<String, String> textMapOf(ByteBuffer cell) {
+var reader = new BodyReader(bytesOf(cell));
+Map<String, String> map = new LinkedHashMap<>();
+for (int left = reader.readInt(); left > 0; left--) { map.put(reader.readLongString(), reader.readLongString()); }
+return map; }
+
+private String readText(int length) {
     return new String(body, advance(length), length, StandardCharsets.UTF_8);
   }
 

@@ -2,6 +2,7 @@ package dev.weir.node.cql.protocol;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.datastax.oss.protocol.internal.ProtocolConstants.EventType;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.StatusChangeType;
 import com.datastax.oss.protocol.internal.response.event.StatusChangeEvent;
@@ -10,14 +11,17 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * What two Weir nodes add to CQL on the hop to a partition's owner. The database sees none of it.
+ * What two Weir nodes add to CQL on the hop to a partition's owner, or to another region. The database sees none of it.
  */
 public final class HopFrames {
 
   /** In SUPPORTED, a node offers to serve hops. In STARTUP, a node marks its connection. */
   public static final String OPTION = "WEIR_HOP";
 
-  /** A request grows by less than this. */
+  /** In SUPPORTED, a node offers other regions the data centre that it names. In STARTUP, beside {@link #OPTION}, a node of another region marks its connection. */
+public static final String REGION_OPTION = "WEIR_REGION";
+
+/** A request grows by less than this. */
   public static final int MAX_ADDED_BYTES = 1_024;
 
   private static final String CALLER = "weir-caller";
@@ -30,12 +34,14 @@ public final class HopFrames {
    * A driver's connection, with its name in the report.
    *
    * @param bystanders whether it is at another node that serves other partitions too
-   */
-  public record Caller(int connection, String name, boolean bystanders) {
-    public Caller withBystanders(boolean present) {
-      return present == bystanders ? this : new Caller(connection, name, present);
-    }
-  }
+   * @param regional whether it is in another region, so that its statements stay in this one
+*/
+public record Caller(int connection, String name, boolean bystanders, boolean regional) {
+
+/** Another region's node, for its own statements. A driver's name starts with its address. */
+public static final Caller NODE = new Caller(0, "weir", false, true);
+
+public Caller withBystanders(boolean present) { return present == bystanders ? this : new Caller(connection, name, present, regional); } }
 
   /** A request as the entry node would have sent it to the database, and its driver. */
   public record Unwrapped(Frame frame, Caller caller) {}
@@ -53,7 +59,7 @@ public final class HopFrames {
       return request;
     }
     byte[] name = caller.name().getBytes(UTF_8);
-    int valueBytes = Integer.BYTES + Short.BYTES + name.length + Byte.BYTES;
+    int valueBytes = Integer.BYTES + Short.BYTES + name.length + 2 * Byte.BYTES;
     ByteBuffer body =
         ByteBuffer.allocate(
             2 * Short.BYTES + CALLER.length() + Integer.BYTES + valueBytes + rest.remaining());
@@ -61,7 +67,7 @@ public final class HopFrames {
         .putShort((short) CALLER.length())
         .put(CALLER.getBytes(UTF_8));
     body.putInt(valueBytes).putInt(caller.connection()).putShort((short) name.length).put(name);
-    body.put((byte) (caller.bystanders() ? 1 : 0));
+    body.put((byte) (caller.bystanders() ? 1 : 0)).put((byte) (caller.regional() ? 1 : 0));
     return with(request, request.flags() | Frame.CUSTOM_PAYLOAD, body.put(rest).array());
   }
 
@@ -84,7 +90,9 @@ public final class HopFrames {
         new Caller(
             connection,
             name.substring(0, Math.min(name.length(), MAX_NAME)),
-            value.readByte() != 0);
+            value.readByte() != 0,
+// An older node sends no such byte.
+link.regional() || (value.hasMore() && value.readByte() != 0));
     int from = reader.position() - (entries > 1 ? Short.BYTES : 0);
     byte[] body = Arrays.copyOfRange(request.body(), from, request.body().length);
     if (entries == 1) {
@@ -103,12 +111,16 @@ public final class HopFrames {
     return request.opcode() == Opcode.EVENT;
   }
 
-  /** Tells the entry node that the owner reaches no database node. A hop has no other event. */
+  /** Tells the entry node that the owner reaches no database node. No driver ever gets DOWN. */
   public static Frame cutOff(int version, InetSocketAddress owner) {
     return MessageCodec.encode(version, new StatusChangeEvent(StatusChangeType.DOWN, owner));
   }
 
-  /** Tells the entry node to count the read as saved. */
+  public static boolean isCutOff(Frame event) {
+BodyReader reader = event.message();
+return reader.readString().equals(EventType.STATUS_CHANGE) && reader.readString().equals(StatusChangeType.DOWN); }
+
+/** Tells the entry node to count the read as saved. */
   public static Frame joined(Frame answer) {
     return with(answer, answer.flags() | JOINED, answer.body());
   }

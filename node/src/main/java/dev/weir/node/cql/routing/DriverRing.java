@@ -5,11 +5,13 @@ import com.datastax.oss.driver.api.core.metadata.Metadata;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.metadata.TokenMap;
 import com.datastax.oss.driver.api.core.metadata.schema.ColumnMetadata;
+import com.datastax.oss.driver.api.core.metadata.schema.KeyspaceMetadata;
 import com.datastax.oss.driver.api.core.metadata.schema.RelationMetadata;
 import com.datastax.oss.driver.internal.core.metadata.token.Murmur3Token;
 import com.datastax.oss.driver.internal.core.metadata.token.Murmur3TokenFactory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -61,4 +63,7 @@ public final class DriverRing implements Ring {
                 .or(() -> known.getView(name).map(RelationMetadata::getPartitionKey)))
         .orElse(List.of());
   }
+
+@Override public Map<String, String> replication(String keyspace) {
+return session.get().getKeyspace(CqlIdentifier.fromInternal(keyspace)).map(KeyspaceMetadata::getReplication).orElse(Map.of()); }
 }

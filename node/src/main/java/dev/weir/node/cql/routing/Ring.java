@@ -2,6 +2,7 @@ package dev.weir.node.cql.routing;
 
 import com.datastax.oss.driver.api.core.metadata.schema.ColumnMetadata;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 
 /** The database's token ring and partition keys. Names have no quotes. */
@@ -18,4 +19,7 @@ public interface Ring {
   default List<ColumnMetadata> partitionKey(String keyspace, String table) {
     return List.of();
   }
+
+/** Returns a keyspace's replication options; empty if it is unknown. */
+default Map<String, String> replication(String keyspace) { return Map.of(); }
 }

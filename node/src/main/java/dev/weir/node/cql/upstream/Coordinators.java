@@ -62,7 +62,7 @@ final class Coordinators {
   synchronized void refresh() {
     Map<UUID, Coordinator> latest = new TreeMap<>();
     for (Database.Node node : database.nodes().get()) {
-      if (node.datacenter().equals(database.datacenter())) {
+      if (database.datacenter().isEmpty() || node.datacenter().equals(database.datacenter())) {
         Coordinator known = byId.get(node.hostId());
         if (known == null || !known.node().address().equals(node.address())) {
           known = new Coordinator(node, noun, ticker);

@@ -14,7 +14,7 @@ import javax.net.ssl.SSLEngine;
  * What the endpoint needs to know about the database. The functions are thread-safe and do not
  * block.
  *
- * @param datacenter the local one
+ * @param datacenter the local one; empty if all {@code nodes} serve
  * @param nodes all known database nodes, in any data centre
  * @param tls creates the engine of a new connection; empty for plaintext
  * @param showsCertificate whether the database sees this node's client certificate

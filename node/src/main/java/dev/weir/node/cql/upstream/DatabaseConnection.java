@@ -40,18 +40,7 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
   /** Smaller answers need no reservation, because the number of connections bounds them. */
   private static final int LARGE_ANSWER_BYTES = 16 * 1024;
 
-  /**
-   * How long a node may be silent.
-   *
-   * @param suspicious requests that see no byte for this long trigger a heartbeat
-   * @param frozen a node that ignores a heartbeat for this long is left
-   */
-  private record Patience(Duration suspicious, Duration frozen) {
-    static final Patience DATABASE = new Patience(Duration.ofMillis(500), Duration.ofMillis(750));
-
-    /** A hop has no hedge, so this leaves its read half of the drivers' timeout of 2 s. */
-    static final Patience PEER = new Patience(Duration.ofMillis(100), Duration.ofMillis(550));
-  }
+  
 
   /**
    * A delay counts only after this many ticks, because this event loop may have stalled.
@@ -177,7 +166,7 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
    * @param stuck whether a login or a change of keyspace has timed out, which closes it too
    */
   void tick(boolean loggedIn, boolean stuck) {
-    Patience patience = pools.leadToPeers() ? Patience.PEER : Patience.DATABASE;
+    Link link = pools.link(); Duration patience = heard ? link.frozen : link.opening;
     long silence = pools.nanos() - silentSinceNanos;
     boolean asked = heartbeat != null || !heard;
     boolean ignored = asked && silence > pools.limits().requestTimeout().toNanos() / 2;
@@ -188,12 +177,12 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
               ? "it does not answer a heartbeat"
               : "its login or keyspace is unknown after a timeout");
     } else if (asked) {
-      if (++silentTicks >= MIN_TICKS && silence > patience.frozen().toNanos()) {
-        frozen = heard;
-        node.onSilence(patience.frozen());
+      if (++silentTicks >= MIN_TICKS && silence > patience.toNanos()) {
+        frozen = true;
+        node.onSilence(patience);
       }
     } else if (loggedIn
-        && silence > (inFlight.isEmpty() ? IDLE_HEARTBEAT : patience.suspicious()).toNanos()) {
+        && silence > (inFlight.isEmpty() ? IDLE_HEARTBEAT : link.suspicious).toNanos()) {
       restartSilence();
       heartbeat = ask(MessageCodec.encode(version, Options.INSTANCE), _ -> heartbeat = null);
     }

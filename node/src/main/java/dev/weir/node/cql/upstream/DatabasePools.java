@@ -1,7 +1,10 @@
 package dev.weir.node.cql.upstream;
 
+import com.datastax.oss.protocol.internal.ProtocolConstants.Version;
+import com.datastax.oss.protocol.internal.request.Options;
 import dev.weir.messages.Ticker;
 import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.routing.Partitions;
 import dev.weir.node.cql.statements.PreparedStatements;
@@ -12,6 +15,7 @@ import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +77,7 @@ public final class DatabasePools implements AutoCloseable {
   }
 
   private final Database database;
-  private final boolean toPeers;
+  private final Link link;
   private final Limits limits;
   private final PreparedStatements prepared;
   private final Counts counts;
@@ -95,7 +99,10 @@ public final class DatabasePools implements AutoCloseable {
   /** The database's latest AUTHENTICATE, by version. */
   private final Map<Integer, Frame> challenges = new ConcurrentHashMap<>();
 
-  private volatile boolean closed;
+  /** The nodes that have a probe to answer. Only the first event loop uses it. */
+private final Set<Coordinator> probed = new HashSet<>();
+
+private volatile boolean replaceable; private volatile boolean scylla; private volatile boolean closed;
 
   public DatabasePools(
       Database database,
@@ -104,19 +111,19 @@ public final class DatabasePools implements AutoCloseable {
       Counts counts,
       EventLoops loops,
       Ticker ticker) {
-    this(database, false, limits, prepared, counts, loops, ticker);
+    this(database, Link.DATABASE, limits, prepared, counts, loops, ticker);
   }
 
   private DatabasePools(
       Database database,
-      boolean toPeers,
+      Link link,
       Limits limits,
       PreparedStatements prepared,
       Counts counts,
       EventLoops loops,
       Ticker ticker) {
     this.database = database;
-    this.toPeers = toPeers;
+    this.link = link;
     this.limits = limits;
     this.prepared = prepared;
     this.counts = counts;
@@ -124,7 +131,7 @@ public final class DatabasePools implements AutoCloseable {
     this.ticker = ticker;
     arrivingBytes = new Semaphore(limits.answerBytes());
     coordinators =
-        new Coordinators(database, toPeers ? "the CQL endpoint of" : "database node", ticker);
+        new Coordinators(database, link.noun, ticker);
     connector = new DatabaseConnector(database, loops.transport(), limits.requestTimeout(), ticker);
     partitions = new Partitions(database.ring(), prepared);
     var seeds = new SplittableRandom(ticker.nanos());
@@ -134,19 +141,44 @@ public final class DatabasePools implements AutoCloseable {
       locals.add(local);
       timers.add(PeriodicTask.schedule(local.loop(), TICK, TICK, local::tick));
     }
-    timers.add(PeriodicTask.schedule(loops.loop(0), TICK, TICK, coordinators::refresh));
+    timers.add(PeriodicTask.schedule(loops.loop(0), TICK, TICK, this::refresh));
     timers.add(PeriodicTask.schedule(loops.loop(0), SWEEP, SWEEP, this::sweep));
   }
 
   /** Returns pools with the same limits and statements that lead to other Weir nodes. */
-  DatabasePools towards(Database peers) {
+  DatabasePools towards(Database peers, Link kind) {
     return new DatabasePools(
-        peers, true, limits, prepared, new Counts(() -> {}, () -> {}), loops, ticker);
+        peers, kind, limits, prepared, new Counts(() -> {}, () -> {}), loops, ticker);
   }
 
-  boolean leadToPeers() {
-    return toPeers;
-  }
+  Link link() { return link; }
+
+/** Whether the nodes are Weir's, in this region or another. */
+boolean leadToPeers() { return link != Link.DATABASE; }
+
+/** While another region can stand in, no request waits for a database that {@link #isCutOff}. */
+void setReplaceable(boolean now) { replaceable = now; }
+
+boolean isReplaceable() { return replaceable; }
+
+/** Follows the list of nodes. A replaced database gets no request that would show its return. */
+private void refresh() {
+coordinators.refresh();
+if (replaceable && coordinators.all().stream().noneMatch(Coordinator::mayBeHome)) {
+coordinators.all().stream().filter(node -> node.node().up() && !probed.contains(node)).forEach(this::probe); } }
+
+private void probe(Coordinator node) {
+boolean takesBack = node.tryProbe(true);
+if (takesBack || !node.isReachable()) {
+probed.add(node);
+LoginPool alone = privatePool(new Login(Version.V4, List.of(), false));
+Frame options = MessageCodec.encode(Version.V4, Options.INSTANCE);
+new Call(alone, UpstreamRequest.atHome(options, RequestKind.READ, "")).startAt(node, takesBack, _ -> { probed.remove(node); alone.close(); }); } }
+
+void onSupported(Set<String> options) { scylla = options.stream().anyMatch(option -> option.startsWith("SCYLLA_")); }
+
+/** False before the first connection. */
+boolean isScylla() { return scylla; }
 
   /** Returns a login's pool, which stays open until each user has left. */
   public synchronized LoginPool join(Login login) {
@@ -196,7 +228,7 @@ public final class DatabasePools implements AutoCloseable {
 
   private void sweep() {
     admitted.removeIf(PooledConnection::isRetired);
-    if (toPeers || isFull()) {
+    if (leadToPeers() || isFull()) {
       admitted.stream()
           .filter(each -> each.idleNanos() > UNUSED.toNanos())
           .forEach(PooledConnection::retire);
@@ -230,7 +262,7 @@ public final class DatabasePools implements AutoCloseable {
 
   /** Whether no local database node answers. */
   public boolean isCutOff() {
-    return coordinators.all().stream().noneMatch(Coordinator::isReachable);
+    for (Coordinator node : coordinators.all()) { if (node.isReachable()) { return false; } } return true;
   }
 
   /** Call this on an event loop. */

@@ -1,5 +1,6 @@
 package dev.weir.node.cql.upstream;
 
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.request.AuthResponse;
 import com.datastax.oss.protocol.internal.request.Startup;
 import dev.weir.node.cql.protocol.BodyReader;
@@ -38,17 +39,17 @@ public record Login(int version, List<Frame> steps, boolean complete) {
     return new Login(version, steps, true);
   }
 
-  /**
-   * Returns this login with the mark of a hop, and without the name of one driver's application.
-   */
-  Login asHop() {
-    Map<String, String> options = steps.getFirst().message().readStringMap();
-    options.put(HopFrames.OPTION, "");
-    options.put("APPLICATION_NAME", "weir");
-    List<Frame> marked = new ArrayList<>(steps);
-    marked.set(0, MessageCodec.encode(version, new Startup(options)));
-    return new Login(version, marked, true);
-  }
+  /** Returns this login as the nodes at the end of {@code link} get it. */
+Login over(Link link) { return new Login(version, steps.stream().map(step -> marked(step, link)).toList(), complete); }
+
+/** Gives a STARTUP for a Weir node the mark of a hop, in place of one application's name. */
+static Frame marked(Frame step, Link link) {
+if (link == Link.DATABASE || step.opcode() != Opcode.STARTUP) { return step; }
+Map<String, String> options = step.message().readStringMap();
+options.put(HopFrames.OPTION, "");
+if (link == Link.REGION) { options.put(HopFrames.REGION_OPTION, ""); }
+options.put("APPLICATION_NAME", "weir");
+return MessageCodec.encode(step.version(), new Startup(options)); }
 
   /** Only SASL PLAIN, with its two separators, surely means the same on a second connection. */
   boolean isReplayable() {

@@ -88,7 +88,8 @@ public final class LoginPool {
         return each;
       }
     }
-    return open(group, lane, loop);
+    // A hop can go elsewhere. A call without a connection would close its driver's.
+return open(group, lane, loop, pools.link() == Link.PEER || (pools.link() == Link.REGION && !request.home()));
   }
 
   /** A connection that {@link #any} has lent to a keyspace cannot return to none. */
@@ -98,7 +99,7 @@ public final class LoginPool {
   }
 
   /** Another lane serves while the right one connects. */
-  private synchronized @Nullable PooledConnection open(Group group, int lane, EventLoop loop) {
+  private synchronized @Nullable PooledConnection open(Group group, int lane, EventLoop loop, boolean paced) {
     List<PooledConnection> usable = new ArrayList<>(groups.getOrDefault(group, List.of()));
     // A failed handshake stays listed until the next sweep, which paces further tries.
     boolean failed = usable.stream().anyMatch(each -> each.isRetired() && !each.isReady());
@@ -106,7 +107,7 @@ public final class LoginPool {
     int shards = group.node().sharding().map(Sharding::shards).orElse(DatabasePools.MAX_LANES);
     if (usable.size() < (group.control() ? 1 : TRIES_PER_SHARD * shards)
         && usable.stream().noneMatch(each -> each.lane() == lane)
-        && (!failed || (usable.isEmpty() && !pools.leadToPeers()))
+        && (!failed || (usable.isEmpty() && !paced))
         && mayLogIn()) {
       var opened = new PooledConnection(pools, login, group.node(), lane, loop, this::onRejected);
       if (!login.complete()
@@ -210,7 +211,7 @@ public final class LoginPool {
     Frame prepare = MessageCodec.encode(login.version(), new Prepare(entry.text()));
     new Call(this, UpstreamRequest.atHome(prepare, RequestKind.READ, entry.keyspace()))
         .startAt(
-            node,
+            node, false,
             frame -> {
               preparing.remove(wanted);
               answer.complete(frame);

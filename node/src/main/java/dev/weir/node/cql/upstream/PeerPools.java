@@ -16,14 +16,14 @@ import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pools that lead to the region's other endpoints, which stand in the place of database nodes.
+ * The pools that lead to other Weir nodes of one region, whose endpoints stand in the place of database nodes.
  * They start at the first hop, so a node without one runs no timer for them. Thread-safe.
  */
 public final class PeerPools implements AutoCloseable {
 
   private final DatabasePools database;
   private final Database peers;
-  private @Nullable DatabasePools pools;
+  private final Link link; private volatile @Nullable DatabasePools pools;
 
   /**
    * Takes its limits from the {@code database}'s pools. Close those first.
@@ -34,7 +34,9 @@ public final class PeerPools implements AutoCloseable {
       DatabasePools database,
       Supplier<List<Database.Node>> nodes,
       Optional<Function<InetSocketAddress, SSLEngine>> tls) {
-    this.database = database;
+    this(database, Link.PEER, nodes, tls); }
+
+PeerPools(DatabasePools database, Link link, Supplier<List<Database.Node>> nodes, Optional<Function<InetSocketAddress, SSLEngine>> tls) { this.database = database; this.link = link;
     this.peers =
         new Database(
             "", nodes, tls, tls.isPresent(), new RetryBudget(0), Ring.UNKNOWN, Optional.empty());
@@ -45,11 +47,14 @@ public final class PeerPools implements AutoCloseable {
    *
    * @param host the name in its certificate, which need not list the endpoint's IP address
    */
-  public static Database.Node node(NodeId id, String host, InetSocketAddress endpoint) {
+  public static Database.Node node(NodeId id, String host, InetSocketAddress endpoint) { return node(id, host, endpoint, ""); }
+
+/** Describes another region's endpoint, which has to confirm its {@code datacenter}. */
+public static Database.Node node(NodeId id, String host, InetSocketAddress endpoint, String datacenter) {
     try {
       var named = InetAddress.getByAddress(host, endpoint.getAddress().getAddress());
       return new Database.Node(
-          hostId(id), new InetSocketAddress(named, endpoint.getPort()), "", "", true);
+          hostId(id), new InetSocketAddress(named, endpoint.getPort()), datacenter, "", true);
     } catch (UnknownHostException e) {
       throw new IllegalStateException("an IP address has a valid length", e);
     }
@@ -59,14 +64,18 @@ public final class PeerPools implements AutoCloseable {
     return UUID.nameUUIDFromBytes(id.name().getBytes(StandardCharsets.UTF_8));
   }
 
-  synchronized LoginPool join(Login login) {
+  Optional<DatabasePools> ifStarted() { return Optional.ofNullable(pools); }
+
+synchronized DatabasePools started() {
     if (pools == null) {
-      pools = database.towards(peers);
+      pools = database.towards(peers, link);
       if (database.isClosed()) {
         pools.close();
       }
     }
-    return pools.join(login.asHop());
+    return pools; }
+
+LoginPool join(Login login) { return started().join(login.over(link));
   }
 
   @Override

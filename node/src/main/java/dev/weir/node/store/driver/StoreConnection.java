@@ -6,6 +6,8 @@ import dev.weir.node.foundation.config.ConfigSection;
 import dev.weir.node.foundation.config.Settings;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.Region;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -102,6 +104,11 @@ public record StoreConnection(
 
   /** Database credentials. {@code toString} omits the password. */
   public record Login(String username, String password) {
+
+/** Returns the credentials as SASL PLAIN sends them. */
+public ByteBuffer saslToken() { return StandardCharsets.UTF_8.encode("\0" + username + "\0" + password); }
+
+
     @Override
     public String toString() {
       return "Login[" + username + "]";

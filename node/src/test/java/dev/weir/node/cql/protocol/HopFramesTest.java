@@ -3,12 +3,13 @@ package dev.weir.node.cql.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.protocol.internal.request.Query;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class HopFramesTest {
-  private static final HopFrames.Caller LINK = new HopFrames.Caller(1, "link", true);
-  private static final HopFrames.Caller DRIVER = new HopFrames.Caller(-2, "10.0.0.5 (café)", false);
+  private static final HopFrames.Caller LINK = new HopFrames.Caller(1, "link", true, false);
+  private static final HopFrames.Caller DRIVER = new HopFrames.Caller(-2, "10.0.0.5 (café)", false, true);
 
   @Test
   void unwrap_restoresTheRequest_withItsOwnPayload() {
@@ -35,4 +36,10 @@ class HopFramesTest {
     assertThat(HopFrames.unwrap(HopFrames.wrap(request, DRIVER), LINK))
         .isEqualTo(new HopFrames.Unwrapped(request, LINK));
   }
+
+@Test void callerOfAnOlderNode_isOfThisRegion() {
+byte[] body = HexFormat.of().parseHex("0001000b776569722d63616c6c6572" + "00000008" + "0000000700016101");
+var request = new Frame(4, Frame.CUSTOM_PAYLOAD, 0, 7, body);
+
+assertThat(HopFrames.unwrap(request, LINK).caller()).isEqualTo(new HopFrames.Caller(7, "a", true, false)); }
 }
