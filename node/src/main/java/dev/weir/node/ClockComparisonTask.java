@@ -3,7 +3,7 @@ package dev.weir.node;
 import dev.weir.client.Ground;
 import dev.weir.messages.Deadline;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
-import dev.weir.node.store.CqlStore;
+import dev.weir.node.store.PendingStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -18,7 +18,7 @@ final class ClockComparisonTask {
 
   private ClockComparisonTask() {}
 
-  static PeriodicTask start(NodeCore core, CqlStore store, Ground ground) {
+  static PeriodicTask start(NodeCore core, PendingStore store, Ground ground) {
     return PeriodicTask.start(
         "weir-clocks",
         Duration.ZERO,
@@ -27,7 +27,7 @@ final class ClockComparisonTask {
   }
 
   /** Returns how far the database's clock is ahead of this node's; empty if it does not answer. */
-  private static Optional<Duration> databaseLead(CqlStore store, Ground ground) {
+  private static Optional<Duration> databaseLead(PendingStore store, Ground ground) {
     try {
       Instant database =
           store

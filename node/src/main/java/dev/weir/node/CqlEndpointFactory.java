@@ -18,6 +18,7 @@ import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.requests.RetryBudget;
 import dev.weir.node.ownership.OwnershipStatus;
 import dev.weir.node.store.CqlStore;
+import dev.weir.node.store.PendingStore;
 import dev.weir.node.store.driver.DatabaseNode;
 import dev.weir.node.store.driver.StoreConnection;
 import dev.weir.topology.NodeAddress;
@@ -37,21 +38,18 @@ import org.slf4j.LoggerFactory;
 
 /** Builds a node's CQL endpoint from its store and its view of the regions. */
 record CqlEndpointFactory(
-    NodeConfig config, NodeCore core, CqlStore store, Optional<RegionBridge> bridge) {
-  private static final Logger log = LoggerFactory.getLogger(CqlEndpointFactory.class); private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[0-9.]+|[0:]+:1");
+    NodeConfig config, NodeCore core, PendingStore store, Optional<RegionBridge> bridge) {
+  private static final Logger log = LoggerFactory.getLogger(CqlEndpointFactory.class);
+  private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[0-9.]+|[0:]+:1");
 
-  /**
-   * Returns an endpoint that is not listening yet; empty if none is configured. Blocks.
-   *
-   * @throws WeirException {@code CONFIG_INVALID} if the endpoint cannot serve this database
-   */
+  /** Returns an endpoint that is not listening yet; empty if none is configured. */
   Optional<CqlEndpoint> create(EventLoops loops, MeterRegistry registry, Ground ground) {
     return config.cql().map(cql -> create(cql, loops, registry, ground));
   }
 
   private CqlEndpoint create(
       CqlConfig cql, EventLoops loops, MeterRegistry registry, Ground ground) {
-    requireMurmur3(store.partitioner(), "remove cql.listen");
+
     var region =
         new CqlEndpoint.RegionView(
             config.identity().node(),
@@ -59,12 +57,22 @@ record CqlEndpointFactory(
             core.membership()::isDraining,
             this::others,
             this::remote,
-            this::peers, new OtherRegions.Contacts(config.regions().stream().map(RemoteRegionConfig::region).toList(), this::endpointsOf, store.connection().login().map(StoreConnection.Login::saslToken)));
+            this::peers,
+            new OtherRegions.Contacts(
+                config.regions().stream().map(RemoteRegionConfig::region).toList(),
+                this::endpointsOf,
+                store.connection().login().map(StoreConnection.Login::saslToken)));
     StoreConnection connection = store.connection();
     String datacenter = connection.localDatacenter();
-    var ring = new DriverRing(store::metadata, datacenter);
+    var ring = DriverRing.ofPending(() -> store.opened().map(CqlStore::metadata), datacenter);
     Database database =
-        database(connection, datacenter, store::nodes, core.budget(), ring, config.rack());
+        database(
+            connection,
+            datacenter,
+            () -> store.opened().map(CqlStore::nodes).orElse(List.of()),
+            core.budget(),
+            ring,
+            config.rack());
     var instruments = new CqlEndpoint.Instruments(registry, core.observers(), Optional.empty());
     return new CqlEndpoint(
         cql,
@@ -115,7 +123,7 @@ record CqlEndpointFactory(
             .distinct()
             .sorted()
             .toList();
-    if (!racks.contains(rack)) {
+    if (!nodes.isEmpty() && !racks.contains(rack)) {
       log.warn(
           "data centre '{}' has no database node in the rack '{}', so the CQL endpoint uses all"
               + " racks; set rack to one of {}",
@@ -185,15 +193,28 @@ record CqlEndpointFactory(
         .toList();
   }
 
-private List<Database.Node> endpointsOf(Region region) {
-return bridge.stream().flatMap(some -> some.remoteRegions().all().stream()).filter(status -> status.region().equals(region))
-.flatMap(status -> status.digest().stream()).flatMap(CqlEndpointFactory::endpointsIn).toList(); }
+  private List<Database.Node> endpointsOf(Region region) {
+    return bridge.stream()
+        .flatMap(some -> some.remoteRegions().all().stream())
+        .filter(status -> status.region().equals(region))
+        .flatMap(status -> status.digest().stream())
+        .flatMap(CqlEndpointFactory::endpointsIn)
+        .toList();
+  }
 
-/** Another host's loopback address would lead to this host. */
-private static Stream<Database.Node> endpointsIn(RegionDigest digest) {
-Map<NodeId, String> hosts = new HashMap<>();
-digest.nodes().forEach(node -> hosts.put(node.node(), node.address().host()));
-return digest.endpoints().stream()
-.map(each -> PeerPools.node(each.node(), hosts.getOrDefault(each.node(), each.address().getHostString()), each.address(), each.datacenter()))
-.filter(node -> !node.address().getAddress().isLoopbackAddress() || LOOPBACK.matcher(node.address().getHostString()).matches()); }
+  /** Another host's loopback address would lead to this host. */
+  private static Stream<Database.Node> endpointsIn(RegionDigest digest) {
+    Map<NodeId, String> hosts = new HashMap<>();
+    digest.nodes().forEach(node -> hosts.put(node.node(), node.address().host()));
+    return digest.endpoints().stream()
+        .map(each ->
+            PeerPools.node(
+                each.node(),
+                hosts.getOrDefault(each.node(), each.address().getHostString()),
+                each.address(),
+                each.datacenter()))
+        .filter(node ->
+            !node.address().getAddress().isLoopbackAddress()
+                || LOOPBACK.matcher(node.address().getHostString()).matches());
+  }
 }

@@ -76,7 +76,8 @@ public final class CqlTrial implements AutoCloseable {
               () -> false,
               List::of,
               List::of,
-              List::of, OtherRegions.Contacts.NONE);
+              List::of,
+              OtherRegions.Contacts.NONE);
       var retries = new RetryBudget(config.failover().retryCredit());
       var ring = new DriverRing(topology::metadata, datacenter);
       admission =

@@ -1,8 +1,6 @@
 package dev.weir.node;
 
 import dev.weir.client.Ground;
-import dev.weir.messages.ErrorCode;
-import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.AdminServer;
 import dev.weir.node.admin.CqlView;
@@ -23,6 +21,8 @@ import dev.weir.node.ownership.SharedMap;
 import dev.weir.node.server.ProtocolServer;
 import dev.weir.node.server.ServerMetrics;
 import dev.weir.node.store.CqlStore;
+import dev.weir.node.store.PendingStore;
+import dev.weir.node.store.Store;
 import dev.weir.node.store.StoreMetrics;
 import dev.weir.node.store.driver.DriverResources;
 import dev.weir.topology.NodeAddress;
@@ -30,12 +30,12 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -62,9 +62,10 @@ public final class Node implements AutoCloseable {
   private static final Duration RESTART_ANNOUNCE_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration LEASE_RETURN_TIMEOUT = Duration.ofMillis(500);
 
-  /** Errors of a database that is still starting or being restored. */
-  private static final Set<ErrorCode> TRANSIENT_ERRORS =
-      Set.of(ErrorCode.DATABASE_UNREACHABLE, ErrorCode.UNAVAILABLE);
+  /** Covers joining the bridge, and a first digest. */
+  private static final Duration STAND_IN_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Duration STAND_IN_POLL = Duration.ofMillis(50);
 
   private final NodeConfig config;
   private final Ground ground;
@@ -129,15 +130,13 @@ public final class Node implements AutoCloseable {
   private void start(Supplier<AutoCloseable> database, BooleanSupplier cancelled) {
     started.add(ExportedMetrics.registerJvm(registry));
     // The admin port comes first, so that liveness probes succeed during a long start.
-    AdminServer admin =
-        started.add(
-            AdminServer.start(
-                config.adminListen(), config.security().tls(), registry, ground.wall()));
-    adminAddress = new NodeAddress(config.adminListen().host(), admin.port());
+    AdminServer admin = startAdmin();
     admin.starting("waiting for the database");
     started.add(database.get());
     EventLoops loops = started.add(EventLoops.start("weir-server"));
-    CqlStore store = started.add(openStore(loops, cancelled));
+    var wait = started.add(new DatabaseWait(config, () -> openStore(loops), ground.ticker()));
+    wait.await(cancelled);
+    PendingStore store = wait.store();
     admin.starting("joining the region's nodes");
     NodePlatform platform = platform(store);
     NodeCore core = started.add(NodeCore.start(config, platform));
@@ -158,15 +157,16 @@ public final class Node implements AutoCloseable {
         new CqlEndpointFactory(config, core, store, bridge).create(loops, registry, ground);
     admin.starting("warming up");
     new WarmUp(core.handler(), loops, ground.ticker()).read(config.warmUp());
-    var copy = new NodeCopy(config, new NodeCopy.Parts(core, store, bridge), cql, registry, ground);
+    var copy = new NodeCopy(config, new NodeCopy.Parts(core, wait, bridge), cql, registry, ground);
     cql.ifPresent(endpoint -> startCql(endpoint, copy, core));
     copy.serve(admin);
+    cql.filter(_ -> bridge.isPresent() && store.opened().isEmpty()).ifPresent(this::awaitStandIn);
     NodeAdvice advice = new NodeAdvice(config, core, store, cql, ground);
     var parts = new NodeTelemetry.Parts(store, checks, cql, diagnostics, advice, copy);
     var links = new Telemetry.Links(platform.map().peerChannel(), bridge);
     NodeTelemetry telemetry = started.add(new NodeTelemetry(config, core, parts, links, ground));
     serving = Optional.of(new Serving(core, server, telemetry));
-    serveSnapshots(admin, telemetry::snapshot, advice, store, core);
+    serveSnapshots(admin, telemetry::snapshot, advice, wait, core);
     // After every slow step, because a rolling restart continues once /readyz returns 200.
     admin.serve(
         new NodeOperations(
@@ -181,7 +181,17 @@ public final class Node implements AutoCloseable {
     core.announce(config.advertise().orElse(address), adminAddress);
     started.add(ClockComparisonTask.start(core, store, ground));
     started.add(() -> announceRestart(core));
+    started.add(wait.keepTrying());
     logStart(store.connection().localDatacenter());
+  }
+
+  private AdminServer startAdmin() {
+    AdminServer admin =
+        started.add(
+            AdminServer.start(
+                config.adminListen(), config.security().tls(), registry, ground.wall()));
+    adminAddress = new NodeAddress(config.adminListen().host(), admin.port());
+    return admin;
   }
 
   /** Adds the admin routes that look at all regions. */
@@ -189,13 +199,19 @@ public final class Node implements AutoCloseable {
       AdminServer admin,
       Supplier<DeploymentSnapshot> all,
       NodeAdvice advice,
-      CqlStore store,
+      DatabaseWait wait,
       NodeCore core) {
     started.add(advice.serve(admin, all));
-    started.add(new NodeConsole(config, address, store, ground).serve(admin, all, advice::current));
-    var storage =
-        new StorageOperations(config.store(), store.format(), all, ground.wall(), core::clock);
-    started.add(storage).serve(admin);
+    started.add(
+        new NodeConsole(config, address, wait.store(), ground).serve(admin, all, advice::current));
+    StorageOperations.refuse(admin, PendingStore::notOpen);
+    StopList storage = started.add(new StopList());
+    wait.whenOpen(store ->
+        storage
+            .add(
+                new StorageOperations(
+                    config.store(), store.format(), all, ground.wall(), core::clock))
+            .serve(admin));
   }
 
   private RegionOperations regions(NodeCore core, Optional<RegionBridge> bridge) {
@@ -248,12 +264,12 @@ public final class Node implements AutoCloseable {
   }
 
   /** Joins the region's cluster and returns the production platform. */
-  private NodePlatform platform(CqlStore store) {
+  private NodePlatform platform(PendingStore store) {
     return new NodePlatform(
         ground,
         PeriodicTask::newThread,
-        store,
-        store.leases(config.workerRegion()),
+        store.opened().map(Store.class::cast).orElse(store),
+        store.leases(),
         store.regionOverrides(),
         SharedMap.join(config.cluster(), config.identity().region(), config.identity().node()),
         registry);
@@ -292,7 +308,7 @@ public final class Node implements AutoCloseable {
 
   /** Starts the bridge, if one is configured. */
   private Optional<RegionBridge> bridge(
-      NodeCore core, CqlStore store, Supplier<List<ReadinessCheck>> checks) {
+      NodeCore core, PendingStore store, Supplier<List<ReadinessCheck>> checks) {
     if (config.bridge().isEmpty()) {
       return Optional.empty();
     }
@@ -319,38 +335,29 @@ public final class Node implements AutoCloseable {
     return Optional.of(bridge);
   }
 
-  private NodeStatusSampler monitor(NodeCore core, CqlStore store, Optional<CqlEndpoint> cql) {
+  private NodeStatusSampler monitor(NodeCore core, PendingStore store, Optional<CqlEndpoint> cql) {
     RecentRequests requests =
         new RecentRequests(core.requestMetrics(), cql.map(CqlViewMapper::saving), ground.ticker());
     return started.add(
         new NodeStatusSampler(store, () -> FailoverViewMapper.health(core.failover()), requests));
   }
 
-  /** Opens the store. Retries transient errors for up to {@code database.wait}. */
-  private CqlStore openStore(EventLoops loops, BooleanSupplier cancelled) {
-    Ticker ticker = ground.ticker();
-    long deadlineNanos = ticker.nanos() + config.databaseWait().toNanos();
-    String logged = "";
-    while (!cancelled.getAsBoolean()) {
-      try {
-        return CqlStore.open(
-            config.store(),
-            ground.wall(),
-            ticker,
-            new StoreMetrics(registry),
-            new DriverResources(loops.lent(), registry, ground.random(), config.cql().isPresent()));
-      } catch (WeirException e) {
-        if (!TRANSIENT_ERRORS.contains(e.code()) || ticker.nanos() >= deadlineNanos) {
-          throw e;
-        }
-        if (!e.getMessage().equals(logged)) {
-          logged = e.getMessage();
-          log.info("waiting for the database: {}. {}", logged, e.advice());
-        }
-        DatabaseWait.pause(config.store().connection().contactPoints(), deadlineNanos, ticker);
-      }
+  private CqlStore openStore(EventLoops loops) {
+    return CqlStore.open(
+        config.store(),
+        ground.wall(),
+        ground.ticker(),
+        new StoreMetrics(registry),
+        new DriverResources(loops.lent(), registry, ground.random(), config.cql().isPresent()));
+  }
+
+  /** Without its database, an endpoint can serve only once it has reached another region. */
+  private void awaitStandIn(CqlEndpoint endpoint) {
+    long deadlineNanos = ground.ticker().nanos() + STAND_IN_TIMEOUT.toNanos();
+    while (endpoint.regions().toldDatacenters().isEmpty()
+        && ground.ticker().nanos() - deadlineNanos < 0) {
+      LockSupport.parkNanos(STAND_IN_POLL.toNanos());
     }
-    throw new CancellationException();
   }
 
   /** Returns the client address, with the port actually bound. */

@@ -19,6 +19,7 @@ import dev.weir.node.operations.advice.evidence.RoutingSampler;
 import dev.weir.node.operations.advice.rules.Advisor;
 import dev.weir.node.operations.telemetry.DeploymentSnapshot;
 import dev.weir.node.store.CqlStore;
+import dev.weir.node.store.PendingStore;
 import dev.weir.topology.NodeAddress;
 import java.time.Duration;
 import java.util.List;
@@ -48,7 +49,11 @@ final class NodeAdvice {
 
   /** Starts to gather evidence. */
   NodeAdvice(
-      NodeConfig config, NodeCore core, CqlStore store, Optional<CqlEndpoint> cql, Ground ground) {
+      NodeConfig config,
+      NodeCore core,
+      PendingStore store,
+      Optional<CqlEndpoint> cql,
+      Ground ground) {
     this.config = config;
     this.core = core;
     this.ground = ground;
@@ -63,8 +68,13 @@ final class NodeAdvice {
         new NodeFindings(
             () -> Stream.concat(database(store).stream(), certificate().stream()).toList(),
             List.of(
-                () -> DatabaseFindings.slowNodes(reporter(), store.takeLatencies()),
-                () -> DatabaseFindings.tombstones(reporter(), store.takeTombstoneScans()),
+                () ->
+                    DatabaseFindings.slowNodes(
+                        reporter(), store.opened().map(CqlStore::takeLatencies).orElse(List.of())),
+                () ->
+                    DatabaseFindings.tombstones(
+                        reporter(),
+                        store.opened().map(CqlStore::takeTombstoneScans).orElse(List.of())),
                 () -> cursors.judge(reporter()),
                 () -> routing.judge(reporter()),
                 () -> cql.map(each -> savings.judge(reporter(), each.report())).orElse(List.of())),
@@ -80,7 +90,7 @@ final class NodeAdvice {
     return new Reporter(config.identity().node(), config.identity().region(), admin);
   }
 
-  private Optional<Advice> database(CqlStore store) {
+  private Optional<Advice> database(PendingStore store) {
     if (store.connectedNodes() == 0) {
       return Optional.of(
           HealthFindings.withoutDatabase(reporter(), "no database node is connected"));

@@ -11,7 +11,7 @@ import dev.weir.node.operations.advice.Advice;
 import dev.weir.node.operations.console.Console;
 import dev.weir.node.operations.console.HotChannelNames;
 import dev.weir.node.operations.telemetry.DeploymentSnapshot;
-import dev.weir.node.store.CqlStore;
+import dev.weir.node.store.PendingStore;
 import dev.weir.topology.NodeAddress;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  *
  * @param listening the client port's bound address
  */
-record NodeConsole(NodeConfig config, NodeAddress listening, CqlStore store, Ground ground) {
+record NodeConsole(NodeConfig config, NodeAddress listening, PendingStore store, Ground ground) {
 
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(1);
 

@@ -11,6 +11,7 @@ import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.failover.bridge.RegionBridge;
 import dev.weir.node.ownership.MemberPhase;
 import dev.weir.node.store.CqlStore;
+import dev.weir.node.store.PendingStore;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
 import java.util.Optional;
@@ -21,10 +22,14 @@ import java.util.stream.Collectors;
 final class NodeCopy implements AutoCloseable {
 
   /** The running parts of the node that a copy uses. */
-  record Parts(NodeCore core, CqlStore store, Optional<RegionBridge> bridge) {}
+  record Parts(NodeCore core, DatabaseWait database, Optional<RegionBridge> bridge) {}
 
   private final String node;
-  private final Optional<CopyPoller> poller;
+  private final DatabaseWait database;
+  private final boolean hasEndpoint;
+
+  /** Empty until the store has opened. */
+  private volatile Optional<CopyPoller> poller = Optional.empty();
 
   NodeCopy(
       NodeConfig config,
@@ -33,20 +38,23 @@ final class NodeCopy implements AutoCloseable {
       MeterRegistry registry,
       Ground ground) {
     this.node = config.identity().node().name();
-    this.poller =
-        cql.map(endpoint ->
-            new CopyPoller(host(config, parts, endpoint, ground), parts.store(), registry));
+    this.database = parts.database();
+    this.hasEndpoint = cql.isPresent();
+    database.whenOpen(store ->
+        poller =
+            cql.map(endpoint ->
+                new CopyPoller(host(config, parts, store, endpoint, ground), store, registry)));
   }
 
   private static CopyHost host(
-      NodeConfig config, Parts parts, CqlEndpoint endpoint, Ground ground) {
+      NodeConfig config, Parts parts, CqlStore store, CqlEndpoint endpoint, Ground ground) {
     return new CopyHost(
         config.identity().node().name(),
         config.identity().region().name(),
         config.copy(),
-        parts.store().connection(),
+        store.connection(),
         endpoint.mirror(),
-        NodeMessageCopy.create(config, parts.core(), parts.store(), ground),
+        NodeMessageCopy.create(config, parts.core(), store, ground),
         () -> servingDrivers(parts.core()),
         () -> servingElsewhere(parts.bridge()),
         config.cql().orElseThrow().requestTimeout(),
@@ -71,11 +79,17 @@ final class NodeCopy implements AutoCloseable {
 
   /** Joins an active copy. Call it before the endpoint listens. Blocks. */
   void start() {
-    poller.ifPresent(CopyPoller::start);
+    boolean late = poller.isEmpty();
+    database.whenOpen(_ -> poller.ifPresent(some -> some.start(late)));
   }
 
   void serve(AdminServer admin) {
-    poller.ifPresentOrElse(some -> some.serve(admin), () -> CopyOperations.refuse(admin, node));
+    CopyOperations.refuse(
+        admin,
+        hasEndpoint
+            ? PendingStore.notOpen().getMessage()
+            : node + " has no CQL endpoint; ask a node with cql.listen");
+    database.whenOpen(_ -> poller.ifPresent(some -> some.serve(admin)));
   }
 
   List<CopyEvent> takeEvents() {

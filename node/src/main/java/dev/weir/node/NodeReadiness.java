@@ -5,6 +5,7 @@ import dev.weir.node.failover.FailoverStatus;
 import dev.weir.node.ownership.OwnershipStatus;
 import dev.weir.node.server.ProtocolServer;
 import dev.weir.node.store.CqlStore;
+import dev.weir.node.store.PendingStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +17,7 @@ final class NodeReadiness {
 
   private NodeReadiness() {}
 
-  static List<ReadinessCheck> checks(NodeCore core, CqlStore store, ProtocolServer server) {
+  static List<ReadinessCheck> checks(NodeCore core, PendingStore store, ProtocolServer server) {
     return List.of(
         databaseCheck(store, core.failover()),
         serverCheck(core, server.longestStall()),
@@ -36,14 +37,14 @@ final class NodeReadiness {
   }
 
   /** The node stays ready while a remote region can serve its requests. */
-  private static ReadinessCheck databaseCheck(CqlStore store, FailoverStatus failover) {
-    Optional<String> missing = store.missing();
+  private static ReadinessCheck databaseCheck(PendingStore store, FailoverStatus failover) {
+    Optional<String> missing = store.fault();
     if (missing.isPresent()) {
       // Failover cannot help, because all regions share the keyspace.
       return new ReadinessCheck("database", false, missing.get());
     }
     long nodes = store.connectedNodes();
-    Optional<String> shortage = store.shortage();
+    Optional<String> shortage = store.opened().flatMap(CqlStore::shortage);
     String connected =
         nodes
             + " nodes of the data centre connected"

@@ -24,7 +24,7 @@ import dev.weir.node.operations.telemetry.RequestCounters;
 import dev.weir.node.operations.telemetry.Telemetry;
 import dev.weir.node.ownership.OwnershipStatus;
 import dev.weir.node.ownership.route.TopChannels;
-import dev.weir.node.store.CqlStore;
+import dev.weir.node.store.PendingStore;
 import dev.weir.topology.NodeId;
 import java.time.Duration;
 import java.util.List;
@@ -40,7 +40,7 @@ final class NodeTelemetry implements AutoCloseable {
 
   /** The parts of a node outside its core. */
   record Parts(
-      CqlStore store,
+      PendingStore store,
       Supplier<List<ReadinessCheck>> checks,
       Optional<CqlEndpoint> cql,
       RequestDiagnostics diagnostics,
@@ -73,10 +73,13 @@ final class NodeTelemetry implements AutoCloseable {
     PeriodicTask.schedule(thread, Duration.ZERO, Telemetry.TICK, () -> tick(parts.store()));
   }
 
-  private void tick(CqlStore store) {
+  private void tick(PendingStore store) {
     telemetry.tick();
-    store.setLateWritesRecorded(
-        OlderNodes.allRecordLateWrites(snapshot(), store.format().dataCentres()));
+    store
+        .opened()
+        .ifPresent(open ->
+            open.setLateWritesRecorded(
+                OlderNodes.allRecordLateWrites(snapshot(), open.format().dataCentres())));
   }
 
   /** Returns the newest snapshot. It is the same object until there is a newer one. */

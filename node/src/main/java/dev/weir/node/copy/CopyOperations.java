@@ -45,11 +45,11 @@ public final class CopyOperations {
     this.ending = new CopyEnding(host, tables, status);
   }
 
-  /** Adds the routes of a node without a CQL endpoint, which takes no part in a copy. */
-  public static void refuse(AdminServer admin, String node) {
+  /** Adds the routes of a node that takes no part in a copy. */
+  public static void refuse(AdminServer admin, String reason) {
     Supplier<Object> refusal =
         () -> {
-          throw Problems.refused(node + " has no CQL endpoint; ask a node with cql.listen");
+          throw Problems.refused(reason);
         };
     admin.addJson("/copy", refusal);
     Stream.of("plan", "start", "pause", "stop", "compare", "turn", "finish")

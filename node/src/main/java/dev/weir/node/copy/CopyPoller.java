@@ -52,10 +52,14 @@ public final class CopyPoller implements AutoCloseable {
     }
   }
 
-  /** Joins an active copy, and starts to poll. Call it before the endpoint listens. Blocks. */
-  public synchronized void start() {
+  /**
+   * Joins an active copy, and starts to poll. Blocks.
+   *
+   * @param serving whether the endpoint listens already, so that the copy has missed writes
+   */
+  public synchronized void start(boolean serving) {
     try {
-      poll(false);
+      poll(serving);
     } catch (RuntimeException e) {
       // The application's writes matter more. Joining later records a gap.
       log.warn("cannot join a copy yet: {}", Problems.describe(e));

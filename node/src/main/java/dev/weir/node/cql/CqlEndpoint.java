@@ -34,6 +34,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -66,7 +67,8 @@ public final class CqlEndpoint implements AutoCloseable {
       BooleanSupplier draining,
       Supplier<List<CqlMember>> others,
       Supplier<List<CqlMember>> remote,
-      Supplier<List<Database.Node>> peers, OtherRegions.Contacts regions) {}
+      Supplier<List<Database.Node>> peers,
+      OtherRegions.Contacts regions) {}
 
   /**
    * What the endpoint reports to.
@@ -131,7 +133,9 @@ public final class CqlEndpoint implements AutoCloseable {
             database,
             stages,
             pools,
-            new PeerPools(pools, region.peers(), access.towardsPeers()), new OtherRegions(region.regions(), true, database, pools, access.towardsPeers(), loops.loop(0)),
+            new PeerPools(pools, region.peers(), access.towardsPeers()),
+            new OtherRegions(
+                region.regions(), true, database, pools, access.towardsPeers(), loops.loop(0)),
             () -> topology.orElseThrow(),
             prepared,
             new Mirror(prepared, loops, ticker),
@@ -203,7 +207,8 @@ public final class CqlEndpoint implements AutoCloseable {
     return address;
   }
 
-  private synchronized void refresh(InetSocketAddress address) { context.regions().refresh();
+  private synchronized void refresh(InetSocketAddress address) {
+    context.regions().refresh();
     CqlMember.State state =
         stopping || region.draining().getAsBoolean()
             ? CqlMember.State.LEAVING
@@ -219,7 +224,7 @@ public final class CqlEndpoint implements AutoCloseable {
     List<CqlMember> others = region.others().get();
     List<CqlMember> elsewhere =
         otherDataCenters.list(
-            self, others, region.remote().get(), database.nodes().get(), context.ticker().nanos());
+            self, others, region.remote().get(), databaseNodes(address), context.ticker().nanos());
     CqlTopology now = CqlTopology.of(self, others, elsewhere);
     CqlTopology before = topology.orElse(now);
     topology = Optional.of(now);
@@ -229,10 +234,25 @@ public final class CqlEndpoint implements AutoCloseable {
     }
   }
 
-  /** Returns the way to the other regions' endpoints. Any thread may call. */
-public OtherRegions regions() { return context.regions(); }
+  /**
+   * A node that starts without its database knows only the data centres, and counts one node in
+   * each.
+   */
+  private List<Database.Node> databaseNodes(InetSocketAddress address) {
+    List<Database.Node> nodes = context.database().nodes().get();
+    return nodes.isEmpty()
+        ? context.regions().toldDatacenters().stream()
+            .map(name -> new Database.Node(new UUID(0, 0), address, name, "", false))
+            .toList()
+        : nodes;
+  }
 
-/** Returns the part that repeats writes on a second database. Any thread may call. */
+  /** Returns the way to the other regions' endpoints. Any thread may call. */
+  public OtherRegions regions() {
+    return context.regions();
+  }
+
+  /** Returns the part that repeats writes on a second database. Any thread may call. */
   public Mirror mirror() {
     return context.mirror();
   }
@@ -304,7 +324,8 @@ public OtherRegions regions() { return context.regions(); }
     forEachConnection(connection -> DriverConnection.abort(connection.channel()));
     context.mirror().stop();
     context.pools().close();
-    context.peers().close(); context.regions().close();
+    context.peers().close();
+    context.regions().close();
     handshakes.close();
   }
 

@@ -440,9 +440,12 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     return !channel.isOpen();
   }
 
-  @Override public boolean isPeer() { return session.isPeer(); }
+  @Override
+  public boolean isPeer() {
+    return session.isPeer();
+  }
 
-@Override
+  @Override
   public void onDatabaseEvent(Frame event) {
     events.fromDatabase(event);
   }

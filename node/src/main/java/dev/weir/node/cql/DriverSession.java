@@ -37,7 +37,8 @@ final class DriverSession {
   private String caller;
   private CallerIdentity identity;
   private DriverKind driver = DriverKind.OTHER;
-  private boolean regional; private boolean ready;
+  private boolean regional;
+  private boolean ready;
 
   DriverSession(String host) {
     this.host = host;
@@ -55,7 +56,8 @@ final class DriverSession {
     options.keySet().removeIf(DriverSession::isHidden);
     options.put(COMPRESSION, DriverCodec.COMPRESSIONS);
     options.replace("PROTOCOL_VERSIONS", DriverCodec.VERSIONS);
-    options.put(HopFrames.REGION_OPTION, List.of(datacenter)); if (servesHops) {
+    options.put(HopFrames.REGION_OPTION, List.of(datacenter));
+    if (servesHops) {
       options.put(HopFrames.OPTION, List.of(""));
     }
     return MessageCodec.encode(version, new Supported(options));
@@ -66,7 +68,8 @@ final class DriverSession {
     return !Login.PASSED_EXTENSIONS.contains(option)
         && (option.toUpperCase(Locale.ROOT).startsWith("SCYLLA_")
             || option.startsWith("TABLETS_")
-            || option.equals(HopFrames.OPTION) || option.equals(HopFrames.REGION_OPTION));
+            || option.equals(HopFrames.OPTION)
+            || option.equals(HopFrames.REGION_OPTION));
   }
 
   /** Whether the database has accepted the handshake. */
@@ -110,10 +113,13 @@ final class DriverSession {
    * bystanders.
    */
   HopFrames.Caller asCaller() {
-    return new HopFrames.Caller(hashCode(), caller, isPeer(), regional); }
+    return new HopFrames.Caller(hashCode(), caller, isPeer(), regional);
+  }
 
-/** Whether it is a peer in another region. */
-boolean isRegional() { return regional; }
+  /** Whether it is a peer in another region. */
+  boolean isRegional() {
+    return regional;
+  }
 
   boolean wants(String eventType) {
     return events.contains(eventType);
@@ -149,7 +155,8 @@ boolean isRegional() { return regional; }
     driver =
         options.containsKey(HopFrames.OPTION)
             ? DriverKind.PEER
-            : DriverKind.of(options.getOrDefault("DRIVER_NAME", "")); regional = isPeer() && options.containsKey(HopFrames.REGION_OPTION);
+            : DriverKind.of(options.getOrDefault("DRIVER_NAME", ""));
+    regional = isPeer() && options.containsKey(HopFrames.REGION_OPTION);
     options.keySet().removeIf(DriverSession::isHidden);
     String name = options.getOrDefault("APPLICATION_NAME", "");
     identity = new CallerIdentity(name, "", host);

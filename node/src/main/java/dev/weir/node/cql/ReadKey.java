@@ -14,7 +14,7 @@ final class ReadKey {
    * @param keyspace empty before the first USE
    * @param forwarded whether the query serves a peer, and so takes no hop and no copy's target
    * @param regional whether it serves another region, and so never fails over
-*/
+   */
   record Scope(String login, String keyspace, boolean forwarded, boolean regional) {}
 
   private final Scope scope;
@@ -35,9 +35,11 @@ final class ReadKey {
     this.hash = (int) checksum.getValue() ^ scope.login().hashCode() ^ scope.keyspace().hashCode();
   }
 
-  boolean isRegional() { return scope.regional(); }
+  boolean isRegional() {
+    return scope.regional();
+  }
 
-int bytes() {
+  int bytes() {
     return body.length;
   }
 

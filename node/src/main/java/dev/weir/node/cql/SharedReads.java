@@ -75,7 +75,9 @@ final class SharedReads {
     if (measuring) {
       request.next().handle(request.read(), request.respond());
     } else {
-      if (!request.key().isRegional()) { forwarded.add(request.key()); }
+      if (!request.key().isRegional()) {
+        forwarded.add(request.key());
+      }
       coalescer.submit(request.key(), new Waiter(request));
     }
   }

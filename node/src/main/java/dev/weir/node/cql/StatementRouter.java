@@ -68,11 +68,13 @@ final class StatementRouter {
   }
 
   /** The steps of a peer's statement. That peer has dated it, counted it and served the copy. */
-  private CqlHandler stepsOfPeer(HopFrames.Caller caller) { if (caller.equals(HopFrames.Caller.NODE)) {
-// A region's switch waits for these few statements, so none queues behind its crowd.
-return link(List.of(this::findPartition)); }
-// A statement from another region may still hop to its owner in this one.
-boolean forwarded = !session.isRegional();
+  private CqlHandler stepsOfPeer(HopFrames.Caller caller) {
+    if (caller.equals(HopFrames.Caller.NODE)) {
+      // A region's switch waits for these few statements, so none queues behind its crowd.
+      return link(List.of(this::findPartition));
+    }
+    // A statement from another region may still hop to its owner in this one.
+    boolean forwarded = !session.isRegional();
     return link(
         List.of(
             preparation::askForAlterableColumns,
@@ -221,7 +223,9 @@ boolean forwarded = !session.isRegional();
         request,
         upstream
             .supported(options)
-            .thenApply(answer -> DriverSession.supported(options.version(), answer, servesHops, context.database().datacenter())),
+            .thenApply(answer ->
+                DriverSession.supported(
+                    options.version(), answer, servesHops, context.database().datacenter())),
         respond);
   }
 
@@ -248,7 +252,7 @@ boolean forwarded = !session.isRegional();
 
   private void rewriteSystemTables(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
     // Another region's node puts its own view into the database's answer.
-if (!SystemTables.isReadBy(request.statement()) || session.isRegional()) {
+    if (!SystemTables.isReadBy(request.statement()) || session.isRegional()) {
       next.handle(request, respond);
       return;
     }
@@ -291,11 +295,20 @@ if (!SystemTables.isReadBy(request.statement()) || session.isRegional()) {
         .share(new SharedReads.Request(request, key, counts, loop, query, respond));
   }
 
-  private Step shareForwardedRead(boolean forwarded, boolean regional) { return (request, next, respond) -> {
-if (mayShare(request)) { ReadKey key = keyOf(request, forwarded, regional);
-context.sharedReads().shareForwarded(new SharedReads.Request(request, key, null, loop, next, respond)); } else { next.handle(request, respond); } }; }
+  private Step shareForwardedRead(boolean forwarded, boolean regional) {
+    return (request, next, respond) -> {
+      if (mayShare(request)) {
+        ReadKey key = keyOf(request, forwarded, regional);
+        context
+            .sharedReads()
+            .shareForwarded(new SharedReads.Request(request, key, null, loop, next, respond));
+      } else {
+        next.handle(request, respond);
+      }
+    };
+  }
 
-private ReadKey keyOf(CqlRequest read, boolean forwarded, boolean regional) {
+  private ReadKey keyOf(CqlRequest read, boolean forwarded, boolean regional) {
     return new ReadKey(
         new ReadKey.Scope(upstream.loginKey(), read.keyspace(), forwarded, regional),
         read.parameters().orElseThrow());

@@ -6,6 +6,7 @@ import dev.weir.node.admin.TrafficView;
 import dev.weir.node.failover.bridge.DatabaseHealth;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.store.CqlStore;
+import dev.weir.node.store.PendingStore;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -13,14 +14,14 @@ import java.util.function.Supplier;
 /** Provides the local database's health and the recent traffic for {@code weir status}. */
 public final class NodeStatusSampler implements AutoCloseable {
 
-  private final CqlStore store;
+  private final PendingStore store;
   private final Supplier<DatabaseHealth> breaker;
   private final RecentRequests requests;
   private final PeriodicTask sampler;
 
   /** Samples {@code requests} until {@link #close}. */
   public NodeStatusSampler(
-      CqlStore store, Supplier<DatabaseHealth> breaker, RecentRequests requests) {
+      PendingStore store, Supplier<DatabaseHealth> breaker, RecentRequests requests) {
     this.store = store;
     this.breaker = breaker;
     this.requests = requests;
@@ -37,10 +38,10 @@ public final class NodeStatusSampler implements AutoCloseable {
   }
 
   /** Describes why the store cannot use the local database, whatever the breaker says. */
-  public static Optional<String> problem(CqlStore store) {
+  public static Optional<String> problem(PendingStore store) {
     return store.connectedNodes() == 0
         ? Optional.of("no database node is connected")
-        : store.missing().or(store::shortage);
+        : store.fault().or(() -> store.opened().flatMap(CqlStore::shortage));
   }
 
   public TrafficView traffic() {

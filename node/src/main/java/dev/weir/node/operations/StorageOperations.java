@@ -59,6 +59,17 @@ public final class StorageOperations implements AutoCloseable {
     this.clock = clock;
   }
 
+  /** Adds the same routes as {@link #serve}, which fail until it replaces them. */
+  public static void refuse(AdminServer admin, Supplier<WeirException> error) {
+    Supplier<Object> refusal =
+        () -> {
+          throw error.get();
+        };
+    admin.addJson("/storage", refusal);
+    admin.addChange("/storage/upgrade", _ -> refusal.get());
+    admin.addChange("/storage/downgrade", _ -> refusal.get());
+  }
+
   /** Adds the routes under {@code /storage}. */
   public void serve(AdminServer admin) {
     admin.addJson("/storage", this::status);

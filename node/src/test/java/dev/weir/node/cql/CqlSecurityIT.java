@@ -12,12 +12,14 @@ import com.datastax.oss.protocol.internal.request.Query;
 import com.datastax.oss.protocol.internal.request.Startup;
 import dev.weir.client.tls.Tls;
 import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.upstream.PeerPools;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.node.embedded.EmbeddedCassandra;
 import dev.weir.node.foundation.auth.TestCertificateAuthority;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,6 +94,26 @@ class CqlSecurityIT {
       weir.relay.cut();
 
       assertThat(cell(driver.call(READ))).isEqualTo("secret");
+    }
+  }
+
+  @Test
+  void otherRegion_judgesTheLogin_andItsPermissions() throws IOException {
+    try (var far = secured(Map.of());
+        var link =
+            new DatabaseRelay(new InetSocketAddress(far.address.host(), far.address.port()));
+        var weir = secured(Map.of("database.local-datacenter", "near"))) {
+      weir.far.add(PeerPools.node(TestEndpoint.OWNER, "127.0.0.1", link.address(), "eu"));
+      weir.endpoint.regions().refresh();
+      weir.relay.close();
+      var roles = new Query("SELECT role FROM system_auth.roles");
+
+      assertThat(login(open(weir, false), "guest", "wrong").errorCode())
+          .isEqualTo(ErrorCode.AUTH_ERROR);
+      assertThat(as(weir, "guest").call(roles).errorCode()).isEqualTo(ErrorCode.UNAUTHORIZED);
+      RawDriver admin = as(weir, "cassandra");
+      link.cut();
+      assertThat(RawDriver.rows(admin.call(roles))).isNotEmpty();
     }
   }
 

@@ -120,7 +120,8 @@ class FrameParsingTest {
                         List.of("19042"),
                         "TABLETS_ROUTING_V1",
                         List.of("")))),
-            false, "eu");
+            false,
+            "eu");
     Frame requested =
         new DriverSession("host")
             .admit(
@@ -129,7 +130,13 @@ class FrameParsingTest {
 
     assertThat(MessageCodec.decode(offered, Supported.class).options)
         .isEqualTo(
-            Map.of("CQL_VERSION", List.of("3.3.1"), "COMPRESSION", List.of("lz4", "snappy"), "WEIR_REGION", List.of("eu")));
+            Map.of(
+                "CQL_VERSION",
+                List.of("3.3.1"),
+                "COMPRESSION",
+                List.of("lz4", "snappy"),
+                "WEIR_REGION",
+                List.of("eu")));
     assertThat(requested.message().readStringMap()).containsOnlyKeys("CQL_VERSION");
   }
 }

@@ -38,128 +38,188 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class OtherRegionIT {
 
-private static final String READ = "SELECT v FROM abroad.t WHERE k = 1";
-private static final String DATACENTER = "SELECT data_center FROM system.local";
+  private static final String READ = "SELECT v FROM abroad.t WHERE k = 1";
+  private static final String DATACENTER = "SELECT data_center FROM system.local";
 
-private TestEndpoint near; private TestEndpoint far; private DatabaseRelay link;
+  private TestEndpoint near;
+  private TestEndpoint far;
+  private DatabaseRelay link;
 
-@BeforeAll static void createTables() throws IOException { direct(TestEndpoint.schema("abroad")); direct("CREATE TABLE abroad.c (k int PRIMARY KEY, n counter)"); }
+  @BeforeAll
+  static void createTables() throws IOException {
+    direct(TestEndpoint.schema("abroad"));
+    direct("CREATE TABLE abroad.c (k int PRIMARY KEY, n counter)");
+  }
 
-private void start(Map<String, String> ofBoth) throws IOException {
-Map<String, String> settings = new HashMap<>(ofBoth);
-settings.put("database.local-datacenter", "near");
-settings.put("cql.request-timeout", "1h");
-near = new TestEndpoint(settings); far = new TestEndpoint(ofBoth);
-link = new DatabaseRelay(socketOf(far));
-list(near, "eu", link.address()); }
+  private void start(Map<String, String> ofBoth) throws IOException {
+    Map<String, String> settings = new HashMap<>(ofBoth);
+    settings.put("database.local-datacenter", "near");
+    settings.put("cql.request-timeout", "1h");
+    near = new TestEndpoint(settings);
+    far = new TestEndpoint(ofBoth);
+    link = new DatabaseRelay(socketOf(far));
+    list(near, "eu", link.address());
+  }
 
-private static InetSocketAddress socketOf(TestEndpoint endpoint) { return new InetSocketAddress(endpoint.address.host(), endpoint.address.port()); }
+  private static InetSocketAddress socketOf(TestEndpoint endpoint) {
+    return new InetSocketAddress(endpoint.address.host(), endpoint.address.port());
+  }
 
-private static void list(TestEndpoint at, String datacenter, InetSocketAddress address) {
-at.far.add(PeerPools.node(new NodeId("far-" + at.far.size()), "127.0.0.1", address, datacenter));
-at.endpoint.regions().refresh(); }
+  private static void list(TestEndpoint at, String datacenter, InetSocketAddress address) {
+    at.far.add(
+        PeerPools.node(new NodeId("far-" + at.far.size()), "127.0.0.1", address, datacenter));
+    at.endpoint.regions().refresh();
+  }
 
-private CompletableFuture<List<List<ByteBuffer>>> query(String cql) { return near.endpoint.regions().query(TestEndpoint.FAR, cql, List.of()).toCompletableFuture(); }
+  private CompletableFuture<List<List<ByteBuffer>>> query(String cql) {
+    return near.endpoint.regions().query(TestEndpoint.FAR, cql, List.of()).toCompletableFuture();
+  }
 
-private static String failureOf(CompletableFuture<?> answer) { return answer.handle((_, failure) -> failure == null ? "" : WeirException.of(failure).code().name()).join(); }
+  private static String failureOf(CompletableFuture<?> answer) {
+    return answer
+        .handle((_, failure) -> failure == null ? "" : WeirException.of(failure).code().name())
+        .join();
+  }
 
-@AfterEach void stop() throws IOException { link.close(); near.close(); far.close(); }
+  @AfterEach
+  void stop() throws IOException {
+    link.close();
+    near.close();
+    far.close();
+  }
 
-@Test void statement_findsTheLiveEndpoint_whateverItsProtection() throws IOException {
-start(Map.of("cql.protect", "off"));
-near.spare.close();
-list(near, "eu", near.spare.address());
+  @Test
+  void statement_findsTheLiveEndpoint_whateverItsProtection() throws IOException {
+    start(Map.of("cql.protect", "off"));
+    near.spare.close();
+    list(near, "eu", near.spare.address());
 
-for (int i = 0; i < 20; i++) { assertThat(query(READ).join()).hasSize(1); }
-assertThat(failureOf(query("SELECT v FROM abroad.missing"))).isEqualTo("UNAVAILABLE");
-assertThat(near.relay.connections()).isZero(); }
+    for (int i = 0; i < 20; i++) {
+      assertThat(query(READ).join()).hasSize(1);
+    }
+    assertThat(failureOf(query("SELECT v FROM abroad.missing"))).isEqualTo("UNAVAILABLE");
+    assertThat(near.relay.connections()).isZero();
+  }
 
-@Test void lostWrite_isNotRepeated_atAnotherEndpoint() throws IOException {
-start(Map.of());
-list(near, "eu", link.address());
-String count = "SELECT n FROM abroad.c WHERE k = 1";
-query(count).join();
-link.hold();
-var write = query("UPDATE abroad.c SET n = n + 1 WHERE k = 1");
-eventually(() -> !RawDriver.rows(direct(count)).isEmpty());
-link.cut();
+  @Test
+  void lostWrite_isNotRepeated_atAnotherEndpoint() throws IOException {
+    start(Map.of());
+    list(near, "eu", link.address());
+    String count = "SELECT n FROM abroad.c WHERE k = 1";
+    query(count).join();
+    link.hold();
+    var write = query("UPDATE abroad.c SET n = n + 1 WHERE k = 1");
+    eventually(() -> !RawDriver.rows(direct(count)).isEmpty());
+    link.cut();
 
-assertThat(failureOf(write)).isEqualTo("CONNECTION_LOST");
-assertThat(RawDriver.rows(direct(count)).getFirst().getFirst().getLong()).isOne(); }
+    assertThat(failureOf(write)).isEqualTo("CONNECTION_LOST");
+    assertThat(RawDriver.rows(direct(count)).getFirst().getFirst().getLong()).isOne();
+  }
 
-@Test void olderEndpoint_getsOnlyOptions() throws IOException {
-start(Map.of());
-link.replace(_ -> Optional.of(new Supported(Map.of(HopFrames.OPTION, List.of("")))));
+  @Test
+  void olderEndpoint_getsOnlyOptions() throws IOException {
+    start(Map.of());
+    link.replace(_ -> Optional.of(new Supported(Map.of(HopFrames.OPTION, List.of("")))));
 
-assertThat(failureOf(query(READ))).isEqualTo("NOT_CONNECTED");
-assertThat(far.metric("requests")).isOne(); }
+    assertThat(failureOf(query(READ))).isEqualTo("NOT_CONNECTED");
+    assertThat(far.metric("requests")).isOne();
+  }
 
-@Test void silentRegion_failsAnUnsentStatement_andIsTakenBack() throws IOException {
-start(Map.of());
-link.hold();
-var read = query(READ);
-eventually(() -> { near.pass(Duration.ofMillis(50)); return read.isDone(); });
+  @Test
+  void silentRegion_failsAnUnsentStatement_andIsTakenBack() throws IOException {
+    start(Map.of());
+    link.hold();
+    var read = query(READ);
+    eventually(() -> {
+      near.pass(Duration.ofMillis(50));
+      return read.isDone();
+    });
 
-assertThat(failureOf(read)).isEqualTo("NOT_CONNECTED");
-link.release();
-eventually(() -> failureOf(query(READ)).isEmpty()); }
+    assertThat(failureOf(read)).isEqualTo("NOT_CONNECTED");
+    link.release();
+    eventually(() -> failureOf(query(READ)).isEmpty());
+  }
 
-@Test void deadDatabase_keepsDrivers_andTakesNewOnes_untilTheLinkFails() throws IOException {
-start(Map.of());
-RawDriver old = near.connect();
-near.relay.close();
-assertThat(old.call(new Query(READ)).errorCode()).isEqualTo(ErrorCode.IS_BOOTSTRAPPING);
+  @Test
+  void deadDatabase_keepsDrivers_andTakesNewOnes_untilTheLinkFails() throws IOException {
+    start(Map.of());
+    RawDriver old = near.connect();
+    near.relay.close();
+    assertThat(old.call(new Query(READ)).errorCode()).isEqualTo(ErrorCode.IS_BOOTSTRAPPING);
 
-RawDriver fresh = near.open();
-fresh.sync();
-assertThat(fresh.call(new Startup()).opcode()).isEqualTo(Opcode.READY);
-for (RawDriver driver : List.of(old, fresh)) {
-driver.query("USE abroad");
-driver.prepare("SELECT v FROM t");
-assertThat(cell(driver.query(DATACENTER))).isEqualTo("near");
-assertThat(driver.call(new Query("DROP TABLE t")).errorCode()).isEqualTo(ErrorCode.IS_BOOTSTRAPPING); }
-fresh.call(new Register(List.of(EventType.SCHEMA_CHANGE)));
-direct("CREATE TYPE abroad.announced (a int)");
-assertThat(RawDriver.text(fresh.receive())).contains("announced");
+    RawDriver fresh = near.open();
+    fresh.sync();
+    assertThat(fresh.call(new Startup()).opcode()).isEqualTo(Opcode.READY);
+    for (RawDriver driver : List.of(old, fresh)) {
+      driver.query("USE abroad");
+      driver.prepare("SELECT v FROM t");
+      assertThat(cell(driver.query(DATACENTER))).isEqualTo("near");
+      assertThat(driver.call(new Query("DROP TABLE t")).errorCode())
+          .isEqualTo(ErrorCode.IS_BOOTSTRAPPING);
+    }
+    fresh.call(new Register(List.of(EventType.SCHEMA_CHANGE)));
+    direct("CREATE TYPE abroad.announced (a int)");
+    assertThat(RawDriver.text(fresh.receive())).contains("announced");
 
-link.close();
-assertThat(old.call(new Query(DATACENTER)).errorCode()).isEqualTo(ErrorCode.IS_BOOTSTRAPPING);
-old.awaitClosed(); }
+    link.close();
+    assertThat(old.call(new Query(DATACENTER)).errorCode()).isEqualTo(ErrorCode.IS_BOOTSTRAPPING);
+    old.awaitClosed();
+  }
 
-@Test void frozenDatabase_holdsNoRequest_andGetsItsDriversBack() throws IOException {
-start(Map.of());
-RawDriver old = near.connect();
-near.relay.hold();
-old.send(1, new Query(READ));
-eventually(() -> { near.pass(Duration.ofMillis(20)); return near.metric("database.nodes.left") == 1; });
-assertThat(old.receive().errorCode()).isEqualTo(ErrorCode.IS_BOOTSTRAPPING);
-RawDriver fresh = near.connect();
-assertThat(cell(fresh.query(DATACENTER))).isEqualTo("near");
+  @Test
+  void frozenDatabase_holdsNoRequest_andGetsItsDriversBack() throws IOException {
+    start(Map.of());
+    RawDriver old = near.connect();
+    near.relay.hold();
+    old.send(1, new Query(READ));
+    eventually(() -> {
+      near.pass(Duration.ofMillis(20));
+      return near.metric("database.nodes.left") == 1;
+    });
+    assertThat(old.receive().errorCode()).isEqualTo(ErrorCode.IS_BOOTSTRAPPING);
+    RawDriver fresh = near.connect();
+    assertThat(cell(fresh.query(DATACENTER))).isEqualTo("near");
 
-near.relay.release();
-eventually(() -> fresh.call(new Query(READ)).opcode() == Opcode.RESULT);
-link.close();
-assertThat(cell(fresh.query(DATACENTER))).isEqualTo("near");
-assertThat(cell(old.query(READ))).isEqualTo("abroad"); }
+    near.relay.release();
+    eventually(() -> fresh.call(new Query(READ)).opcode() == Opcode.RESULT);
+    link.close();
+    assertThat(cell(fresh.query(DATACENTER))).isEqualTo("near");
+    assertThat(cell(old.query(READ))).isEqualTo("abroad");
+  }
 
-@Test void twoRegionsWithoutDatabases_refuseADriver() throws IOException {
-start(Map.of());
-list(far, "near", socketOf(near));
-near.relay.close(); far.relay.close();
-RawDriver driver = near.open();
-driver.send(1, Options.INSTANCE);
-eventually(() -> { far.pass(Duration.ofMillis(100));
-assertThat(link.connections()).isLessThan(10);
-return near.metric("refused", "reason", "no_database") > 0; });
+  @Test
+  void twoRegionsWithoutDatabases_refuseADriver() throws IOException {
+    start(Map.of());
+    list(far, "near", socketOf(near));
+    near.relay.close();
+    far.relay.close();
+    RawDriver driver = near.open();
+    driver.send(1, Options.INSTANCE);
+    eventually(() -> {
+      far.pass(Duration.ofMillis(100));
+      assertThat(link.connections()).isLessThan(10);
+      return near.metric("refused", "reason", "no_database") > 0;
+    });
 
-assertThat(driver.receive().errorCode()).isEqualTo(ErrorCode.IS_BOOTSTRAPPING);
-far.endpoint.close(); }
+    assertThat(driver.receive().errorCode()).isEqualTo(ErrorCode.IS_BOOTSTRAPPING);
+    far.endpoint.close();
+  }
 
-@Test void nodesCertificate_opensTheWay(@TempDir Path directory) throws IOException {
-var nodes = new TestCertificateAuthority(directory, "nodes");
-var ofNode = nodes.issue("node", true);
-start(Map.of("server.tls.certificate", ofNode.certificate().toString(), "server.tls.key", ofNode.key().toString(), "server.tls.authorities", nodes.certificate().toString(),
-"cql.tls.authorities", new TestCertificateAuthority(directory, "drivers").certificate().toString()));
+  @Test
+  void nodesCertificate_opensTheWay(@TempDir Path directory) throws IOException {
+    var nodes = new TestCertificateAuthority(directory, "nodes");
+    var ofNode = nodes.issue("node", true);
+    start(
+        Map.of(
+            "server.tls.certificate",
+            ofNode.certificate().toString(),
+            "server.tls.key",
+            ofNode.key().toString(),
+            "server.tls.authorities",
+            nodes.certificate().toString(),
+            "cql.tls.authorities",
+            new TestCertificateAuthority(directory, "drivers").certificate().toString()));
 
-assertThat(query(READ).join()).hasSize(1); }
+    assertThat(query(READ).join()).hasSize(1);
+  }
 }

@@ -52,7 +52,8 @@ import javax.net.SocketFactory;
  * it.
  */
 final class TestEndpoint implements AutoCloseable {
-  static final NodeId OWNER = new NodeId("owner"); static final Region FAR = new Region("far");
+  static final NodeId OWNER = new NodeId("owner");
+  static final Region FAR = new Region("far");
 
   final DatabaseRelay relay;
 
@@ -62,7 +63,8 @@ final class TestEndpoint implements AutoCloseable {
   final List<CqlMember> others = new CopyOnWriteArrayList<>();
   final List<CqlMember> remote = new CopyOnWriteArrayList<>();
   final List<Database.Node> peers = new CopyOnWriteArrayList<>();
-  final List<Database.Node> far = new CopyOnWriteArrayList<>(); final List<OwnerRouting.RouteOutcome> routes = new CopyOnWriteArrayList<>();
+  final List<Database.Node> far = new CopyOnWriteArrayList<>();
+  final List<OwnerRouting.RouteOutcome> routes = new CopyOnWriteArrayList<>();
   final AtomicBoolean draining = new AtomicBoolean();
   final AtomicLong nanos = new AtomicLong();
   final RetryBudget retries = new RetryBudget(10);
@@ -85,7 +87,8 @@ final class TestEndpoint implements AutoCloseable {
     Map<String, String> flags = new HashMap<>(settings);
     flags.put("cql.listen", "127.0.0.1:0");
     NodeConfig config = NodeConfig.read(Optional.empty(), Map.of(), flags);
-    String datacenter = settings.getOrDefault("database.local-datacenter", "eu"); nodes.add(new Database.Node(new UUID(0, 1), relay.address(), datacenter, "rack1", true));
+    String datacenter = settings.getOrDefault("database.local-datacenter", "eu");
+    nodes.add(new Database.Node(new UUID(0, 1), relay.address(), datacenter, "rack1", true));
     admission =
         AdmissionControl.withoutNativePort(
             config.limits(),
@@ -102,8 +105,13 @@ final class TestEndpoint implements AutoCloseable {
                 draining::get,
                 () -> List.copyOf(others),
                 () -> List.copyOf(remote),
-                () -> List.copyOf(peers), new OtherRegions.Contacts(List.of(FAR), _ -> List.copyOf(far), config.store().connection().login().map(StoreConnection.Login::saslToken))),
-            new Database(datacenter,
+                () -> List.copyOf(peers),
+                new OtherRegions.Contacts(
+                    List.of(FAR),
+                    _ -> List.copyOf(far),
+                    config.store().connection().login().map(StoreConnection.Login::saslToken))),
+            new Database(
+                datacenter,
                 () -> nodes,
                 config.store().connection().tls().map(tls -> tls::engine),
                 settings.containsKey("database.tls.certificate"),

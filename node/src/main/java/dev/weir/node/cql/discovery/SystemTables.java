@@ -130,7 +130,8 @@ public final class SystemTables {
     CqlTopology current = topology.get();
     Map<String, ByteBuffer> own = cellsOf(current.self(), current, driver);
     // The row may come from another region's database.
-own.put(DATA_CENTER, Cells.of(current.self().datacenter())); if (!agreed) {
+    own.put(DATA_CENTER, Cells.of(current.self().datacenter()));
+    if (!agreed) {
       // The Rust driver compares only the nodes' own rows.
       own.put(SCHEMA_VERSION, Cells.of(current.self().hostId()));
     }

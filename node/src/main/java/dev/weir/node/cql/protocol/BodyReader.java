@@ -27,9 +27,11 @@ public final class BodyReader {
     return bytes;
   }
 
-  boolean hasMore() { return position < body.length; }
+  boolean hasMore() {
+    return position < body.length;
+  }
 
-int position() {
+  int position() {
     return position;
   }
 
@@ -91,13 +93,16 @@ int position() {
   }
 
   /** Decodes a cell of the type {@code map<text, text>}. */
-public static Map<String, String> textMapOf(ByteBuffer cell) {
-var reader = new BodyReader(bytesOf(cell));
-Map<String, String> map = new LinkedHashMap<>();
-for (int left = reader.readInt(); left > 0; left--) { map.put(reader.readLongString(), reader.readLongString()); }
-return map; }
+  public static Map<String, String> textMapOf(ByteBuffer cell) {
+    var reader = new BodyReader(bytesOf(cell));
+    Map<String, String> map = new LinkedHashMap<>();
+    for (int left = reader.readInt(); left > 0; left--) {
+      map.put(reader.readLongString(), reader.readLongString());
+    }
+    return map;
+  }
 
-private String readText(int length) {
+  private String readText(int length) {
     return new String(body, advance(length), length, StandardCharsets.UTF_8);
   }
 

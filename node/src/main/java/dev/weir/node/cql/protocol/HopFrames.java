@@ -11,17 +11,21 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * What two Weir nodes add to CQL on the hop to a partition's owner, or to another region. The database sees none of it.
+ * What two Weir nodes add to CQL on the hop to a partition's owner, or to another region. The
+ * database sees none of it.
  */
 public final class HopFrames {
 
   /** In SUPPORTED, a node offers to serve hops. In STARTUP, a node marks its connection. */
   public static final String OPTION = "WEIR_HOP";
 
-  /** In SUPPORTED, a node offers other regions the data centre that it names. In STARTUP, beside {@link #OPTION}, a node of another region marks its connection. */
-public static final String REGION_OPTION = "WEIR_REGION";
+  /**
+   * In SUPPORTED, a node offers other regions the data centre that it names. In STARTUP, beside
+   * {@link #OPTION}, a node of another region marks its connection.
+   */
+  public static final String REGION_OPTION = "WEIR_REGION";
 
-/** A request grows by less than this. */
+  /** A request grows by less than this. */
   public static final int MAX_ADDED_BYTES = 1_024;
 
   private static final String CALLER = "weir-caller";
@@ -35,13 +39,16 @@ public static final String REGION_OPTION = "WEIR_REGION";
    *
    * @param bystanders whether it is at another node that serves other partitions too
    * @param regional whether it is in another region, so that its statements stay in this one
-*/
-public record Caller(int connection, String name, boolean bystanders, boolean regional) {
+   */
+  public record Caller(int connection, String name, boolean bystanders, boolean regional) {
 
-/** Another region's node, for its own statements. A driver's name starts with its address. */
-public static final Caller NODE = new Caller(0, "weir", false, true);
+    /** Another region's node, for its own statements. A driver's name starts with its address. */
+    public static final Caller NODE = new Caller(0, "weir", false, true);
 
-public Caller withBystanders(boolean present) { return present == bystanders ? this : new Caller(connection, name, present, regional); } }
+    public Caller withBystanders(boolean present) {
+      return present == bystanders ? this : new Caller(connection, name, present, regional);
+    }
+  }
 
   /** A request as the entry node would have sent it to the database, and its driver. */
   public record Unwrapped(Frame frame, Caller caller) {}
@@ -91,8 +98,8 @@ public Caller withBystanders(boolean present) { return present == bystanders ? t
             connection,
             name.substring(0, Math.min(name.length(), MAX_NAME)),
             value.readByte() != 0,
-// An older node sends no such byte.
-link.regional() || (value.hasMore() && value.readByte() != 0));
+            // An older node sends no such byte.
+            link.regional() || (value.hasMore() && value.readByte() != 0));
     int from = reader.position() - (entries > 1 ? Short.BYTES : 0);
     byte[] body = Arrays.copyOfRange(request.body(), from, request.body().length);
     if (entries == 1) {
@@ -117,10 +124,12 @@ link.regional() || (value.hasMore() && value.readByte() != 0));
   }
 
   public static boolean isCutOff(Frame event) {
-BodyReader reader = event.message();
-return reader.readString().equals(EventType.STATUS_CHANGE) && reader.readString().equals(StatusChangeType.DOWN); }
+    BodyReader reader = event.message();
+    return reader.readString().equals(EventType.STATUS_CHANGE)
+        && reader.readString().equals(StatusChangeType.DOWN);
+  }
 
-/** Tells the entry node to count the read as saved. */
+  /** Tells the entry node to count the read as saved. */
   public static Frame joined(Frame answer) {
     return with(answer, answer.flags() | JOINED, answer.body());
   }

@@ -7,6 +7,7 @@ import com.datastax.oss.driver.api.core.metadata.TokenMap;
 import com.datastax.oss.driver.api.core.metadata.schema.ColumnMetadata;
 import com.datastax.oss.driver.api.core.metadata.schema.KeyspaceMetadata;
 import com.datastax.oss.driver.api.core.metadata.schema.RelationMetadata;
+import com.datastax.oss.driver.internal.core.metadata.DefaultMetadata;
 import com.datastax.oss.driver.internal.core.metadata.token.Murmur3Token;
 import com.datastax.oss.driver.internal.core.metadata.token.Murmur3TokenFactory;
 import java.util.ArrayList;
@@ -24,6 +25,11 @@ public final class DriverRing implements Ring {
   public DriverRing(Supplier<Metadata> session, String datacenter) {
     this.session = session;
     this.datacenter = datacenter;
+  }
+
+  /** Returns a ring that is empty until its session has opened. */
+  public static DriverRing ofPending(Supplier<Optional<Metadata>> session, String datacenter) {
+    return new DriverRing(() -> session.get().orElse(DefaultMetadata.EMPTY), datacenter);
   }
 
   @Override
@@ -64,6 +70,12 @@ public final class DriverRing implements Ring {
         .orElse(List.of());
   }
 
-@Override public Map<String, String> replication(String keyspace) {
-return session.get().getKeyspace(CqlIdentifier.fromInternal(keyspace)).map(KeyspaceMetadata::getReplication).orElse(Map.of()); }
+  @Override
+  public Map<String, String> replication(String keyspace) {
+    return session
+        .get()
+        .getKeyspace(CqlIdentifier.fromInternal(keyspace))
+        .map(KeyspaceMetadata::getReplication)
+        .orElse(Map.of());
+  }
 }

@@ -20,6 +20,8 @@ public interface Ring {
     return List.of();
   }
 
-/** Returns a keyspace's replication options; empty if it is unknown. */
-default Map<String, String> replication(String keyspace) { return Map.of(); }
+  /** Returns a keyspace's replication options; empty if it is unknown. */
+  default Map<String, String> replication(String keyspace) {
+    return Map.of();
+  }
 }

@@ -33,7 +33,8 @@ public final class Call implements DatabasePools.Running {
 
   static final String NOT_TAKEN = "no database node took the request within cql.request-timeout";
 
-  private static final String NONE_ANSWERS = "none answers"; private static final int MAX_ATTEMPTS = 5;
+  private static final String NONE_ANSWERS = "none answers";
+  private static final int MAX_ATTEMPTS = 5;
 
   /** Leaves a second attempt most of the drivers' shortest default timeout, 2 s. */
   private static final Duration LATE = Duration.ofMillis(500);
@@ -84,7 +85,12 @@ public final class Call implements DatabasePools.Running {
    * Sends the request. The callback gets exactly one answer, possibly before this method returns.
    */
   public void start(Consumer<Frame> respond) {
-    open(respond); if (isHopeless()) { giveUp(false, NONE_ANSWERS); return; } for (Coordinator node : request.home() ? List.<Coordinator>of() : candidates) {
+    open(respond);
+    if (isHopeless()) {
+      giveUp(false, NONE_ANSWERS);
+      return;
+    }
+    for (Coordinator node : request.home() ? List.<Coordinator>of() : candidates) {
       if (node.tryProbe(request.kind().isRepeatable())) {
         sendOrFail(node, true, "");
         return;
@@ -101,10 +107,16 @@ public final class Call implements DatabasePools.Running {
   }
 
   /** Sends the request to one node, once. */
-  void startAt(Coordinator node, boolean probe, Consumer<Frame> respond) { pinned = true; open(respond); sendOrFail(node, probe, ""); }
+  void startAt(Coordinator node, boolean probe, Consumer<Frame> respond) {
+    pinned = true;
+    open(respond);
+    sendOrFail(node, probe, "");
+  }
 
-/** Whether the request should end as not run, so that another node or region can serve it. */
-private boolean isHopeless() { return pools.isReplaceable() && pools.isCutOff() && !pinned && !pool.isSealed(); }
+  /** Whether the request should end as not run, so that another node or region can serve it. */
+  private boolean isHopeless() {
+    return pools.isReplaceable() && pools.isCutOff() && !pinned && !pool.isSealed();
+  }
 
   private void open(Consumer<Frame> respond) {
     callback = respond;
@@ -321,7 +333,9 @@ private boolean isHopeless() { return pools.isReplaceable() && pools.isCutOff() 
     }
     if (!request.mayBeSent() && latest.withdraw()) {
       refuse(NOT_TAKEN);
-    } else if (isHopeless() && (request.kind().isRepeatable() || latest.withdraw())) { giveUp(false, NONE_ANSWERS); } else if (pools.isClosed() || pools.nanos() - deadlineNanos > 0) {
+    } else if (isHopeless() && (request.kind().isRepeatable() || latest.withdraw())) {
+      giveUp(false, NONE_ANSWERS);
+    } else if (pools.isClosed() || pools.nanos() - deadlineNanos > 0) {
       timeOut(latest);
     } else if (latest.isRunning() && latest.ageNanos() > LATE.toNanos()) {
       onLate(latest);

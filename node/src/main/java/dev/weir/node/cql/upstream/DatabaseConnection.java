@@ -40,8 +40,6 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
   /** Smaller answers need no reservation, because the number of connections bounds them. */
   private static final int LARGE_ANSWER_BYTES = 16 * 1024;
 
-  
-
   /**
    * A delay counts only after this many ticks, because this event loop may have stalled.
    * Connecting, writing and reading each take one of its turns.
@@ -166,7 +164,8 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
    * @param stuck whether a login or a change of keyspace has timed out, which closes it too
    */
   void tick(boolean loggedIn, boolean stuck) {
-    Link link = pools.link(); Duration patience = heard ? link.frozen : link.opening;
+    Link link = pools.link();
+    Duration patience = heard ? link.frozen : link.opening;
     long silence = pools.nanos() - silentSinceNanos;
     boolean asked = heartbeat != null || !heard;
     boolean ignored = asked && silence > pools.limits().requestTimeout().toNanos() / 2;

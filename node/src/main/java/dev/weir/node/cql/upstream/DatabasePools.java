@@ -100,9 +100,11 @@ public final class DatabasePools implements AutoCloseable {
   private final Map<Integer, Frame> challenges = new ConcurrentHashMap<>();
 
   /** The nodes that have a probe to answer. Only the first event loop uses it. */
-private final Set<Coordinator> probed = new HashSet<>();
+  private final Set<Coordinator> probed = new HashSet<>();
 
-private volatile boolean replaceable; private volatile boolean scylla; private volatile boolean closed;
+  private volatile boolean replaceable;
+  private volatile boolean scylla;
+  private volatile boolean closed;
 
   public DatabasePools(
       Database database,
@@ -130,8 +132,7 @@ private volatile boolean replaceable; private volatile boolean scylla; private v
     this.loops = loops;
     this.ticker = ticker;
     arrivingBytes = new Semaphore(limits.answerBytes());
-    coordinators =
-        new Coordinators(database, link.noun, ticker);
+    coordinators = new Coordinators(database, link.noun, ticker);
     connector = new DatabaseConnector(database, loops.transport(), limits.requestTimeout(), ticker);
     partitions = new Partitions(database.ring(), prepared);
     var seeds = new SplittableRandom(ticker.nanos());
@@ -151,34 +152,59 @@ private volatile boolean replaceable; private volatile boolean scylla; private v
         peers, kind, limits, prepared, new Counts(() -> {}, () -> {}), loops, ticker);
   }
 
-  Link link() { return link; }
+  Link link() {
+    return link;
+  }
 
-/** Whether the nodes are Weir's, in this region or another. */
-boolean leadToPeers() { return link != Link.DATABASE; }
+  /** Whether the nodes are Weir's, in this region or another. */
+  boolean leadToPeers() {
+    return link != Link.DATABASE;
+  }
 
-/** While another region can stand in, no request waits for a database that {@link #isCutOff}. */
-void setReplaceable(boolean now) { replaceable = now; }
+  /** While another region can stand in, no request waits for a database that {@link #isCutOff}. */
+  void setReplaceable(boolean now) {
+    replaceable = now;
+  }
 
-boolean isReplaceable() { return replaceable; }
+  boolean isReplaceable() {
+    return replaceable;
+  }
 
-/** Follows the list of nodes. A replaced database gets no request that would show its return. */
-private void refresh() {
-coordinators.refresh();
-if (replaceable && coordinators.all().stream().noneMatch(Coordinator::mayBeHome)) {
-coordinators.all().stream().filter(node -> node.node().up() && !probed.contains(node)).forEach(this::probe); } }
+  /** Follows the list of nodes. A replaced database gets no request that would show its return. */
+  private void refresh() {
+    coordinators.refresh();
+    if (replaceable && coordinators.all().stream().noneMatch(Coordinator::mayBeHome)) {
+      coordinators.all().stream()
+          .filter(node -> node.node().up() && !probed.contains(node))
+          .forEach(this::probe);
+    }
+  }
 
-private void probe(Coordinator node) {
-boolean takesBack = node.tryProbe(true);
-if (takesBack || !node.isReachable()) {
-probed.add(node);
-LoginPool alone = privatePool(new Login(Version.V4, List.of(), false));
-Frame options = MessageCodec.encode(Version.V4, Options.INSTANCE);
-new Call(alone, UpstreamRequest.atHome(options, RequestKind.READ, "")).startAt(node, takesBack, _ -> { probed.remove(node); alone.close(); }); } }
+  private void probe(Coordinator node) {
+    boolean takesBack = node.tryProbe(true);
+    if (takesBack || !node.isReachable()) {
+      probed.add(node);
+      LoginPool alone = privatePool(new Login(Version.V4, List.of(), false));
+      Frame options = MessageCodec.encode(Version.V4, Options.INSTANCE);
+      new Call(alone, UpstreamRequest.atHome(options, RequestKind.READ, ""))
+          .startAt(
+              node,
+              takesBack,
+              _ -> {
+                probed.remove(node);
+                alone.close();
+              });
+    }
+  }
 
-void onSupported(Set<String> options) { scylla = options.stream().anyMatch(option -> option.startsWith("SCYLLA_")); }
+  void onSupported(Set<String> options) {
+    scylla = options.stream().anyMatch(option -> option.startsWith("SCYLLA_"));
+  }
 
-/** False before the first connection. */
-boolean isScylla() { return scylla; }
+  /** False before the first connection. */
+  boolean isScylla() {
+    return scylla;
+  }
 
   /** Returns a login's pool, which stays open until each user has left. */
   public synchronized LoginPool join(Login login) {
@@ -262,7 +288,12 @@ boolean isScylla() { return scylla; }
 
   /** Whether no local database node answers. */
   public boolean isCutOff() {
-    for (Coordinator node : coordinators.all()) { if (node.isReachable()) { return false; } } return true;
+    for (Coordinator node : coordinators.all()) {
+      if (node.isReachable()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Call this on an event loop. */

@@ -4,26 +4,30 @@ import java.time.Duration;
 
 /** What a set of pools leads to, and how long its nodes may be silent. */
 enum Link {
-DATABASE("database node", 500, 750, 750),
+  DATABASE("database node", 500, 750, 750),
 
-/** A hop has no hedge, so this leaves its read half of the drivers' timeout of 2 s. */
-PEER("the CQL endpoint of", 100, 550, 550),
+  /** A hop has no hedge, so this leaves its read half of the drivers' timeout of 2 s. */
+  PEER("the CQL endpoint of", 100, 550, 550),
 
-/** Allows for round trips of 400 ms. With TLS, a connection's first answer takes three. */
-REGION("the remote CQL endpoint of", 250, 1_000, 2_000);
+  /** Allows for round trips of 400 ms. With TLS, a connection's first answer takes three. */
+  REGION("the remote CQL endpoint of", 250, 1_000, 2_000);
 
-/** Logs and errors put this before a node's host. */
-final String noun;
+  /** Logs and errors put this before a node's host. */
+  final String noun;
 
-/** Requests that see no byte for this long trigger a heartbeat. */
-final Duration suspicious;
+  /** Requests that see no byte for this long trigger a heartbeat. */
+  final Duration suspicious;
 
-/** A node that ignores a heartbeat for this long is left. */
-final Duration frozen;
+  /** A node that ignores a heartbeat for this long is left. */
+  final Duration frozen;
 
-/** The same for the first answer on a new connection. */
-final Duration opening;
+  /** The same for the first answer on a new connection. */
+  final Duration opening;
 
-Link(String noun, int suspiciousMillis, int frozenMillis, int openingMillis) {
-this.noun = noun; this.suspicious = Duration.ofMillis(suspiciousMillis); this.frozen = Duration.ofMillis(frozenMillis); this.opening = Duration.ofMillis(openingMillis); }
+  Link(String noun, int suspiciousMillis, int frozenMillis, int openingMillis) {
+    this.noun = noun;
+    this.suspicious = Duration.ofMillis(suspiciousMillis);
+    this.frozen = Duration.ofMillis(frozenMillis);
+    this.opening = Duration.ofMillis(openingMillis);
+  }
 }

@@ -40,16 +40,23 @@ public record Login(int version, List<Frame> steps, boolean complete) {
   }
 
   /** Returns this login as the nodes at the end of {@code link} get it. */
-Login over(Link link) { return new Login(version, steps.stream().map(step -> marked(step, link)).toList(), complete); }
+  Login over(Link link) {
+    return new Login(version, steps.stream().map(step -> marked(step, link)).toList(), complete);
+  }
 
-/** Gives a STARTUP for a Weir node the mark of a hop, in place of one application's name. */
-static Frame marked(Frame step, Link link) {
-if (link == Link.DATABASE || step.opcode() != Opcode.STARTUP) { return step; }
-Map<String, String> options = step.message().readStringMap();
-options.put(HopFrames.OPTION, "");
-if (link == Link.REGION) { options.put(HopFrames.REGION_OPTION, ""); }
-options.put("APPLICATION_NAME", "weir");
-return MessageCodec.encode(step.version(), new Startup(options)); }
+  /** Gives a STARTUP for a Weir node the mark of a hop, in place of one application's name. */
+  static Frame marked(Frame step, Link link) {
+    if (link == Link.DATABASE || step.opcode() != Opcode.STARTUP) {
+      return step;
+    }
+    Map<String, String> options = step.message().readStringMap();
+    options.put(HopFrames.OPTION, "");
+    if (link == Link.REGION) {
+      options.put(HopFrames.REGION_OPTION, "");
+    }
+    options.put("APPLICATION_NAME", "weir");
+    return MessageCodec.encode(step.version(), new Startup(options));
+  }
 
   /** Only SASL PLAIN, with its two separators, surely means the same on a second connection. */
   boolean isReplayable() {

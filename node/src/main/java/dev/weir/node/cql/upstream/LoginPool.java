@@ -89,7 +89,11 @@ public final class LoginPool {
       }
     }
     // A hop can go elsewhere. A call without a connection would close its driver's.
-return open(group, lane, loop, pools.link() == Link.PEER || (pools.link() == Link.REGION && !request.home()));
+    return open(
+        group,
+        lane,
+        loop,
+        pools.link() == Link.PEER || (pools.link() == Link.REGION && !request.home()));
   }
 
   /** A connection that {@link #any} has lent to a keyspace cannot return to none. */
@@ -99,7 +103,8 @@ return open(group, lane, loop, pools.link() == Link.PEER || (pools.link() == Lin
   }
 
   /** Another lane serves while the right one connects. */
-  private synchronized @Nullable PooledConnection open(Group group, int lane, EventLoop loop, boolean paced) {
+  private synchronized @Nullable PooledConnection open(
+      Group group, int lane, EventLoop loop, boolean paced) {
     List<PooledConnection> usable = new ArrayList<>(groups.getOrDefault(group, List.of()));
     // A failed handshake stays listed until the next sweep, which paces further tries.
     boolean failed = usable.stream().anyMatch(each -> each.isRetired() && !each.isReady());
@@ -211,7 +216,8 @@ return open(group, lane, loop, pools.link() == Link.PEER || (pools.link() == Lin
     Frame prepare = MessageCodec.encode(login.version(), new Prepare(entry.text()));
     new Call(this, UpstreamRequest.atHome(prepare, RequestKind.READ, entry.keyspace()))
         .startAt(
-            node, false,
+            node,
+            false,
             frame -> {
               preparing.remove(wanted);
               answer.complete(frame);

@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,134 +36,255 @@ import javax.net.ssl.SSLEngine;
 /** The other regions' CQL endpoints, the pools that lead there, and what they hold. Thread-safe. */
 public final class OtherRegions implements AutoCloseable {
 
+  private static final String KEYSPACES =
+      "SELECT keyspace_name, replication FROM system_schema.keyspaces";
+  private static final Duration KEYSPACES_INTERVAL = Duration.ofSeconds(1);
 
-private static final String KEYSPACES = "SELECT keyspace_name, replication FROM system_schema.keyspaces";
-private static final Duration KEYSPACES_INTERVAL = Duration.ofSeconds(1);
+  /** Whether a keyspace has replicas both here and in another region's data centre. */
+  public enum Replicas {
+    YES,
+    NO,
+    UNKNOWN
+  }
 
-/** Whether a keyspace has replicas both here and in another region's data centre. */
-public enum Replicas { YES, NO, UNKNOWN }
+  /**
+   * How the node finds the other regions.
+   *
+   * @param names in failover order
+   * @param endpoints each made by {@link PeerPools#node}. It is thread-safe and does not block
+   * @param token the SASL token of Weir's own login
+   */
+  public record Contacts(
+      List<Region> names,
+      Function<Region, List<Database.Node>> endpoints,
+      Optional<ByteBuffer> token) {
+    public static final Contacts NONE = new Contacts(List.of(), _ -> List.of(), Optional.empty());
+  }
 
-/**
- * How the node finds the other regions.
- *
- * @param names in failover order
- * @param endpoints each made by {@link PeerPools#node}. It is thread-safe and does not block
- * @param token the SASL token of Weir's own login
- */
-public record Contacts(List<Region> names, Function<Region, List<Database.Node>> endpoints, Optional<ByteBuffer> token) {
-public static final Contacts NONE = new Contacts(List.of(), _ -> List.of(), Optional.empty()); }
+  private final Contacts contacts;
+  private final boolean standsIn;
+  private final Database database;
+  private final DatabasePools local;
+  private final EventLoop loop;
+  private final Map<Region, PeerPools> pools = new LinkedHashMap<>();
+  private final Map<Region, List<Database.Node>> endpoints = new ConcurrentHashMap<>();
 
-private final Contacts contacts;
-private final boolean standsIn;
-private final Database database;
-private final DatabasePools local;
-private final EventLoop loop;
-private final Map<Region, PeerPools> pools = new LinkedHashMap<>();
-private final Map<Region, List<Database.Node>> endpoints = new ConcurrentHashMap<>();
+  /** The pools of Weir's own login, which stay open. */
+  private final Map<PeerPools, LoginPool> own = new ConcurrentHashMap<>();
 
-/** The pools of Weir's own login, which stay open. */
-private final Map<PeerPools, LoginPool> own = new ConcurrentHashMap<>();
+  /**
+   * The replication by keyspace, as another region tells it while the local database is cut off.
+   */
+  private volatile Map<String, Map<String, String>> keyspaces = Map.of();
 
-/** The replication by keyspace, as another region tells it while the local database is cut off. */
-private volatile Map<String, Map<String, String>> keyspaces = Map.of();
+  private volatile boolean readingKeyspaces;
+  private long keyspacesDueNanos;
 
-private volatile boolean readingKeyspaces;
-private long keyspacesDueNanos;
+  /**
+   * Opens no connection yet. Close the {@code local} pools first.
+   *
+   * @param standsIn whether drivers may use another region while the local database is lost
+   * @param loop runs Weir's own statements
+   */
+  public OtherRegions(
+      Contacts contacts,
+      boolean standsIn,
+      Database database,
+      DatabasePools local,
+      Optional<Function<InetSocketAddress, SSLEngine>> tls,
+      EventLoop loop) {
+    this.contacts = contacts;
+    this.standsIn = standsIn;
+    this.database = database;
+    this.local = local;
+    this.loop = loop;
+    this.keyspacesDueNanos = local.nanos();
+    for (Region region : contacts.names()) {
+      pools.put(region, new PeerPools(local, Link.REGION, () -> endpointsOf(region), tls));
+    }
+  }
 
-/**
- * Opens no connection yet. Close the {@code local} pools first.
- *
- * @param standsIn whether drivers may use another region while the local database is lost
- * @param loop runs Weir's own statements
- */
-public OtherRegions(Contacts contacts, boolean standsIn, Database database, DatabasePools local, Optional<Function<InetSocketAddress, SSLEngine>> tls, EventLoop loop) {
-this.contacts = contacts; this.standsIn = standsIn; this.database = database; this.local = local; this.loop = loop;
-this.keyspacesDueNanos = local.nanos();
-for (Region region : contacts.names()) { pools.put(region, new PeerPools(local, Link.REGION, () -> endpointsOf(region), tls)); } }
+  /** Follows the bridge. Call this regularly. */
+  public synchronized void refresh() {
+    if (isEmpty()) {
+      return;
+    }
+    for (Region region : contacts.names()) {
+      List<Database.Node> latest = contacts.endpoints().apply(region);
+      // A new site master's first digest can lack the endpoints.
+      if (!latest.isEmpty()) {
+        endpoints.put(region, latest);
+      }
+    }
+    List<PeerPools> usable = standIns();
+    local.setReplaceable(!usable.isEmpty());
+    if (usable.isEmpty() || !local.isCutOff()) {
+      keyspaces = Map.of();
+    } else if (!readingKeyspaces && local.nanos() - keyspacesDueNanos >= 0) {
+      readKeyspaces(usable.getFirst());
+    }
+  }
 
-/** Follows the bridge. Call this regularly. */
-public synchronized void refresh() {
-if (isEmpty()) { return; }
-for (Region region : contacts.names()) {
-List<Database.Node> latest = contacts.endpoints().apply(region);
-// A new site master's first digest can lack the endpoints.
-if (!latest.isEmpty()) { endpoints.put(region, latest); } }
-List<PeerPools> usable = standIns();
-local.setReplaceable(!usable.isEmpty());
-if (usable.isEmpty() || !local.isCutOff()) { keyspaces = Map.of(); }
-else if (!readingKeyspaces && local.nanos() - keyspacesDueNanos >= 0) { readKeyspaces(usable.getFirst()); } }
+  private void readKeyspaces(PeerPools region) {
+    readingKeyspaces = true;
+    keyspacesDueNanos = local.nanos() + KEYSPACES_INTERVAL.toNanos();
+    var _ =
+        query(region, KEYSPACES, List.of())
+            .thenAccept(rows ->
+                keyspaces =
+                    rows.stream()
+                        .collect(
+                            Collectors.toMap(
+                                row -> StandardCharsets.UTF_8.decode(row.getFirst()).toString(),
+                                row -> BodyReader.textMapOf(row.getLast()))))
+            .whenComplete((_, _) -> readingKeyspaces = false);
+  }
 
-private void readKeyspaces(PeerPools region) {
-readingKeyspaces = true;
-keyspacesDueNanos = local.nanos() + KEYSPACES_INTERVAL.toNanos();
-var _ = query(region, KEYSPACES, List.of())
-.thenAccept(rows -> keyspaces = rows.stream().collect(Collectors.toMap(row -> StandardCharsets.UTF_8.decode(row.getFirst()).toString(), row -> BodyReader.textMapOf(row.getLast()))))
-.whenComplete((_, _) -> readingKeyspaces = false); }
+  /** Whether the node has no {@code regions.peers}. */
+  public boolean isEmpty() {
+    return pools.isEmpty();
+  }
 
-/** Whether the node has no {@code regions.peers}. */
-public boolean isEmpty() { return pools.isEmpty(); }
+  /** Whether the bridge has ever named an endpoint of this region. */
+  public boolean hasEndpoints(Region region) {
+    return endpoints.containsKey(region);
+  }
 
-/** Whether the bridge has ever named an endpoint of this region. */
-public boolean hasEndpoints(Region region) { return endpoints.containsKey(region); }
+  private List<Database.Node> endpointsOf(Region region) {
+    return endpoints.getOrDefault(region, List.of());
+  }
 
-private List<Database.Node> endpointsOf(Region region) { return endpoints.getOrDefault(region, List.of()); }
+  /**
+   * The data centres with replicas, once another region has told them for a database that is cut
+   * off.
+   */
+  public Set<String> toldDatacenters() {
+    return keyspaces.values().stream()
+        .filter(OtherRegions::namesDatacenters)
+        .flatMap(
+            replication -> replication.keySet().stream().filter(key -> holds(replication, key)))
+        .collect(Collectors.toSet());
+  }
 
-/** False until the first driver has logged in. */
-public boolean isScylla() {
-return local.isScylla() || pools.values().stream().flatMap(region -> region.ifStarted().stream()).anyMatch(DatabasePools::isScylla); }
+  /** False until the first driver has logged in. */
+  public boolean isScylla() {
+    return local.isScylla()
+        || pools.values().stream()
+            .flatMap(region -> region.ifStarted().stream())
+            .anyMatch(DatabasePools::isScylla);
+  }
 
-/** UNKNOWN while the keyspace or the region's data centre is unknown. */
-public Replicas replicas(Region region, String keyspace) {
-Map<String, String> replication = replicationOf(keyspace);
-if (replication.isEmpty()) { return Replicas.UNKNOWN; }
-if (!replication.getOrDefault("class", "").endsWith("NetworkTopologyStrategy") || !holds(replication, database.datacenter())) { return Replicas.NO; }
-List<Database.Node> known = endpointsOf(region);
-if (known.isEmpty()) { return replication.keySet().stream().filter(key -> holds(replication, key)).count() > 1 ? Replicas.UNKNOWN : Replicas.NO; }
-return isElsewhere(known) && holds(replication, known.getFirst().datacenter()) ? Replicas.YES : Replicas.NO; }
+  /** UNKNOWN while the keyspace or the region's data centre is unknown. */
+  public Replicas replicas(Region region, String keyspace) {
+    Map<String, String> replication = replicationOf(keyspace);
+    if (replication.isEmpty()) {
+      return Replicas.UNKNOWN;
+    }
+    if (!namesDatacenters(replication) || !holds(replication, database.datacenter())) {
+      return Replicas.NO;
+    }
+    List<Database.Node> known = endpointsOf(region);
+    if (known.isEmpty()) {
+      return replication.keySet().stream().filter(key -> holds(replication, key)).count() > 1
+          ? Replicas.UNKNOWN
+          : Replicas.NO;
+    }
+    return isElsewhere(known) && holds(replication, known.getFirst().datacenter())
+        ? Replicas.YES
+        : Replicas.NO;
+  }
 
-private Map<String, String> replicationOf(String keyspace) {
-Map<String, String> told = keyspaces.get(keyspace);
-return told == null ? database.ring().replication(keyspace) : told; }
+  private Map<String, String> replicationOf(String keyspace) {
+    Map<String, String> told = keyspaces.get(keyspace);
+    return told == null ? database.ring().replication(keyspace) : told;
+  }
 
-private static boolean holds(Map<String, String> replication, String datacenter) {
-return !datacenter.equals("class") && !replication.getOrDefault(datacenter, "0").equals("0"); }
+  private static boolean namesDatacenters(Map<String, String> replication) {
+    return replication.getOrDefault("class", "").endsWith("NetworkTopologyStrategy");
+  }
 
-private boolean isElsewhere(List<Database.Node> known) { return !known.isEmpty() && !known.getFirst().datacenter().equals(database.datacenter()); }
+  private static boolean holds(Map<String, String> replication, String datacenter) {
+    return !datacenter.equals("class") && !replication.getOrDefault(datacenter, "0").equals("0");
+  }
 
-Optional<PeerPools> poolsOf(Region region) { return Optional.ofNullable(pools.get(region)).filter(_ -> hasEndpoints(region)); }
+  private boolean isElsewhere(List<Database.Node> known) {
+    return !known.isEmpty() && !known.getFirst().datacenter().equals(database.datacenter());
+  }
 
-/** The regions that may serve a driver's session, in failover order. Silent ones come last. */
-List<PeerPools> standIns() {
-List<PeerPools> answering = new ArrayList<>();
-List<PeerPools> silent = new ArrayList<>();
-pools.forEach((region, way) -> {
-if (standsIn && isElsewhere(endpointsOf(region))) { (way.ifStarted().filter(DatabasePools::isCutOff).isPresent() ? silent : answering).add(way); } });
-answering.addAll(silent);
-return answering; }
+  Optional<PeerPools> poolsOf(Region region) {
+    return Optional.ofNullable(pools.get(region)).filter(_ -> hasEndpoints(region));
+  }
 
-LoginPool ownPool(PeerPools region) { return own.computeIfAbsent(region, _ -> region.join(Login.of(Version.V4, contacts.token()))); }
+  /** The regions that may serve a driver's session, in failover order. Silent ones come last. */
+  List<PeerPools> standIns() {
+    List<PeerPools> answering = new ArrayList<>();
+    List<PeerPools> silent = new ArrayList<>();
+    pools.forEach((region, way) -> {
+      if (standsIn && isElsewhere(endpointsOf(region))) {
+        (way.ifStarted().filter(DatabasePools::isCutOff).isPresent() ? silent : answering).add(way);
+      }
+    });
+    answering.addAll(silent);
+    return answering;
+  }
 
-/**
- * Runs a statement that names its keyspace in a region, with Weir's own login, at LOCAL_QUORUM. It fails with
- * NOT_CONNECTED if it surely has not run, and else with CONNECTION_LOST or UNAVAILABLE.
- *
- * @return all rows, on an event loop. A cell without a value is null
- */
-public CompletionStage<List<List<ByteBuffer>>> query(Region region, String cql, List<ByteBuffer> values) {
-return poolsOf(region).map(way -> query(way, cql, values)).orElseGet(() -> CompletableFuture.failedFuture(Hop.NOT_RUN)); }
+  LoginPool ownPool(PeerPools region) {
+    return own.computeIfAbsent(region, _ -> region.join(Login.of(Version.V4, contacts.token())));
+  }
 
-private CompletableFuture<List<List<ByteBuffer>>> query(PeerPools region, String cql, List<ByteBuffer> values) {
-if (local.isClosed()) { return CompletableFuture.failedFuture(Hop.NOT_RUN); }
-var options = new QueryOptions(ConsistencyLevel.LOCAL_QUORUM, values, Map.of(), false, -1, null, ConsistencyLevel.SERIAL, QueryOptions.NO_DEFAULT_TIMESTAMP, null, QueryOptions.NO_NOW_IN_SECONDS);
-Frame frame = HopFrames.wrap(MessageCodec.encode(Version.V4, new Query(cql, options)), HopFrames.Caller.NODE);
-var request = new UpstreamRequest(frame, Statement.of(cql, "").kind(), "", Optional.empty(), false, () -> false);
-var answer = new CompletableFuture<Frame>();
-EventLoops.runOn(loop, () -> Hop.toRegion(ownPool(region), request, answer));
-return answer.thenApply(OtherRegions::rowsOf); }
+  /**
+   * Runs a statement that names its keyspace in a region, with Weir's own login, at LOCAL_QUORUM.
+   * It fails with NOT_CONNECTED if it surely has not run, and else with CONNECTION_LOST or
+   * UNAVAILABLE.
+   *
+   * @return all rows, on an event loop. A cell without a value is null
+   */
+  public CompletionStage<List<List<ByteBuffer>>> query(
+      Region region, String cql, List<ByteBuffer> values) {
+    return poolsOf(region)
+        .map(way -> query(way, cql, values))
+        .orElseGet(() -> CompletableFuture.failedFuture(Hop.NOT_RUN));
+  }
 
-private static List<List<ByteBuffer>> rowsOf(Frame answer) {
-if (answer.errorCode() != Frame.NONE) { throw new WeirException(ErrorCode.UNAVAILABLE, answer.errorText()); }
-return answer.resultKind() == ResultKind.ROWS ? List.copyOf(MessageCodec.decode(answer, Rows.class).getData()) : List.of(); }
+  private CompletableFuture<List<List<ByteBuffer>>> query(
+      PeerPools region, String cql, List<ByteBuffer> values) {
+    if (local.isClosed()) {
+      return CompletableFuture.failedFuture(Hop.NOT_RUN);
+    }
+    var options =
+        new QueryOptions(
+            ConsistencyLevel.LOCAL_QUORUM,
+            values,
+            Map.of(),
+            false,
+            -1,
+            null,
+            ConsistencyLevel.SERIAL,
+            QueryOptions.NO_DEFAULT_TIMESTAMP,
+            null,
+            QueryOptions.NO_NOW_IN_SECONDS);
+    Frame frame =
+        HopFrames.wrap(
+            MessageCodec.encode(Version.V4, new Query(cql, options)), HopFrames.Caller.NODE);
+    var request =
+        new UpstreamRequest(
+            frame, Statement.of(cql, "").kind(), "", Optional.empty(), false, () -> false);
+    var answer = new CompletableFuture<Frame>();
+    EventLoops.runOn(loop, () -> Hop.toRegion(ownPool(region), request, answer));
+    return answer.thenApply(OtherRegions::rowsOf);
+  }
 
-@Override public void close() { pools.values().forEach(PeerPools::close); }
+  private static List<List<ByteBuffer>> rowsOf(Frame answer) {
+    if (answer.errorCode() != Frame.NONE) {
+      throw new WeirException(ErrorCode.UNAVAILABLE, answer.errorText());
+    }
+    return answer.resultKind() == ResultKind.ROWS
+        ? List.copyOf(MessageCodec.decode(answer, Rows.class).getData())
+        : List.of();
+  }
+
+  @Override
+  public void close() {
+    pools.values().forEach(PeerPools::close);
+  }
 }

@@ -16,14 +16,16 @@ import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pools that lead to other Weir nodes of one region, whose endpoints stand in the place of database nodes.
- * They start at the first hop, so a node without one runs no timer for them. Thread-safe.
+ * The pools that lead to other Weir nodes of one region, whose endpoints stand in the place of
+ * database nodes. They start at the first hop, so a node without one runs no timer for them.
+ * Thread-safe.
  */
 public final class PeerPools implements AutoCloseable {
 
   private final DatabasePools database;
   private final Database peers;
-  private final Link link; private volatile @Nullable DatabasePools pools;
+  private final Link link;
+  private volatile @Nullable DatabasePools pools;
 
   /**
    * Takes its limits from the {@code database}'s pools. Close those first.
@@ -34,9 +36,16 @@ public final class PeerPools implements AutoCloseable {
       DatabasePools database,
       Supplier<List<Database.Node>> nodes,
       Optional<Function<InetSocketAddress, SSLEngine>> tls) {
-    this(database, Link.PEER, nodes, tls); }
+    this(database, Link.PEER, nodes, tls);
+  }
 
-PeerPools(DatabasePools database, Link link, Supplier<List<Database.Node>> nodes, Optional<Function<InetSocketAddress, SSLEngine>> tls) { this.database = database; this.link = link;
+  PeerPools(
+      DatabasePools database,
+      Link link,
+      Supplier<List<Database.Node>> nodes,
+      Optional<Function<InetSocketAddress, SSLEngine>> tls) {
+    this.database = database;
+    this.link = link;
     this.peers =
         new Database(
             "", nodes, tls, tls.isPresent(), new RetryBudget(0), Ring.UNKNOWN, Optional.empty());
@@ -47,10 +56,13 @@ PeerPools(DatabasePools database, Link link, Supplier<List<Database.Node>> nodes
    *
    * @param host the name in its certificate, which need not list the endpoint's IP address
    */
-  public static Database.Node node(NodeId id, String host, InetSocketAddress endpoint) { return node(id, host, endpoint, ""); }
+  public static Database.Node node(NodeId id, String host, InetSocketAddress endpoint) {
+    return node(id, host, endpoint, "");
+  }
 
-/** Describes another region's endpoint, which has to confirm its {@code datacenter}. */
-public static Database.Node node(NodeId id, String host, InetSocketAddress endpoint, String datacenter) {
+  /** Describes another region's endpoint, which has to confirm its {@code datacenter}. */
+  public static Database.Node node(
+      NodeId id, String host, InetSocketAddress endpoint, String datacenter) {
     try {
       var named = InetAddress.getByAddress(host, endpoint.getAddress().getAddress());
       return new Database.Node(
@@ -64,18 +76,22 @@ public static Database.Node node(NodeId id, String host, InetSocketAddress endpo
     return UUID.nameUUIDFromBytes(id.name().getBytes(StandardCharsets.UTF_8));
   }
 
-  Optional<DatabasePools> ifStarted() { return Optional.ofNullable(pools); }
+  Optional<DatabasePools> ifStarted() {
+    return Optional.ofNullable(pools);
+  }
 
-synchronized DatabasePools started() {
+  synchronized DatabasePools started() {
     if (pools == null) {
       pools = database.towards(peers, link);
       if (database.isClosed()) {
         pools.close();
       }
     }
-    return pools; }
+    return pools;
+  }
 
-LoginPool join(Login login) { return started().join(login.over(link));
+  LoginPool join(Login login) {
+    return started().join(login.over(link));
   }
 
   @Override

@@ -110,9 +110,11 @@ final class PooledConnection implements DatabaseConnection.Listener {
     this.socket = new DatabaseConnection(pools, node, loop, login.version(), this);
   }
 
-  Link link() { return pools.link(); }
+  Link link() {
+    return pools.link();
+  }
 
-/** Its shard on ScyllaDB. On Cassandra it stands for the event loops that use the connection. */
+  /** Its shard on ScyllaDB. On Cassandra it stands for the event loops that use the connection. */
   int lane() {
     return lane;
   }
@@ -220,11 +222,16 @@ final class PooledConnection implements DatabaseConnection.Listener {
     supported = Optional.of(answer);
     Map<String, List<String>> options = MessageCodec.decode(answer, Supported.class).options;
     if (pools.link() == Link.PEER && !options.containsKey(HopFrames.OPTION)) {
-socket.close("it serves no hop, because it is older or its cql.protect is not on"); return; }
-String datacenter = node.node().datacenter();
-if (pools.link() == Link.REGION && !options.getOrDefault(HopFrames.REGION_OPTION, List.of()).contains(datacenter)) {
-socket.close("it is older, or serves another data centre than " + datacenter); return; }
-pools.onSupported(options.keySet());
+      socket.close("it serves no hop, because it is older or its cql.protect is not on");
+      return;
+    }
+    String datacenter = node.node().datacenter();
+    if (pools.link() == Link.REGION
+        && !options.getOrDefault(HopFrames.REGION_OPTION, List.of()).contains(datacenter)) {
+      socket.close("it is older, or serves another data centre than " + datacenter);
+      return;
+    }
+    pools.onSupported(options.keySet());
     // Version 3 has no custom payload, in which a tablet arrives.
     offersTablets = options.containsKey(Tablets.OPTION) && login.version() > Frame.LOWEST_VERSION;
     Optional<Sharding> sharding = Sharding.of(options);

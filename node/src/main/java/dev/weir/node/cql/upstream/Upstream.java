@@ -33,8 +33,9 @@ import org.slf4j.LoggerFactory;
  * A driver connection's way to the database. The database judges the driver's login on a connection
  * of its own. The driver then joins that login's pool. Runs on the driver connection's event loop.
  *
- * <p>If the database does not run a request of the session, another region does: the login, USE, REGISTER, PREPARE and
- * reads of system tables. Each tries the database first, so the session comes home by itself.
+ * <p>If the database does not run a request of the session, another region does: the login, USE,
+ * REGISTER, PREPARE and reads of system tables. Each tries the database first, so the session comes
+ * home by itself.
  */
 public final class Upstream {
 
@@ -46,9 +47,9 @@ public final class Upstream {
     boolean isGone();
 
     /** Whether the driver is another Weir node, which finds its own way to another region. */
-boolean isPeer();
+    boolean isPeer();
 
-void onDatabaseEvent(Frame event);
+    void onDatabaseEvent(Frame event);
 
     /** Reports that events may have been lost. Later ones arrive again. */
     void onEventGap();
@@ -62,10 +63,11 @@ void onDatabaseEvent(Frame event);
   }
 
   /** Takes a call that has ended, and its answer. */
-private interface Ending extends BiConsumer<Call, Frame> {}
+  private interface Ending extends BiConsumer<Call, Frame> {}
 
-private final DatabasePools pools;
-  private final OtherRegions regions; private final Owner owner;
+  private final DatabasePools pools;
+  private final OtherRegions regions;
+  private final Owner owner;
   private final Consumer<Frame> subscriber;
   private final List<Frame> steps = new ArrayList<>();
 
@@ -73,20 +75,23 @@ private final DatabasePools pools;
   private @Nullable LoginPool pool;
 
   /** The same login's connections to other Weir nodes, each from its first use. */
-private final Map<PeerPools, LoginPool> hops = new HashMap<>();
+  private final Map<PeerPools, LoginPool> hops = new HashMap<>();
 
   /** The connection that brings the driver's events, and the home node at its REGISTER. */
   private @Nullable PooledConnection events;
 
   private @Nullable Coordinator eventsHome;
-  private boolean registering; private boolean checking;
+  private boolean registering;
+  private boolean checking;
   private Optional<Frame> supported = Optional.empty();
   private Optional<PooledConnection> latest = Optional.empty();
   private boolean stranded;
   private boolean rejected;
   private boolean closed;
 
-  public Upstream(DatabasePools pools, OtherRegions regions, EventLoop loop, Owner owner) { this.pools = pools; this.regions = regions;
+  public Upstream(DatabasePools pools, OtherRegions regions, EventLoop loop, Owner owner) {
+    this.pools = pools;
+    this.regions = regions;
     this.owner = owner;
     this.subscriber = event -> EventLoops.runOn(loop, () -> owner.onDatabaseEvent(event));
   }
@@ -123,28 +128,49 @@ private final Map<PeerPools, LoginPool> hops = new HashMap<>();
       HopFrames.Caller caller,
       CompletableFuture<Frame> answer) {
     UpstreamRequest wrapped = wrap(request, caller, answer);
-// Without its caller, another region's statement could fail over again at the owner.
-if (caller.regional() && wrapped.frame().body().length == request.frame().body().length) { answer.completeExceptionally(Hop.NOT_RUN); }
-else { Hop.toOwner(poolFor(peers, answer), PeerPools.hostId(peer), wrapped, answer); } }
+    // Without its caller, another region's statement could fail over again at the owner.
+    if (caller.regional() && wrapped.frame().body().length == request.frame().body().length) {
+      answer.completeExceptionally(Hop.NOT_RUN);
+    } else {
+      Hop.toOwner(poolFor(peers, answer), PeerPools.hostId(peer), wrapped, answer);
+    }
+  }
 
-/**
- * Lets another region serve a request. The answer fails with NOT_CONNECTED if the request surely has not run, and else with CONNECTION_LOST.
- * A caller that completes the answer itself withdraws a write that is still unsent.
- */
-public void sendTo(Region region, CqlRequest request, HopFrames.Caller caller, CompletableFuture<Frame> answer) {
-regions.poolsOf(region).filter(_ -> mayHop()).ifPresentOrElse(
-way -> Hop.toRegion(poolFor(way, answer), wrap(request, caller, answer), answer),
-() -> answer.completeExceptionally(Hop.NOT_RUN)); }
+  /**
+   * Lets another region serve a request. The answer fails with NOT_CONNECTED if the request surely
+   * has not run, and else with CONNECTION_LOST. A caller that completes the answer itself withdraws
+   * a write that is still unsent.
+   */
+  public void sendTo(
+      Region region, CqlRequest request, HopFrames.Caller caller, CompletableFuture<Frame> answer) {
+    regions
+        .poolsOf(region)
+        .filter(_ -> mayHop())
+        .ifPresentOrElse(
+            way -> Hop.toRegion(poolFor(way, answer), wrap(request, caller, answer), answer),
+            () -> answer.completeExceptionally(Hop.NOT_RUN));
+  }
 
-private UpstreamRequest wrap(CqlRequest request, HopFrames.Caller caller, CompletableFuture<Frame> answer) {
-return new UpstreamRequest(HopFrames.wrap(request.frame(), caller), request.kind(), request.keyspace(), request.partition(), false, () -> answer.isDone() || isAbandoned(request)); }
+  private UpstreamRequest wrap(
+      CqlRequest request, HopFrames.Caller caller, CompletableFuture<Frame> answer) {
+    return new UpstreamRequest(
+        HopFrames.wrap(request.frame(), caller),
+        request.kind(),
+        request.keyspace(),
+        request.partition(),
+        false,
+        () -> answer.isDone() || isAbandoned(request));
+  }
 
-/** A shared query can outlive its leader's connection, and then holds the pool by itself. */
-private LoginPool poolFor(PeerPools way, CompletableFuture<Frame> answer) {
-if (!closed) { return joined(way); }
-LoginPool held = way.join(joined().login);
-var _ = answer.whenComplete((_, _) -> held.pools.leave(held));
-return held; }
+  /** A shared query can outlive its leader's connection, and then holds the pool by itself. */
+  private LoginPool poolFor(PeerPools way, CompletableFuture<Frame> answer) {
+    if (!closed) {
+      return joined(way);
+    }
+    LoginPool held = way.join(joined().login);
+    var _ = answer.whenComplete((_, _) -> held.pools.leave(held));
+    return held;
+  }
 
   /** A write's time counts from its arrival, wherever it has waited since. */
   private boolean isAbandoned(CqlRequest request) {
@@ -163,31 +189,49 @@ return held; }
   /** Sends a read or a PREPARE to the home node. */
   public CompletableFuture<Frame> read(Frame frame, String keyspace) {
     var answer = new CompletableFuture<Frame>();
-    call( UpstreamRequest.atHome(frame, RequestKind.READ, keyspace), answer::complete);
+    call(UpstreamRequest.atHome(frame, RequestKind.READ, keyspace), answer::complete);
     return answer;
   }
 
   /** Answers OPTIONS, from memory if it can. The answer may have another version. */
   public CompletableFuture<Frame> supported(Frame options) {
     if (pool != null && pool.isEmpty()) {
-// A heartbeat must not hide that the database is gone.
-checkConnected(""); }
-var answer = new CompletableFuture<Frame>();
-supported.or(pools::supported).ifPresentOrElse(answer::complete, () -> askSupported(options, answer::complete));
-return answer; }
+      // A heartbeat must not hide that the database is gone.
+      checkConnected("");
+    }
+    var answer = new CompletableFuture<Frame>();
+    supported
+        .or(pools::supported)
+        .ifPresentOrElse(answer::complete, () -> askSupported(options, answer::complete));
+    return answer;
+  }
 
-/**
- * A peer's OPTIONS looks like a driver's. With a new connection for each, two regions without databases would call each other without end.
- */
-private void askSupported(Frame options, Consumer<Frame> callback) {
-var shared = UpstreamRequest.atHome(MessageCodec.encode(Version.V4, Options.INSTANCE), RequestKind.READ, "");
-callAlone(pools, options, (_, _) -> {}, orElsewhere((way, next) -> start(regions.ownPool(way), shared, next), callback)); }
+  /**
+   * A peer's OPTIONS looks like a driver's. With a new connection for each, two regions without
+   * databases would call each other without end.
+   */
+  private void askSupported(Frame options, Consumer<Frame> callback) {
+    var shared =
+        UpstreamRequest.atHome(
+            MessageCodec.encode(Version.V4, Options.INSTANCE), RequestKind.READ, "");
+    callAlone(
+        pools,
+        options,
+        (_, _) -> {},
+        orElsewhere((way, next) -> start(regions.ownPool(way), shared, next), callback));
+  }
 
-/** Strands the driver unless its login has a connection in some region, or gets one. */
-private void checkConnected(String keyspace) {
-if (!checking && !closed && standIns().stream().map(hops::get).allMatch(far -> far == null || far.isEmpty())) {
-checking = true;
-var _ = read(MessageCodec.encode(joined().login.version(), Options.INSTANCE), keyspace).thenRun(() -> checking = false); } }
+  /** Strands the driver unless its login has a connection in some region, or gets one. */
+  private void checkConnected(String keyspace) {
+    if (!checking
+        && !closed
+        && standIns().stream().map(hops::get).allMatch(far -> far == null || far.isEmpty())) {
+      checking = true;
+      var _ =
+          read(MessageCodec.encode(joined().login.version(), Options.INSTANCE), keyspace)
+              .thenRun(() -> checking = false);
+    }
+  }
 
   /**
    * A driver holds no connection between STARTUP and its credentials, so a slow one delays no
@@ -201,21 +245,42 @@ var _ = read(MessageCodec.encode(joined().login.version(), Options.INSTANCE), ke
       steps.add(step);
       callback.accept(challenge);
     } else {
-      callAlone(pools, step, (alone, answer) -> { steps.add(step); onAccepted(alone, latest.orElseThrow(), answer); },
-isReplayableWith(step) ? orElsewhere((way, next) -> logInAt(way, step, next), callback) : (call, answer) -> finish(call, answer, callback)); } }
+      callAlone(
+          pools,
+          step,
+          (alone, answer) -> {
+            steps.add(step);
+            onAccepted(alone, latest.orElseThrow(), answer);
+          },
+          isReplayableWith(step)
+              ? orElsewhere((way, next) -> logInAt(way, step, next), callback)
+              : (call, answer) -> finish(call, answer, callback));
+    }
+  }
 
-private boolean isReplayableWith(Frame step) {
-return new Login(step.version(), Stream.concat(steps.stream(), Stream.of(step)).toList(), true).isReplayable(); }
+  private boolean isReplayableWith(Frame step) {
+    return new Login(step.version(), Stream.concat(steps.stream(), Stream.of(step)).toList(), true)
+        .isReplayable();
+  }
 
-/** Another region's database judges the login. The local one does when its pool connects. */
-private void logInAt(PeerPools way, Frame step, Ending ending) {
-callAlone(way.started(), step, (alone, answer) -> {
-PooledConnection connection = latest.orElseThrow();
-steps.add(step);
-supported = connection.supported();
-if (answer.opcode() == Opcode.READY || answer.opcode() == Opcode.AUTH_SUCCESS) {
-pool = pools.join(new Login(answer.version(), List.copyOf(steps), true));
-if (joined(way).adopt(connection)) { keep(alone, connection); } } }, ending); }
+  /** Another region's database judges the login. The local one does when its pool connects. */
+  private void logInAt(PeerPools way, Frame step, Ending ending) {
+    callAlone(
+        way.started(),
+        step,
+        (alone, answer) -> {
+          PooledConnection connection = latest.orElseThrow();
+          steps.add(step);
+          supported = connection.supported();
+          if (answer.opcode() == Opcode.READY || answer.opcode() == Opcode.AUTH_SUCCESS) {
+            pool = pools.join(new Login(answer.version(), List.copyOf(steps), true));
+            if (joined(way).adopt(connection)) {
+              keep(alone, connection);
+            }
+          }
+        },
+        ending);
+  }
 
   private void onAccepted(LoginPool alone, PooledConnection connection, Frame answer) {
     supported = connection.supported();
@@ -233,18 +298,40 @@ if (joined(way).adopt(connection)) { keep(alone, connection); } } }, ending); }
       pool = pools.privatePool(login);
       pool.seal(connection);
     }
-    keep(alone, connection); }
+    keep(alone, connection);
+  }
 
-private static void keep(LoginPool alone, PooledConnection connection) { alone.remove(connection);
+  private static void keep(LoginPool alone, PooledConnection connection) {
+    alone.remove(connection);
     connection.node.handshakes.remove(connection);
   }
 
-  /** Runs a step of the handshake on a new connection, which closes unless {@code accepted} takes it. */
-private void callAlone(DatabasePools target, Frame step, BiConsumer<LoginPool, Frame> accepted, Ending ending) {
-List<Frame> before = step.opcode() == Opcode.OPTIONS ? List.of() : steps;
-LoginPool alone = target.privatePool(new Login(step.version(), before, false).over(target.link()));
-start(alone, new UpstreamRequest(Login.marked(step, target.link()), RequestKind.SESSION, "", Optional.empty(), true, owner::isGone),
-(call, answer) -> { if (answer.opcode() != Opcode.ERROR) { accepted.accept(alone, answer); } ending.accept(call, answer); alone.close(); }); }
+  /**
+   * Runs a step of the handshake on a new connection, which closes unless {@code accepted} takes
+   * it.
+   */
+  private void callAlone(
+      DatabasePools target, Frame step, BiConsumer<LoginPool, Frame> accepted, Ending ending) {
+    List<Frame> before = step.opcode() == Opcode.OPTIONS ? List.of() : steps;
+    LoginPool alone =
+        target.privatePool(new Login(step.version(), before, false).over(target.link()));
+    start(
+        alone,
+        new UpstreamRequest(
+            Login.marked(step, target.link()),
+            RequestKind.SESSION,
+            "",
+            Optional.empty(),
+            true,
+            owner::isGone),
+        (call, answer) -> {
+          if (answer.opcode() != Opcode.ERROR) {
+            accepted.accept(alone, answer);
+          }
+          ending.accept(call, answer);
+          alone.close();
+        });
+  }
 
   private void register(Frame register, Consumer<Frame> callback) {
     registering = true;
@@ -275,8 +362,11 @@ start(alone, new UpstreamRequest(Login.marked(step, target.link()), RequestKind.
     }
     PooledConnection before = events;
     Coordinator home = joined().home();
-    boolean misplaced = before.link() == Link.REGION ? before.isFrozen() || !pools.isCutOff() : home == null || !home.equals(eventsHome);
-if (before.isRetired() || misplaced) {
+    boolean misplaced =
+        before.link() == Link.REGION
+            ? before.isFrozen() || !pools.isCutOff()
+            : home == null || !home.equals(eventsHome);
+    if (before.isRetired() || misplaced) {
       var again = new Register(List.of(EventType.SCHEMA_CHANGE));
       register(
           MessageCodec.encode(steps.getFirst().version(), again),
@@ -289,49 +379,93 @@ if (before.isRetired() || misplaced) {
   }
 
   /** Statements on data leave the region only through {@link #sendTo}, and schema changes never. */
-private void call(UpstreamRequest request, Consumer<Frame> callback) {
-if (request.home() && request.kind().isRepeatable()) {
-start(joined(), request, orElsewhere((way, next) -> start(joined(way), request, next), callback));
-return; }
-var call = new Call(joined(), request);
-call.start(answer -> {
-latest = call.connection();
-if (call.isStranded() && call.rejection().isEmpty() && pools.isReplaceable() && mayHop()) {
-// A peer hears of the loss, and closes its connection by itself.
-if (!owner.isPeer()) { checkConnected(request.keyspace()); } callback.accept(answer); }
-else { finish(call, answer, callback); } }); }
+  private void call(UpstreamRequest request, Consumer<Frame> callback) {
+    if (request.home() && request.kind().isRepeatable()) {
+      start(
+          joined(),
+          request,
+          orElsewhere((way, next) -> start(joined(way), request, next), callback));
+      return;
+    }
+    var call = new Call(joined(), request);
+    call.start(answer -> {
+      latest = call.connection();
+      if (call.isStranded() && call.rejection().isEmpty() && pools.isReplaceable() && mayHop()) {
+        // A peer hears of the loss, and closes its connection by itself.
+        if (!owner.isPeer()) {
+          checkConnected(request.keyspace());
+        }
+        callback.accept(answer);
+      } else {
+        finish(call, answer, callback);
+      }
+    });
+  }
 
-private void start(LoginPool through, UpstreamRequest request, Ending ending) {
-var call = new Call(through, request);
-call.start(answer -> { latest = call.connection(); ending.accept(call, answer); }); }
+  private void start(LoginPool through, UpstreamRequest request, Ending ending) {
+    var call = new Call(through, request);
+    call.start(answer -> {
+      latest = call.connection();
+      ending.accept(call, answer);
+    });
+  }
 
-private List<PeerPools> standIns() { return owner.isPeer() || (pool != null && pool.isSealed()) ? List.of() : regions.standIns(); }
+  private List<PeerPools> standIns() {
+    return owner.isPeer() || (pool != null && pool.isSealed()) ? List.of() : regions.standIns();
+  }
 
-/** Returns the ending of a local call, which tries the other regions if the call has not run. */
-private Ending orElsewhere(BiConsumer<PeerPools, Ending> remote, Consumer<Frame> callback) {
-return (local, refusal) -> {
-boolean leaves = isNotRun(refusal) && local.rejection().isEmpty();
-tryRegions(leaves ? standIns() : List.of(), remote, callback, () -> finish(local, refusal, callback)); }; }
+  /** Returns the ending of a local call, which tries the other regions if the call has not run. */
+  private Ending orElsewhere(BiConsumer<PeerPools, Ending> remote, Consumer<Frame> callback) {
+    return (local, refusal) -> {
+      boolean leaves = isNotRun(refusal) && local.rejection().isEmpty();
+      tryRegions(
+          leaves ? standIns() : List.of(),
+          remote,
+          callback,
+          () -> finish(local, refusal, callback));
+    };
+  }
 
-private void tryRegions(List<PeerPools> left, BiConsumer<PeerPools, Ending> remote, Consumer<Frame> callback, Runnable otherwise) {
-if (left.isEmpty() || closed) { otherwise.run(); return; }
-remote.accept(left.getFirst(), (call, answer) -> {
-boolean silent = call.connection().isEmpty();
-if (silent || isNotRun(answer)) { tryRegions(left.subList(1, left.size()), remote, callback, otherwise); }
-else { callback.accept(answer); } }); }
+  private void tryRegions(
+      List<PeerPools> left,
+      BiConsumer<PeerPools, Ending> remote,
+      Consumer<Frame> callback,
+      Runnable otherwise) {
+    if (left.isEmpty() || closed) {
+      otherwise.run();
+      return;
+    }
+    remote.accept(
+        left.getFirst(),
+        (call, answer) -> {
+          boolean silent = call.connection().isEmpty();
+          if (silent || isNotRun(answer)) {
+            tryRegions(left.subList(1, left.size()), remote, callback, otherwise);
+          } else {
+            callback.accept(answer);
+          }
+        });
+  }
 
-private static boolean isNotRun(Frame answer) { return answer.errorCode() == ErrorCode.IS_BOOTSTRAPPING; }
+  private static boolean isNotRun(Frame answer) {
+    return answer.errorCode() == ErrorCode.IS_BOOTSTRAPPING;
+  }
 
-private void finish(Call call, Frame answer, Consumer<Frame> callback) {
-if (call.isStranded() && !stranded) {
-stranded = true; rejected = call.rejection().isPresent();
-call.rejection().ifPresent(_ -> log.info("closing a CQL connection: {}", answer.errorText()));
-owner.onNoDatabaseNode(rejected); }
-callback.accept(answer); }
+  private void finish(Call call, Frame answer, Consumer<Frame> callback) {
+    if (call.isStranded() && !stranded) {
+      stranded = true;
+      rejected = call.rejection().isPresent();
+      call.rejection().ifPresent(_ -> log.info("closing a CQL connection: {}", answer.errorText()));
+      owner.onNoDatabaseNode(rejected);
+    }
+    callback.accept(answer);
+  }
 
-private LoginPool joined(PeerPools way) { return hops.computeIfAbsent(way, _ -> way.join(joined().login)); }
+  private LoginPool joined(PeerPools way) {
+    return hops.computeIfAbsent(way, _ -> way.join(joined().login));
+  }
 
-private LoginPool joined() {
+  private LoginPool joined() {
     return Objects.requireNonNull(pool, "the login comes first");
   }
 

@@ -7,7 +7,8 @@
  *   a driver    tries   which node      which socket login, keyspace     streams
  * </pre>
  *
- * <p>A {@code Hop} takes the place of the call when a partition's owner or another region serves the request.
+ * <p>A {@code Hop} takes the place of the call when a partition's owner or another region serves
+ * the request.
  *
  * <p>A call runs on its driver's event loop, and a connection on its own. An {@code Exchange}
  * crosses between them.

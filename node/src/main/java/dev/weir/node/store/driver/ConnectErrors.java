@@ -7,6 +7,7 @@ import com.datastax.oss.driver.api.core.NoNodeAvailableException;
 import com.datastax.oss.driver.api.core.auth.AuthenticationException;
 import com.datastax.oss.driver.api.core.connection.ClosedConnectionException;
 import com.datastax.oss.driver.api.core.servererrors.CoordinatorException;
+import com.datastax.oss.driver.api.core.servererrors.QueryExecutionException;
 import com.datastax.oss.driver.api.core.servererrors.QueryValidationException;
 import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
 import com.datastax.oss.driver.api.core.servererrors.UnavailableException;
@@ -80,6 +81,17 @@ public final class ConnectErrors {
             first(causes, CoordinatorException.class::isInstance)
                 .map(cause -> statementFailed(cause, error)))
         .orElseGet(() -> unreachable(causes, error));
+  }
+
+  /**
+   * Whether the store has failed to open because the database is down, and not for its login or
+   * schema.
+   */
+  public static boolean isOutage(WeirException failure) {
+    List<Throwable> causes = causesOf(failure);
+    return failure.code() == ErrorCode.DATABASE_UNREACHABLE
+        ? first(causes, AuthenticationException.class::isInstance).isEmpty()
+        : first(causes, QueryExecutionException.class::isInstance).isPresent();
   }
 
   /** Lists the database's data centres, of which none is the local one. */

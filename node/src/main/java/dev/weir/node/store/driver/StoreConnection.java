@@ -100,14 +100,17 @@ public record StoreConnection(
           .help("The timeout of one statement. A nearer request deadline shortens it.");
   public static final ConfigKey<Duration> WAIT =
       KEYS.duration("database.wait", "60s", "0s", "1h")
-          .help("How long a starting node waits for the database.");
+          .help(
+              "How long a starting node waits for the database. It then exits, or with"
+                  + " regions.peers serves through another region.");
 
   /** Database credentials. {@code toString} omits the password. */
   public record Login(String username, String password) {
 
-/** Returns the credentials as SASL PLAIN sends them. */
-public ByteBuffer saslToken() { return StandardCharsets.UTF_8.encode("\0" + username + "\0" + password); }
-
+    /** Returns the credentials as SASL PLAIN sends them. */
+    public ByteBuffer saslToken() {
+      return StandardCharsets.UTF_8.encode("\0" + username + "\0" + password);
+    }
 
     @Override
     public String toString() {

@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Test;
 
 class HopFramesTest {
   private static final HopFrames.Caller LINK = new HopFrames.Caller(1, "link", true, false);
-  private static final HopFrames.Caller DRIVER = new HopFrames.Caller(-2, "10.0.0.5 (café)", false, true);
+  private static final HopFrames.Caller DRIVER =
+      new HopFrames.Caller(-2, "10.0.0.5 (café)", false, true);
 
   @Test
   void unwrap_restoresTheRequest_withItsOwnPayload() {
@@ -37,9 +38,13 @@ class HopFramesTest {
         .isEqualTo(new HopFrames.Unwrapped(request, LINK));
   }
 
-@Test void callerOfAnOlderNode_isOfThisRegion() {
-byte[] body = HexFormat.of().parseHex("0001000b776569722d63616c6c6572" + "00000008" + "0000000700016101");
-var request = new Frame(4, Frame.CUSTOM_PAYLOAD, 0, 7, body);
+  @Test
+  void callerOfAnOlderNode_isOfThisRegion() {
+    byte[] body =
+        HexFormat.of().parseHex("0001000b776569722d63616c6c6572" + "00000008" + "0000000700016101");
+    var request = new Frame(4, Frame.CUSTOM_PAYLOAD, 0, 7, body);
 
-assertThat(HopFrames.unwrap(request, LINK).caller()).isEqualTo(new HopFrames.Caller(7, "a", true, false)); }
+    assertThat(HopFrames.unwrap(request, LINK).caller())
+        .isEqualTo(new HopFrames.Caller(7, "a", true, false));
+  }
 }
