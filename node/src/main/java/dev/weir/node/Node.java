@@ -62,7 +62,7 @@ public final class Node implements AutoCloseable {
   private static final Duration RESTART_ANNOUNCE_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration LEASE_RETURN_TIMEOUT = Duration.ofMillis(500);
 
-  /** Covers joining the bridge, and a first digest. */
+  /** How long a node without its database waits for another region. Covers joining the bridge. */
   private static final Duration STAND_IN_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration STAND_IN_POLL = Duration.ofMillis(50);
@@ -148,7 +148,7 @@ public final class Node implements AutoCloseable {
     ServerMetrics.registerNetty(registry, loops);
     started.add(ExportedMetrics.registerSampled(platform, core.hotChannels()));
     admin.starting("waiting for a worker number");
-    awaitLease(core);
+    awaitLease(core, store.opened().isPresent() ? config.databaseWait() : STAND_IN_TIMEOUT);
     address = server.start();
     started.add(() -> server.drain(config.drainTimeout()));
     Supplier<List<ReadinessCheck>> checks = () -> NodeReadiness.checks(core, store, server);
@@ -158,9 +158,10 @@ public final class Node implements AutoCloseable {
     admin.starting("warming up");
     new WarmUp(core.handler(), loops, ground.ticker()).read(config.warmUp());
     var copy = new NodeCopy(config, new NodeCopy.Parts(core, wait, bridge), cql, registry, ground);
+    cql.filter(_ -> bridge.isPresent() && store.opened().isEmpty()).ifPresent(this::awaitStandIn);
     cql.ifPresent(endpoint -> startCql(endpoint, copy, core));
     copy.serve(admin);
-    cql.filter(_ -> bridge.isPresent() && store.opened().isEmpty()).ifPresent(this::awaitStandIn);
+
     NodeAdvice advice = new NodeAdvice(config, core, store, cql, ground);
     var parts = new NodeTelemetry.Parts(store, checks, cql, diagnostics, advice, copy);
     var links = new Telemetry.Links(platform.map().peerChannel(), bridge);
@@ -275,10 +276,10 @@ public final class Node implements AutoCloseable {
         registry);
   }
 
-  /** Waits for the first worker lease, at most {@code database.wait}. */
-  private void awaitLease(NodeCore core) {
+  /** Waits for the first worker lease. */
+  private static void awaitLease(NodeCore core, Duration limit) {
     var leased = core.leased().thenAccept(it -> log.info("generating message ids with {}", it));
-    failure(leased, config.databaseWait())
+    failure(leased, limit)
         .ifPresent(e ->
             log.warn("no worker number yet: this node cannot generate message ids for clients", e));
   }
@@ -356,6 +357,7 @@ public final class Node implements AutoCloseable {
     long deadlineNanos = ground.ticker().nanos() + STAND_IN_TIMEOUT.toNanos();
     while (endpoint.regions().toldDatacenters().isEmpty()
         && ground.ticker().nanos() - deadlineNanos < 0) {
+      endpoint.regions().refresh();
       LockSupport.parkNanos(STAND_IN_POLL.toNanos());
     }
   }

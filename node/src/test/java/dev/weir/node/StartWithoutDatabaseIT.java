@@ -48,15 +48,10 @@ class StartWithoutDatabaseIT {
             new CassandraMember("eu", host(0), "eu", "r1"),
             new CassandraMember("us", host(1), "us", "r1"));
     try (var database = EmbeddedCassandra.start(new DatabaseSpec("late", members, directory));
-        Node us = start(1, "60s")) {
-      try (CqlSession setup = connect(us, "us")) {
-        setup.execute(
-            SimpleStatement.newInstance("CREATE TABLE late.t (k int PRIMARY KEY)")
-                .setTimeout(SOON));
-        setup.execute(
-            SimpleStatement.newInstance("INSERT INTO late.t (k) VALUES (1)")
-                .setConsistencyLevel(ConsistencyLevel.ALL));
-      }
+        Node us = start(1, "60s");
+        CqlSession setup = connect(us, "us")) {
+      everywhere(setup, "CREATE TABLE t (k int PRIMARY KEY)");
+      everywhere(setup, "INSERT INTO schema_migrations (version) VALUES (99)");
       database.kill("eu");
 
       try (Node eu = start(0, "0s");
@@ -73,6 +68,15 @@ class StartWithoutDatabaseIT {
         assertThatThrownBy(() -> driver.execute(read)).isInstanceOf(AllNodesFailedException.class);
 
         database.restart("eu");
+        await()
+            .atMost(SOON)
+            .until(() -> get(eu, "/readyz?verbose").body().contains("schema version 99"));
+        assertThat(get(eu, "/readyz").statusCode()).isEqualTo(503);
+        await()
+            .atMost(SOON)
+            .ignoreExceptions()
+            .untilAsserted(
+                () -> everywhere(setup, "DELETE FROM schema_migrations WHERE version = 99"));
         await().atMost(SOON).ignoreExceptions().until(() -> driver.execute(read).wasApplied());
         await()
             .atMost(SOON)
@@ -83,6 +87,13 @@ class StartWithoutDatabaseIT {
         assertThat(client.channel(1).latest(2).messages()).hasSize(2);
       }
     }
+  }
+
+  private static void everywhere(CqlSession session, String cql) {
+    session.execute(
+        SimpleStatement.newInstance(cql)
+            .setConsistencyLevel(ConsistencyLevel.ALL)
+            .setTimeout(SOON));
   }
 
   private static String host(int region) {

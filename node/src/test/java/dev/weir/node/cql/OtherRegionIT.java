@@ -117,6 +117,29 @@ class OtherRegionIT {
   }
 
   @Test
+  void readsOfAnotherRegion_shareOnlyWithEachOther() throws IOException {
+    start(Map.of());
+    RawDriver local = far.connect();
+    RawDriver regional = far.open();
+    regional.call(
+        new Startup(
+            Map.of("CQL_VERSION", "3.0.0", HopFrames.OPTION, "", HopFrames.REGION_OPTION, "")));
+    far.relay.hold();
+    for (RawDriver driver : List.of(regional, local)) {
+      for (int stream = 1; stream <= 3; stream++) {
+        driver.send(stream, new Query(READ));
+      }
+      driver.sync();
+    }
+    assertThat(far.admission.count()).isEqualTo(2);
+    far.relay.release();
+
+    assertThat(regional.receive(3).values()).filteredOn(HopFrames::isJoined).hasSize(1);
+    local.receive(3);
+    assertThat(far.metric("reads.joined")).isOne();
+  }
+
+  @Test
   void olderEndpoint_getsOnlyOptions() throws IOException {
     start(Map.of());
     link.replace(_ -> Optional.of(new Supported(Map.of(HopFrames.OPTION, List.of("")))));
