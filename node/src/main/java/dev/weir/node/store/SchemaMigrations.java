@@ -56,7 +56,8 @@ final class SchemaMigrations {
           "007-worker-eighths.cql",
           "008-storage-format-2.cql",
           FORMAT_STEP,
-          "010-late-writes.cql");
+          "010-late-writes.cql",
+          "011-region-claims.cql");
 
   /**
    * Later steps only add tables, and are recorded under negative versions. A node rejects a version

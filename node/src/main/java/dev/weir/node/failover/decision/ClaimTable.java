@@ -1,0 +1,22 @@
+package dev.weir.node.failover.decision;
+
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * A region's claims, on a quorum of the refuge's database. Does not block. A failed write may take
+ * effect at any later time.
+ */
+public interface ClaimTable {
+
+  CompletionStage<Claims> read();
+
+  /** Stores all but {@link Claim#repaired}, unless the row has a higher version. */
+  CompletionStage<?> write(Claim claim);
+
+  /** Raises each row's {@link Claim#repaired} to the given claim's absence, atomically. */
+  CompletionStage<?> markRepaired(List<Claim> claims);
+
+  /** Deletes a row for good. */
+  CompletionStage<?> delete(long holder);
+}

@@ -1,0 +1,79 @@
+package dev.weir.node.failover.decision;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** All claims of a region, as one read saw them. */
+public record Claims(List<Claim> all) {
+
+  static final Claims NONE = new Claims(List.of());
+
+  private static final int FIRST_NUMBER = 100_000_000;
+  private static final long MIXER = 0x9E3779B97F4A7C15L;
+
+  public Claims {
+    all = List.copyOf(all);
+  }
+
+  /** Whether the local database may lack writes that the region acknowledged. */
+  public boolean isBehind() {
+    return all.stream().anyMatch(Claim::isBehind);
+  }
+
+  /**
+   * Returns nine digits that name the unrepaired absences. Empty while a node is away, because a
+   * repair that starts then misses its later writes.
+   */
+  public OptionalInt outage() {
+    if (!isBehind() || has(Stance.AWAY)) {
+      return OptionalInt.empty();
+    }
+    long sum = 0;
+    for (Claim claim : unrepaired()) {
+      long mixed = (claim.holder() + claim.absence()) * MIXER;
+      sum += (mixed ^ (mixed >>> Integer.SIZE)) * MIXER;
+    }
+    return OptionalInt.of(FIRST_NUMBER + Math.floorMod(sum, 9 * FIRST_NUMBER));
+  }
+
+  /** Returns the claims of processes that may be running. */
+  public List<Claim> active() {
+    return all.stream().filter(claim -> !claim.isRetired()).toList();
+  }
+
+  List<Claim> unrepaired() {
+    return all.stream().filter(Claim::isBehind).toList();
+  }
+
+  Optional<Claim> activeOf(long holder) {
+    return active().stream().filter(claim -> claim.holder() == holder).findAny();
+  }
+
+  Claims without(long holder) {
+    return new Claims(all.stream().filter(claim -> claim.holder() != holder).toList());
+  }
+
+  boolean allowHome() {
+    return !has(Stance.AWAY) && !isBehind();
+  }
+
+  /** A BOTH claim shows that the database serves, so the region need not fall further behind. */
+  boolean allowAway() {
+    return !has(Stance.HOME) && (!has(Stance.BOTH) || has(Stance.AWAY));
+  }
+
+  boolean allowConditions(Conditions place) {
+    return all.stream()
+        .allMatch(claim -> claim.conditions() == place || claim.conditions() == Conditions.NOWHERE);
+  }
+
+  /** Whether only the refuge may know some conditional writes. */
+  boolean haveMovedConditions() {
+    return all.stream().anyMatch(claim -> claim.moved() > claim.repaired());
+  }
+
+  private boolean has(Stance stance) {
+    return all.stream().anyMatch(claim -> claim.stance() == stance);
+  }
+}

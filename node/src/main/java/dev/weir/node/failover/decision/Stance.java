@@ -1,0 +1,13 @@
+package dev.weir.node.failover.decision;
+
+/** How a node serves {@code LOCAL_ONE} and {@code LOCAL_QUORUM}. The names are stored. */
+public enum Stance {
+  /** Unchanged, at the local database. */
+  HOME,
+  /** Not yet, because the region may be about to leave. As a claim, it claims nothing. */
+  WAITING,
+  /** Unchanged, at the refuge. */
+  AWAY,
+  /** On a quorum of every region, which is safe whatever the other nodes do. */
+  BOTH
+}

@@ -1,0 +1,10 @@
+/**
+ * A region's nodes agree where their {@code LOCAL_*} CQL statements run.
+ *
+ * <p>Start at {@link dev.weir.node.failover.decision.RegionLock}; {@code docs/design/decision.md}
+ * has the protocol. The public types are thread-safe. Nothing blocks or owns a thread.
+ */
+@NullMarked
+package dev.weir.node.failover.decision;
+
+import org.jspecify.annotations.NullMarked;
