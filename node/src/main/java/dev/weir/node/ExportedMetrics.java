@@ -14,6 +14,7 @@ import dev.weir.node.foundation.metrics.LatencyBuckets;
 import dev.weir.node.foundation.metrics.MetricGroup;
 import dev.weir.node.ids.FreeWorkerNumbers;
 import dev.weir.node.ids.LeaseMetrics;
+import dev.weir.node.operations.DecisionOperations;
 import dev.weir.node.operations.tracing.TracingMetrics;
 import dev.weir.node.ownership.OwnershipMetrics;
 import dev.weir.node.ownership.route.HotChannelMetrics;
@@ -50,6 +51,7 @@ final class ExportedMetrics {
           RoutingMetrics.METRICS,
           HotChannelMetrics.METRICS,
           FailoverMetrics.METRICS,
+          DecisionOperations.METRICS,
           AdmissionMetrics.METRICS,
           StoreMetrics.METRICS,
           OwnershipMetrics.METRICS,

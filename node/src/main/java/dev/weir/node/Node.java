@@ -8,9 +8,12 @@ import dev.weir.node.admin.ReadinessCheck;
 import dev.weir.node.admin.RecentRequests;
 import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.failover.bridge.RegionBridge;
+import dev.weir.node.failover.decision.CqlClaimTable;
+import dev.weir.node.failover.decision.RegionLock;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.operations.CqlViewMapper;
+import dev.weir.node.operations.DecisionOperations;
 import dev.weir.node.operations.FailoverViewMapper;
 import dev.weir.node.operations.NodeStatusSampler;
 import dev.weir.node.operations.RegionOperations;
@@ -60,6 +63,7 @@ public final class Node implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(Node.class);
   private static final Duration RESTART_ANNOUNCE_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration CLAIM_RETIRE_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration LEASE_RETURN_TIMEOUT = Duration.ofMillis(500);
 
   /** How long a node without its database waits for another region. Covers joining the bridge. */
@@ -222,6 +226,7 @@ public final class Node implements AutoCloseable {
         bridge,
         core.overrides(),
         () -> Optional.of(FailoverViewMapper.of(core.failover())),
+        core.decision(),
         ground.wall());
   }
 
@@ -230,9 +235,26 @@ public final class Node implements AutoCloseable {
     // The copy sees every write: it starts before the first, and stops after the last.
     started.add(copy).start();
     NodeAddress advertised = endpoint.start();
+    core.decision().ifPresent(decision -> joinDecision(decision, endpoint));
     started.add(() -> endpoint.drain(config.drainTimeout()));
     core.membership().setCqlEndpoint(advertised, config.rack().orElse(""));
     cqlAddress = Optional.of(advertised);
+  }
+
+  /** The claim is retired after the last statement, while the endpoint still reaches the refuge. */
+  private void joinDecision(DecisionOperations decision, CqlEndpoint endpoint) {
+    RegionLock lock = decision.lock();
+    lock.connect(
+        new CqlClaimTable(
+            (cql, values) -> endpoint.regions().query(decision.refuge(), cql, values),
+            config.store().connection().keyspace(),
+            decision.region()));
+    started.add(() ->
+        failure(lock.stop(), CLAIM_RETIRE_TIMEOUT)
+            .ifPresent(e ->
+                log.warn(
+                    "this node's claim stays until it restarts, or weir region forget: {}",
+                    e.toString())));
   }
 
   private CqlView cqlView(Optional<CqlEndpoint> endpoint) {

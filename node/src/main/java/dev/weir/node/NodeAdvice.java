@@ -66,7 +66,10 @@ final class NodeAdvice {
     core.observers().add(routing);
     this.findings =
         new NodeFindings(
-            () -> Stream.concat(database(store).stream(), certificate().stream()).toList(),
+            () ->
+                Stream.of(database(store).stream(), certificate().stream(), decision())
+                    .flatMap(each -> each)
+                    .toList(),
             List.of(
                 () ->
                     DatabaseFindings.slowNodes(
@@ -101,6 +104,11 @@ final class NodeAdvice {
             HealthFindings.withoutDatabase(
                 reporter(), "its breaker is open, " + local.lastReason()))
         : Optional.empty();
+  }
+
+  private Stream<Advice> decision() {
+    return core.decision().stream()
+        .flatMap(each -> HealthFindings.decision(reporter(), each.view()));
   }
 
   private Optional<Advice> certificate() {

@@ -12,6 +12,8 @@ import dev.weir.node.admission.SharedStage;
 import dev.weir.node.failover.FailoverStatus;
 import dev.weir.node.failover.HealthProbe;
 import dev.weir.node.failover.bridge.RequestRateMeter;
+import dev.weir.node.failover.decision.Orders;
+import dev.weir.node.failover.decision.RegionLock;
 import dev.weir.node.failover.overrides.RegionOverrides;
 import dev.weir.node.foundation.auth.CertificateReloader;
 import dev.weir.node.foundation.auth.ServerSecurity;
@@ -24,13 +26,16 @@ import dev.weir.node.ids.OwnWorkerLease;
 import dev.weir.node.ids.ServerSideMessageIds;
 import dev.weir.node.ids.WorkerLeaseService;
 import dev.weir.node.ids.lease.WorkerLeases;
+import dev.weir.node.operations.DecisionOperations;
 import dev.weir.node.ownership.OwnershipStatus;
 import dev.weir.node.server.ConnectionAcceptor;
 import dev.weir.node.server.ServerServices;
 import dev.weir.node.store.driver.DatabaseTls;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeAddress;
+import dev.weir.topology.NodeId;
 import dev.weir.topology.RangeTable;
+import dev.weir.topology.Region;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,6 +69,7 @@ public final class NodeCore implements AutoCloseable {
   private final Membership membership;
   private final RegionClients regionClients;
   private final RegionOverrides overrides;
+  private final Optional<DecisionOperations> decision;
   private final RequestPipeline pipeline;
   private final RequestMetrics requestMetrics;
   private final ServerSecurity serverSecurity;
@@ -85,6 +91,7 @@ public final class NodeCore implements AutoCloseable {
                   platform.overrides(),
                   platform.wall(),
                   platform.thread("weir-orders")));
+      this.decision = newDecision();
       this.pipeline =
           started.add(
               new RequestPipeline(config, platform, membership, regionClients, overrides, clock));
@@ -133,6 +140,31 @@ public final class NodeCore implements AutoCloseable {
     return answered instanceof NativeRequest own
         && own.regional()
         && HealthProbe.NOTHING.equals(own.request());
+  }
+
+  private Optional<DecisionOperations> newDecision() {
+    if (config.regions().isEmpty() || config.cql().filter(cql -> false).isEmpty()) {
+      return Optional.empty();
+    }
+    NodeId self = config.identity().node();
+    Region home = config.identity().region();
+    Region refuge = config.regions().getFirst().region();
+    var lock =
+        new RegionLock(
+            self,
+            () -> Orders.of(overrides.known(), home, refuge, platform.wall().instant()),
+            platform.ticker(),
+            platform.random());
+    var operations =
+        new DecisionOperations(
+            home, refuge, lock, node -> node.equals(self.name()) || isPresent(node));
+    operations.registerMetrics(platform.registry());
+    return Optional.of(operations);
+  }
+
+  private boolean isPresent(String node) {
+    return ownership().members().stream()
+        .anyMatch(each -> each.present() && each.member().node().name().equals(node));
   }
 
   private ServerSecurity serverSecurity() {
@@ -270,6 +302,11 @@ public final class NodeCore implements AutoCloseable {
   /** Returns the operators' overrides that this node knows. */
   public RegionOverrides overrides() {
     return overrides;
+  }
+
+  /** Returns the region's decision; empty without {@code cql.failover: region}. */
+  public Optional<DecisionOperations> decision() {
+    return decision;
   }
 
   /** Returns the range table in use. */

@@ -13,6 +13,7 @@ import dev.weir.node.admin.RangesView;
 import dev.weir.node.admin.ReadinessCheck;
 import dev.weir.node.admin.RegionCommand;
 import dev.weir.node.admin.RegionsView;
+import dev.weir.node.operations.DecisionOperations;
 import dev.weir.node.operations.NodeStatusSampler;
 import dev.weir.node.operations.RegionOperations;
 import dev.weir.node.ownership.OwnershipStatus;
@@ -91,7 +92,8 @@ final class NodeOperations implements AdminOperations {
         status.table().map(RangeTable::ranges).orElse(0),
         status.members().stream().map(member -> view(member, status)).toList(),
         Optional.of(monitor.database()),
-        Optional.of(monitor.traffic()));
+        Optional.of(monitor.traffic()),
+        core.decision().map(DecisionOperations::view));
   }
 
   private static EpochView view(Epoch epoch) {

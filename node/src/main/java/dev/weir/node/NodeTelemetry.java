@@ -13,6 +13,7 @@ import dev.weir.node.failover.bridge.RequestRateMeter;
 import dev.weir.node.failover.overrides.OverrideSet;
 import dev.weir.node.foundation.WeirVersion;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
+import dev.weir.node.foundation.metrics.Metric;
 import dev.weir.node.foundation.requests.SlowRequest;
 import dev.weir.node.operations.NodeStatusSampler;
 import dev.weir.node.operations.OlderNodes;
@@ -174,6 +175,11 @@ final class NodeTelemetry implements AutoCloseable {
     @Override
     public List<SlowRequest> slow() {
       return parts.diagnostics().slow().recent();
+    }
+
+    @Override
+    public Optional<String> stance() {
+      return core.decision().map(each -> Metric.labelValue(each.lock().current().stance()));
     }
 
     @Override

@@ -32,6 +32,8 @@ public enum Invariant {
   DATED_AHEAD("I21", "a message id is dated in the future"),
   NOT_SHARED("I22", "identical reads are never coalesced"),
   NOT_SERVED("I23", "requests fail though they could be served"),
+  CQL_STALE("I24", "a LOCAL_QUORUM read misses a write acknowledged since the switch"),
+  CQL_LOCK("I25", "a lock taken with IF NOT EXISTS is granted twice"),
   NEEDLESS("I20", "an answer is degraded while all regions are healthy");
 
   private final String number;

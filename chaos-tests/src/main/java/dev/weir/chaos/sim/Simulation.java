@@ -2,6 +2,7 @@ package dev.weir.chaos.sim;
 
 import dev.weir.chaos.checker.CheckerSettings;
 import dev.weir.chaos.checker.Checkers;
+import dev.weir.chaos.checker.Invariant;
 import dev.weir.chaos.checker.Verdict;
 import dev.weir.chaos.checker.evidence.InvariantBreach;
 import dev.weir.chaos.checker.evidence.Observations;
@@ -16,6 +17,7 @@ import dev.weir.chaos.sim.cluster.SimClient;
 import dev.weir.chaos.sim.cluster.SimCluster;
 import dev.weir.chaos.sim.cluster.SimNode;
 import dev.weir.chaos.sim.database.FormatOperator;
+import dev.weir.chaos.sim.decision.DecisionRun;
 import dev.weir.chaos.sim.faults.FlightStartRecorder;
 import dev.weir.chaos.sim.faults.SimFault;
 import dev.weir.chaos.sim.kernel.EventQueue;
@@ -32,6 +34,7 @@ import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -223,6 +226,10 @@ public final class Simulation {
       reportRecovery(begun, healed, ended);
     }
     flightStarts.all().forEach(observations::add);
+    DecisionRun.Result decision =
+        DecisionRun.run(plan.seed(), thrown -> breaches.add(SimResult.crash(thrown)));
+    cluster.trace().mix(decision.traceHash());
+    breaches.addAll(decision.breaches());
     breaches.addAll(logged);
     collectBreaches();
     RecordedHistory history = load.closeHistory();
@@ -232,6 +239,8 @@ public final class Simulation {
     }
     Verdict verdict =
         check(history, isWithinPromise() && areNear() ? faultPeriods.calm() : List.of());
+    Map<Invariant, Long> judged = new HashMap<>(verdict.judged());
+    judged.putAll(decision.judged());
     return new SimResult(
         plan.seed(),
         cluster.trace().hash(),
@@ -240,7 +249,7 @@ public final class Simulation {
         fired(),
         invalid(history),
         verdict.failureRates(),
-        verdict.judged(),
+        judged,
         cluster.database().keyspace().counts(),
         breaches);
   }

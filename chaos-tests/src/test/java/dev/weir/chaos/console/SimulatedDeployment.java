@@ -180,7 +180,8 @@ final class SimulatedDeployment implements AutoCloseable {
             64,
             new NodeDetails.Memory(heap, heap / 2, 4L << 30, second % 7),
             Optional.of(2),
-            Optional.of(true));
+            Optional.of(true),
+            Optional.empty());
     var status = isReady ? NodeState.Status.READY : NodeState.Status.NOT_READY;
     return new NodeState(region, region + "-" + number, status, 32, Optional.of(details));
   }

@@ -81,6 +81,7 @@ class CapacityCheckTest {
         true,
         Optional.empty(),
         List.of(region("eu", "here", true, 5_000, load), region("us", state, well, carries, rate)),
+        Optional.empty(),
         Optional.empty());
   }
 

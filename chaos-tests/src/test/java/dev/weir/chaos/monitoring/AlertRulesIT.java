@@ -36,7 +36,15 @@ class AlertRulesIT {
   private static final String STALE = "weir_bridge_stale";
 
   private static final List<AlertCase> CASES =
-      Stream.of(failures(), latency(), databases(), regions(), nodes(), refusals(), resources())
+      Stream.of(
+              failures(),
+              latency(),
+              databases(),
+              regions(),
+              nodes(),
+              refusals(),
+              decisions(),
+              resources())
           .flatMap(List::stream)
           .toList();
 
@@ -103,6 +111,23 @@ class AlertRulesIT {
     return new AlertCase(alert, story)
         .series("eu-1", COUNT, "operation='history',outcome='ok'", good)
         .series("eu-1", COUNT, "operation='history',outcome='%s'".formatted(outcome), others);
+  }
+
+  private static List<AlertCase> decisions() {
+    return List.of(
+        new AlertCase("WeirRegionBehind", "an outage, then its repair")
+            .series("eu-1", "weir_failover_behind", "", "1x10 0x10")
+            .firesAt("8m", EU, "eu depends on another region until it is repaired.")
+            .quietAt("12m"),
+        new AlertCase("WeirRegionBehind", "no outage")
+            .series("eu-1", "weir_failover_behind", "", "0x10")
+            .quietAt("8m"),
+        new AlertCase("WeirCqlFailoverBlocked", "a node stays dead")
+            .series("eu-1", "weir_failover_blocked", "", "1x10")
+            .firesAt("8m", EU, "The CQL traffic of eu cannot leave or return."),
+        new AlertCase("WeirCqlFailoverBlocked", "a node restarts after a crash")
+            .series("eu-1", "weir_failover_blocked", "", "1x2 0x10")
+            .quietAt("6m"));
   }
 
   private static List<AlertCase> latency() {

@@ -53,7 +53,7 @@ public final class AdminServer implements AutoCloseable {
           + " /held, /cql, /regions, /advice, /storage, /copy,"
           + " or POST to /drain, /drain?undo, /storage/upgrade|downgrade,"
           + " /copy/plan|start|pause|stop|compare|turn|finish,"
-          + " /regions/REGION/evacuate|restore|declare-lost|declare-back\n";
+          + " /regions/REGION/evacuate|restore|declare-lost|declare-back|forget\n";
 
   private final PrometheusMeterRegistry registry;
   private final HttpListener http;

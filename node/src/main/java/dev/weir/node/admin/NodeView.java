@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param members sorted by name
  * @param database the local database's health; empty from an older node
  * @param traffic empty from an older node
+ * @param decision empty without {@code cql.failover: region}
  */
 public record NodeView(
     String node,
@@ -24,7 +25,8 @@ public record NodeView(
     int ranges,
     List<MemberView> members,
     Optional<RegionView.Database> database,
-    Optional<TrafficView> traffic) {
+    Optional<TrafficView> traffic,
+    Optional<DecisionView> decision) {
 
   public NodeView {
     checks = List.copyOf(checks);

@@ -1,5 +1,6 @@
 package dev.weir.node.admin;
 
+import dev.weir.topology.NodeId;
 import java.time.Duration;
 import java.util.List;
 
@@ -34,6 +35,24 @@ public sealed interface RegionCommand {
     @Override
     public String toString() {
       return "restore";
+    }
+  }
+
+  /** Ends the catching up after the outage of this number, and an evacuation. */
+  record Repaired(int outage) implements RegionCommand {
+
+    @Override
+    public String toString() {
+      return "restore after the repair of outage " + outage;
+    }
+  }
+
+  /** Retires the claim of a node whose process has ended. */
+  record Forget(NodeId node) implements RegionCommand {
+
+    @Override
+    public String toString() {
+      return "forget " + node;
     }
   }
 

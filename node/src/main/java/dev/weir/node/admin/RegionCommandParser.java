@@ -1,6 +1,7 @@
 package dev.weir.node.admin;
 
 import dev.weir.messages.WeirException;
+import dev.weir.topology.NodeId;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -20,13 +21,15 @@ final class RegionCommandParser {
 
   private static final Pattern PATH =
       Pattern.compile(
-          "/regions/([a-z][a-z0-9-]{0,31})/(evacuate|restore|declare-lost|declare-back)");
+          "/regions/([a-z][a-z0-9-]{0,31})/(evacuate|restore|declare-lost|declare-back|forget)");
   private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}");
   private static final String EXPIRES = "expires_s";
   private static final String STEPS = "steps";
   private static final String STEP = "step_ms";
   private static final String FORCE = "force";
   private static final String SURE = "sure";
+  private static final String REPAIRED = "repaired";
+  private static final String NODE = "node";
   private static final String BY = "by";
   private static final Duration MAX_EXPIRES = Duration.ofDays(30);
   private static final int MAX_BY = 64;
@@ -74,7 +77,8 @@ final class RegionCommandParser {
   private static RegionCommand command(String verb, Map<String, String> values) {
     return switch (verb) {
       case "evacuate" -> evacuate(values);
-      case "restore" -> only(values, Set.of(BY), new RegionCommand.Restore());
+      case "restore" -> only(values, Set.of(BY, REPAIRED), restore(values.get(REPAIRED)));
+      case "forget" -> only(values, Set.of(BY, NODE, SURE), forget(values));
       case "declare-back" -> only(values, Set.of(BY), new RegionCommand.DeclareBack());
       default -> {
         if (!values.containsKey(SURE)) {
@@ -83,6 +87,24 @@ final class RegionCommandParser {
         yield only(values, Set.of(BY, SURE), new RegionCommand.DeclareLost());
       }
     };
+  }
+
+  private static RegionCommand restore(@Nullable String outage) {
+    return outage == null
+        ? new RegionCommand.Restore()
+        : new RegionCommand.Repaired((int) number(REPAIRED, outage));
+  }
+
+  private static RegionCommand forget(Map<String, String> values) {
+    String node = values.get(NODE);
+    if (node == null || !values.containsKey(SURE)) {
+      throw WeirException.invalid("forget: add ?node=NAME&sure to confirm");
+    }
+    try {
+      return new RegionCommand.Forget(new NodeId(node));
+    } catch (IllegalArgumentException e) {
+      throw WeirException.invalid(String.valueOf(e.getMessage()));
+    }
   }
 
   private static RegionCommand evacuate(Map<String, String> values) {

@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param siteMaster the node that represents the region on the bridge; empty if unknown
  * @param regions the local region, then the others by name
  * @param failover the node's failover state, if it has one
+ * @param decision empty without {@code cql.failover: region}
  */
 public record RegionsView(
     String node,
@@ -19,7 +20,8 @@ public record RegionsView(
     boolean bridged,
     Optional<String> siteMaster,
     List<RegionView> regions,
-    Optional<FailoverView> failover) {
+    Optional<FailoverView> failover,
+    Optional<DecisionView> decision) {
 
   public RegionsView {
     regions = List.copyOf(regions);

@@ -32,6 +32,7 @@ public final class RegionOperations {
   private final Optional<RegionBridge> bridge;
   private final RegionOverrides overrides;
   private final Supplier<Optional<FailoverView>> failover;
+  private final Optional<DecisionOperations> decision;
   private final InstantSource wall;
 
   /**
@@ -46,12 +47,14 @@ public final class RegionOperations {
       Optional<RegionBridge> bridge,
       RegionOverrides overrides,
       Supplier<Optional<FailoverView>> failover,
+      Optional<DecisionOperations> decision,
       InstantSource wall) {
     this.identity = identity;
     this.number = number;
     this.bridge = bridge;
     this.overrides = overrides;
     this.failover = failover;
+    this.decision = decision;
     this.wall = wall;
   }
 
@@ -65,7 +68,8 @@ public final class RegionOperations {
         bridge.isPresent(),
         bridge.flatMap(RegionBridge::siteMaster).map(NodeId::name),
         known().stream().map(views::of).toList(),
-        failover.get());
+        failover.get(),
+        decision.map(DecisionOperations::view));
   }
 
   /** Lists the local region first. Without a bridge, even that one has no digest. */
@@ -105,16 +109,34 @@ public final class RegionOperations {
                                 .map(each -> each.region().name())
                                 .collect(Collectors.joining(", ")))));
     Instant now = wall.instant();
-    String explained = explain(region.region(), known, command, now);
+    String explained = prepare(region.region(), known, command, now);
     RegionOverride override = override(region, command, by, now);
+    if (!setsOverride(region.region(), command, now)) {
+      RegionOverride last = overrides.known().of(region.region()).orElse(override);
+      return new OverrideResultView(name, RegionViewMapper.of(last, now), true, explained);
+    }
     boolean kept = overrides.applyAndWait(override);
     return new OverrideResultView(name, RegionViewMapper.of(override, now), kept, explained);
   }
 
-  /**
-   * Checks the command's preconditions. Returns the preflight figures of an evacuation, else "".
-   */
-  private String explain(
+  private boolean setsOverride(Region region, RegionCommand command, Instant now) {
+    return command instanceof RegionCommand.Repaired
+        ? overrides.known().of(region).filter(last -> last.awayShare(now) > 0).isPresent()
+        : !(command instanceof RegionCommand.Forget);
+  }
+
+  private DecisionOperations decisionOf(Region region) {
+    if (!region.equals(identity.region())) {
+      throw WeirException.invalid(
+          "%s is in %s: use --admin with a node of %s"
+              .formatted(identity.node(), identity.region(), region));
+    }
+    return decision.orElseThrow(() ->
+        WeirException.invalid("%s runs without cql.failover: region".formatted(identity.node())));
+  }
+
+  /** Checks a command's preconditions, and changes the claims. Returns a remark, or "". */
+  private String prepare(
       Region region, List<RemoteRegionStatus> known, RegionCommand command, Instant now) {
     Optional<RegionOverride> last = overrides.known().of(region);
     return switch (command) {
@@ -129,12 +151,27 @@ public final class RegionOperations {
         }
         yield preflight.explained();
       }
+      case RegionCommand.Repaired repaired -> {
+        decisionOf(region).markRepaired(repaired.outage());
+        yield last.filter(override -> override.isLost(now)).isPresent()
+            ? "it is still declared lost: run weir region declare-back " + region
+            : "";
+      }
+      case RegionCommand.Forget forget -> {
+        decisionOf(region).forget(forget.node().name());
+        yield "";
+      }
       case RegionCommand.Restore _ -> {
+        String behind =
+            decision.filter(own -> own.region().equals(region) && own.view().behind()).isPresent()
+                ? "its CQL traffic returns only with --repaired: see weir region status"
+                : "";
         if (last.filter(override -> override.action() instanceof RegionOverride.Evacuate)
             .isEmpty()) {
-          throw WeirException.invalid("%s is not evacuated".formatted(region));
+          throw WeirException.invalid(
+              "%s is not evacuated%s".formatted(region, behind.isEmpty() ? "" : "; " + behind));
         }
-        yield "";
+        yield behind;
       }
       case RegionCommand.DeclareLost _ -> {
         if (region.equals(identity.region())) {
@@ -165,7 +202,11 @@ public final class RegionOperations {
         switch (command) {
           case RegionCommand.Evacuate evacuate -> evacuation(evacuate);
           case RegionCommand.DeclareLost _ -> new RegionOverride.Lost();
-          case RegionCommand.Restore _, RegionCommand.DeclareBack _ -> new RegionOverride.Serve();
+          case RegionCommand.Restore _,
+              RegionCommand.DeclareBack _,
+              RegionCommand.Repaired _,
+              RegionCommand.Forget _ ->
+              new RegionOverride.Serve();
         };
     Optional<Instant> expires =
         command instanceof RegionCommand.Evacuate evacuate

@@ -73,6 +73,8 @@ public final class FakeOperations implements AdminOperations {
     return server;
   }
 
+  public volatile Optional<DecisionView> decision = Optional.empty();
+
   @Override
   public List<ReadinessCheck> checks() {
     return checks;
@@ -90,7 +92,8 @@ public final class FakeOperations implements AdminOperations {
         epoch.isPresent() ? 4096 : 0,
         members,
         database,
-        traffic);
+        traffic,
+        decision);
   }
 
   @Override
@@ -116,7 +119,7 @@ public final class FakeOperations implements AdminOperations {
   @Override
   public RegionsView regions() {
     return new RegionsView(
-        node, "eu", !regions.isEmpty(), Optional.of(node), regions, Optional.empty());
+        node, "eu", !regions.isEmpty(), Optional.of(node), regions, Optional.empty(), decision);
   }
 
   @Override

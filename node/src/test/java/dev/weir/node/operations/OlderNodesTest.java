@@ -110,6 +110,7 @@ class OlderNodesTest {
             0,
             heap,
             format,
-            format.map(_ -> true)));
+            format.map(_ -> true),
+            Optional.empty()));
   }
 }

@@ -50,6 +50,7 @@ class RegionOperationsTest {
           Optional.empty(),
           book,
           () -> Optional.of(failover),
+          Optional.empty(),
           now::get);
 
   @AfterEach
@@ -97,6 +98,7 @@ class RegionOperationsTest {
     assertRefused("us", new RegionCommand.DeclareLost(), "no region 'us'; known are eu");
     assertRefused("eu", new RegionCommand.DeclareLost(), "use a node of another region");
     assertRefused("eu", new RegionCommand.Restore(), "eu is not evacuated");
+    assertRefused("eu", new RegionCommand.Repaired(1), "eu-1 runs without cql.failover: region");
     assertRefused("eu", new RegionCommand.DeclareBack(), "eu is not declared lost");
     assertRefused(
         "eu",

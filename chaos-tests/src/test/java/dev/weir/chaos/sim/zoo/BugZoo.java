@@ -16,6 +16,7 @@ public final class BugZoo {
             ClientBugs.all(),
             SharedReadBugs.all(),
             FailoverBugs.all(),
+            DecisionBugs.all(),
             OwnershipBugs.all(),
             DatabaseBugs.all(),
             LayoutBugs.all(),

@@ -20,6 +20,7 @@ import dev.weir.node.foundation.metrics.CommonLabels;
 import dev.weir.node.foundation.metrics.Metric;
 import dev.weir.node.foundation.requests.CqlOperation;
 import dev.weir.node.ids.LeaseMetrics;
+import dev.weir.node.operations.DecisionOperations;
 import dev.weir.node.operations.advice.evidence.HealthFindings;
 import dev.weir.node.operations.monitoring.Alert.Response;
 import dev.weir.node.ownership.OwnershipMetrics;
@@ -226,6 +227,26 @@ public final class Alerts {
                       + " times per second: {{ $labels.reason }}.",
                   "the-cql-endpoint-refuses-drivers",
                   "weir cql report")),
+          new Alert(
+              "WeirRegionBehind",
+              TICKET,
+              "A region has served CQL through its refuge, and no repair is reported",
+              "max by (home_region) (%s) == 1".formatted(Selector.of(DecisionOperations.BEHIND)),
+              ofMinutes(5),
+              new Response(
+                  "{{ $labels.home_region }} depends on another region until it is repaired.",
+                  "a-region-is-behind",
+                  ADVISE)),
+          new Alert(
+              "WeirCqlFailoverBlocked",
+              TICKET,
+              "An absent node has a claim, or a node cannot read its region's claims",
+              "max by (home_region) (%s) == 1".formatted(Selector.of(DecisionOperations.BLOCKED)),
+              ofMinutes(5),
+              new Response(
+                  "The CQL traffic of {{ $labels.home_region }} cannot leave or return.",
+                  "cql-failover-is-blocked",
+                  ADVISE)),
           new Alert(
               "WeirCertificateExpiring",
               TICKET,

@@ -48,6 +48,9 @@ public interface LocalNode {
 
   List<Advice> findings();
 
+  /** How it serves {@code LOCAL_*} statements; empty without {@code cql.failover: region}. */
+  Optional<String> stance();
+
   List<HeldView> held();
 
   /** Returns the steps of a copy that this node has recorded since the last call. */

@@ -12,6 +12,8 @@ import java.util.Optional;
  * @param limit the adaptive limit of requests at the database
  * @param storageFormat the highest storage format that it can use; empty from an older node
  * @param recordsLateWrites empty from an older node
+ * @param stance how it serves {@code LOCAL_*} statements; empty without {@code cql.failover:
+ *     region}
  */
 public record NodeDetails(
     String version,
@@ -24,7 +26,8 @@ public record NodeDetails(
     long limit,
     Memory memory,
     Optional<Integer> storageFormat,
-    Optional<Boolean> recordsLateWrites) {
+    Optional<Boolean> recordsLateWrites,
+    Optional<String> stance) {
 
   /** The highest storage format of this version. */
   static final int STORAGE_FORMAT = 2;
@@ -41,6 +44,7 @@ public record NodeDetails(
     version = BoundedText.name(version);
     admin = BoundedText.sentence(admin);
     problem = BoundedText.sentence(problem);
+    stance = stance.map(BoundedText::name);
   }
 
   /** Whether the node passes all readiness checks. */

@@ -98,7 +98,8 @@ final class NodeSampler {
             load.limit(),
             memory,
             Optional.of(NodeDetails.STORAGE_FORMAT),
-            Optional.of(true));
+            Optional.of(true),
+            node.stance());
     return new NodeSample(
         self.node(),
         health.database(),

@@ -8,6 +8,7 @@ import { count, micros, moment, percent, plain, span, words } from './format.js'
 const NEARLY_FULL = 0.9;
 const LONG_GC_MILLIS = 200;
 const RANKS = { bad: 0, warning: 1, notice: 2, good: 3 };
+const STANCES = new Map([['waiting', 'CQL waits'], ['away', 'CQL away'], ['both', 'CQL in both regions']]);
 const pager = new Pager('nodes', 15);
 
 function state({ status, details }, isCurrent) {
@@ -21,6 +22,7 @@ function state({ status, details }, isCurrent) {
   if (details.memory.live_bytes > NEARLY_FULL * details.memory.max_bytes) return ['warning', 'heap nearly full'];
   if (details.memory.gc_millis > LONG_GC_MILLIS) return ['warning', 'long GC pauses'];
   if (details.limit > 0 && details.in_flight > NEARLY_FULL * details.limit) return ['warning', 'at its limit'];
+  if (STANCES.has(details.stance)) return ['notice', `ready, ${STANCES.get(details.stance)}`];
   return ['good', 'ready'];
 }
 

@@ -61,6 +61,8 @@ class ShippedFilesTest {
             "WeirRegionStale",
             "WeirRegionSplit",
             "WeirCqlRefusing",
+            "WeirRegionBehind",
+            "WeirCqlFailoverBlocked",
             "WeirWorkerNumbersLow",
             "WeirHeapFull");
   }

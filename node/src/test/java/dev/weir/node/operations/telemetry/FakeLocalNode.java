@@ -137,6 +137,11 @@ final class FakeLocalNode implements LocalNode {
   }
 
   @Override
+  public Optional<String> stance() {
+    return Optional.empty();
+  }
+
+  @Override
   public List<Advice> findings() {
     return findings;
   }

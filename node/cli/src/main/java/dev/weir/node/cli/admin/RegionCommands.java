@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,7 +37,8 @@ import picocli.CommandLine.Parameters;
       RegionCommands.EvacuateCommand.class,
       RegionCommands.RestoreCommand.class,
       RegionCommands.DeclareLostCommand.class,
-      RegionCommands.DeclareBackCommand.class
+      RegionCommands.DeclareBackCommand.class,
+      RegionCommands.ForgetCommand.class
     },
     footer = {
       "  weir region status",
@@ -137,12 +139,15 @@ public final class RegionCommands extends CommandGroup {
         view.siteMaster().ifPresent(master -> json.put("site_master", master));
         json.put("regions", view.regions().stream().map(RegionFormatter::json).toList());
         view.failover().ifPresent(failover -> json.put("failover", failover));
+        view.decision().ifPresent(decision -> json.put("decision", decision));
         json.put("warnings", RegionFormatter.warnings(view));
         output.json(json);
         return ExitStatus.OK;
       }
       RegionFormatter.printOverrides(output, view);
       RegionFormatter.warnings(view).forEach(output::line);
+      view.decision()
+          .ifPresent(decision -> RegionFormatter.printDecision(output, view.node(), decision));
       if (!view.bridged()) {
         output.note("%s has no bridge to other regions: see bridge.members".formatted(view.node()));
       }
@@ -222,14 +227,19 @@ public final class RegionCommands extends CommandGroup {
     }
   }
 
-  /** Ends an evacuation. */
+  /** Ends an evacuation, or the catching up. */
   @Command(
       name = "restore",
-      header = "Ends the evacuation of a region.",
-      description =
-          "The region's nodes serve their clients again at once. If its database stayed up, it"
-              + " already has the writes made in other regions.",
-      footer = "  weir region restore eu")
+      header = "Ends the evacuation of a region, or its catching up.",
+      description = {
+        "The region's nodes serve their clients again at once. If its database stayed up, it"
+            + " already has the writes made in other regions.",
+        "",
+        "With cql.failover: region, an outage leaves the region behind. Note the number that weir"
+            + " region status shows, repair the database, and then give that number to a node of"
+            + " the region. Weir does not check the repair.",
+      },
+      footer = {"  weir region restore eu", "  weir region restore eu --repaired 482913057"})
   static final class RestoreCommand implements CliCommand {
 
     @Mixin private AdminOptions adminOptions = new AdminOptions();
@@ -237,10 +247,58 @@ public final class RegionCommands extends CommandGroup {
     @Parameters(paramLabel = "REGION", description = "Region name.")
     private String region = "";
 
+    @Option(
+        names = "--repaired",
+        paramLabel = "OUTAGE",
+        description = "The outage's number, noted before the repair began.")
+    private Optional<Integer> repaired = Optional.empty();
+
     @Override
     public int run(CommandContext context) {
       String confirmation = "%s serves its own requests again".formatted(region);
-      return override(context, adminOptions, checked(region), "restore", confirmation);
+      String action = "restore" + repaired.map(outage -> "?repaired=" + outage).orElse("");
+      return override(context, adminOptions, checked(region), action, confirmation);
+    }
+  }
+
+  /** Retires a dead node's claim. */
+  @Command(
+      name = "forget",
+      header = "Removes a dead node's claim, so that its region can fail over.",
+      description =
+          "With cql.failover: region, a crashed node blocks the region's switch until it starts"
+              + " again. Use a node of the same region. If the forgotten node is only frozen or cut"
+              + " off, reads can miss writes, and a lock can be granted twice.",
+      footer = "  weir region forget eu eu-2 --yes-i-am-sure")
+  static final class ForgetCommand implements CliCommand {
+
+    @Mixin private AdminOptions adminOptions = new AdminOptions();
+
+    @Parameters(index = "0", paramLabel = "REGION", description = "Region name.")
+    private String region = "";
+
+    @Parameters(index = "1", paramLabel = "NODE", description = "Node name.")
+    private String node = "";
+
+    @Option(
+        names = "--yes-i-am-sure",
+        description = "Confirm that its process has ended. Required.")
+    private boolean sure;
+
+    @Override
+    public int run(CommandContext context) {
+      if (!sure) {
+        throw WeirException.invalid(
+            "if %s still runs, reads can miss writes; add --yes-i-am-sure once its process has ended"
+                .formatted(node));
+      }
+      String action = "forget?sure&node=" + URLEncoder.encode(node, StandardCharsets.UTF_8);
+      return override(
+          context,
+          adminOptions,
+          checked(region),
+          action,
+          "the claim of %s is removed".formatted(node));
     }
   }
 

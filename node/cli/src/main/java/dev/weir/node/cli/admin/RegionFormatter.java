@@ -1,5 +1,6 @@
 package dev.weir.node.cli.admin;
 
+import dev.weir.node.admin.DecisionView;
 import dev.weir.node.admin.OverrideView;
 import dev.weir.node.admin.RegionView;
 import dev.weir.node.admin.RegionsView;
@@ -70,6 +71,30 @@ final class RegionFormatter {
               .orElse(NOTHING));
     }
     table.print(output);
+  }
+
+  /** Prints a node's stance and its region's claims, for {@code weir region status}. */
+  static void printDecision(Output output, String node, DecisionView decision) {
+    output.line("");
+    output.line("CQL stance of %s: %s".formatted(node, decision.stance()));
+    output.line(decision.callers());
+    TextTable table = TextTable.of("NODE", "CLAIM", "CONDITIONS", "STATE");
+    for (DecisionView.Holder claim : decision.claims()) {
+      table.row(
+          claim.node(), claim.stance(), claim.conditions(), claim.present() ? "up" : "ABSENT");
+    }
+    if (!decision.claims().isEmpty()) {
+      table.print(output);
+    }
+    printSteps(output, decision);
+  }
+
+  /** Prints what the region's decision leaves to an operator. */
+  static void printSteps(Output output, DecisionView decision) {
+    for (DecisionView.Step step : decision.next()) {
+      output.line(step.cause());
+      output.line("  " + step.command());
+    }
   }
 
   /** Returns a line for each active or expired override. */

@@ -216,6 +216,7 @@ final class RegionStatusReport implements WatchOption.Snapshot {
       output.line("");
       RegionFormatter.printRemoteRegions(output, remoteRegions);
     }
+    seen.decision().ifPresent(decision -> RegionFormatter.printSteps(output, decision));
     for (String warning : warnings()) {
       output.line(output.style().bold(output.style().red(warning)));
     }
@@ -231,6 +232,7 @@ final class RegionStatusReport implements WatchOption.Snapshot {
     json.put("ranges", seen.ranges());
     json.put("members", seen.members().stream().map(this::json).toList());
     json.put("regions", remoteRegions.stream().map(RegionFormatter::json).toList());
+    seen.decision().ifPresent(decision -> json.put("decision", decision));
     json.put("warnings", warnings());
     return json;
   }
@@ -248,6 +250,7 @@ final class RegionStatusReport implements WatchOption.Snapshot {
           json.put("ready", view.ready());
           json.put("degraded", view.degraded());
           json.put("checks", view.checks());
+          view.decision().ifPresent(decision -> json.put("stance", decision.stance()));
           view.database().ifPresent(database -> json.put("database", database));
           view.traffic()
               .ifPresent(traffic -> {

@@ -5,6 +5,7 @@ import dev.weir.node.admin.TrafficView;
 import dev.weir.node.cli.command.AnsiStyle;
 import dev.weir.node.cli.command.Output;
 import dev.weir.node.foundation.metrics.LatencyBuckets;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -34,6 +35,7 @@ record StatusSummary(List<NodeView> members) {
               ? "database  healthy"
               : style.red("database  UNHEALTHY: " + problems()));
     }
+    printStances(output);
     if (traffic().isEmpty()) {
       return;
     }
@@ -59,6 +61,24 @@ record StatusSummary(List<NodeView> members) {
                   savedPercent(),
                   isMeasuring() ? " (measuring)" : ""));
     }
+  }
+
+  private void printStances(Output output) {
+    Map<String, List<NodeView>> byEffect = new TreeMap<>();
+    for (NodeView member : members) {
+      member
+          .decision()
+          .ifPresent(
+              own -> byEffect.computeIfAbsent(own.callers(), _ -> new ArrayList<>()).add(member));
+    }
+    byEffect.forEach((callers, nodes) ->
+        output.line(
+            "stance    %s on %d of %d: %s"
+                .formatted(
+                    nodes.getFirst().decision().orElseThrow().stance(),
+                    nodes.size(),
+                    members.size(),
+                    callers)));
   }
 
   /** Returns the share of errors, and their counts by code. */

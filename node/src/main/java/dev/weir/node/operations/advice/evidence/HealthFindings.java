@@ -1,5 +1,6 @@
 package dev.weir.node.operations.advice.evidence;
 
+import dev.weir.node.admin.DecisionView;
 import dev.weir.node.foundation.text.ShellQuoting;
 import dev.weir.node.operations.advice.Advice;
 import dev.weir.node.operations.advice.Rule;
@@ -7,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The rules about a node's own state. */
 public final class HealthFindings {
@@ -24,6 +26,19 @@ public final class HealthFindings {
             .formatted(reporter.node()),
         "%s reports: %s.".formatted(reporter.node(), reason),
         reporter.command("weir status"));
+  }
+
+  /** The tasks that the region's decision leaves to an operator. */
+  public static Stream<Advice> decision(Reporter reporter, DecisionView view) {
+    return view.next().stream()
+        .map(step ->
+            Rule.named(step.rule())
+                .orElseThrow()
+                .advice(
+                    step.subject(),
+                    step.cause(),
+                    view.callers(),
+                    reporter.command(step.command())));
   }
 
   /** Judges the certificate that the node serves. */

@@ -94,7 +94,8 @@ final class TwoRegions {
             100,
             heap,
             Optional.of(2),
-            Optional.of(true));
+            Optional.of(true),
+            Optional.empty());
     return new NodeState(region, region + "-" + number, status, 4_096, Optional.of(details));
   }
 }

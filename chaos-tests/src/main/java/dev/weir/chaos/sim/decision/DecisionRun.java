@@ -1,0 +1,194 @@
+package dev.weir.chaos.sim.decision;
+
+import dev.weir.chaos.checker.Invariant;
+import dev.weir.chaos.checker.evidence.InvariantBreach;
+import dev.weir.chaos.sim.kernel.EventQueue;
+import dev.weir.chaos.sim.kernel.SeededRandom;
+import dev.weir.node.failover.decision.Conditions;
+import dev.weir.node.failover.decision.Orders;
+import dev.weir.node.failover.decision.Stance;
+import dev.weir.topology.NodeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/**
+ * One seed's run of a region's decision, with an operator who follows the runbook.
+ *
+ * <pre>
+ *   one node loses the database ─► random faults ─► heal ─► home ─► outage ─► away ─► home
+ * </pre>
+ */
+public final class DecisionRun {
+
+  private static final long SECOND = Duration.ofSeconds(1).toNanos();
+  private static final long FAULTS_NANOS = 90 * SECOND;
+
+  /** Outlasts each fault and each late message. */
+  private static final long HEALING_NANOS = 25 * SECOND;
+
+  private static final long RETURN_NANOS = 60 * SECOND;
+
+  /** The time for a switch, beside the ways of its messages. */
+  private static final long SWITCH_NANOS = Duration.ofMillis(300).toNanos();
+
+  private static final int SWITCH_HOPS = 24;
+
+  /** The checked cases by invariant, and the first breach of each. */
+  public record Result(
+      long traceHash, Map<Invariant, Long> judged, List<InvariantBreach> breaches) {}
+
+  private final Map<String, InvariantBreach> breaches = new TreeMap<>();
+  private final EventQueue events;
+  private final RandomGenerator random;
+  private final SimClaimReplicas replicas;
+  private final DataCentres data;
+  private final List<DecidingNode> nodes = new ArrayList<>();
+  private Orders orders = Orders.NONE;
+
+  private DecisionRun(long seed, Consumer<Throwable> failures) {
+    events = new EventQueue(failures);
+    random = SeededRandom.of(seed, "decision");
+    replicas = new SimClaimReplicas(events, random);
+    data = new DataCentres(events, this::violated);
+    for (int number = SeededRandom.within(random, 2, 4); number > 0; number--) {
+      nodes.add(
+          new DecidingNode(
+              new NodeId("eu-" + number), events, random, replicas, data, () -> orders));
+    }
+  }
+
+  /** Runs a seed on the calling thread. {@code failures} receives the exceptions of its tasks. */
+  public static Result run(long seed, Consumer<Throwable> failures) {
+    return new DecisionRun(seed, failures).run();
+  }
+
+  private Result run() {
+    nodes.forEach(DecidingNode::start);
+    expect(Stance.HOME, 2 * SECOND, "after the start");
+    anyNode().setDatabase(false);
+    events.runUntil(events.nanos() + 2 * SECOND);
+    setDatabase(true);
+    expect(Stance.HOME, RETURN_NANOS, "after one has lost the database");
+
+    operate();
+    long meanNanos = SeededRandom.logUniform(random, SECOND / 2, 3 * SECOND);
+    for (long end = events.nanos() + FAULTS_NANOS; events.nanos() < end; ) {
+      injectFault(SeededRandom.logUniform(random, SECOND / 5, 8 * SECOND));
+      events.runUntil(events.nanos() + SeededRandom.exponential(random, meanNanos));
+    }
+    replicas.setFlaky(false);
+    events.runUntil(events.nanos() + HEALING_NANOS);
+    expect(Stance.HOME, RETURN_NANOS, "after the faults");
+    loseNodeForGood();
+
+    setDatabase(false);
+    events.runUntil(
+        () -> nodes.stream().allMatch(DecidingNode::hasFailedOver), events.nanos() + RETURN_NANOS);
+    expect(Stance.AWAY, SWITCH_NANOS + SWITCH_HOPS * replicas.hopNanos(), "after their breakers");
+    events.runUntil(events.nanos() + SECOND);
+    setDatabase(true);
+    expect(Stance.HOME, RETURN_NANOS, "after the last outage");
+    return new Result(random.nextLong(), data.judged(), List.copyOf(breaches.values()));
+  }
+
+  private void injectFault(long nanos) {
+    DecidingNode node = anyNode();
+    switch (random.nextInt(10)) {
+      case 0 -> during(nanos, on -> node.setDatabase(!on));
+      case 1 -> during(nanos, on -> node.setLinked(!on));
+      case 2 -> during(nanos, on -> nodes.forEach(each -> each.setLinked(!on)));
+      case 3 -> during(nanos, replicas::setFlaky);
+      case 4 -> node.setPaused(nanos);
+      case 5 -> {
+        node.stop(random.nextInt(3) == 0);
+        events.after(nanos, node::start);
+      }
+      case 6 -> during(nanos, on -> orders = new Orders(on, false, false));
+      case 7 -> {
+        during(nanos, on -> setDatabase(!on));
+        during(nanos, on -> orders = new Orders(false, on, false));
+      }
+      default -> during(nanos, on -> setDatabase(!on));
+    }
+  }
+
+  private void during(long nanos, Consumer<Boolean> fault) {
+    fault.accept(true);
+    events.after(nanos, () -> fault.accept(false));
+  }
+
+  private void loseNodeForGood() {
+    DecidingNode dead = nodes.removeLast();
+    boolean cleanly = random.nextBoolean();
+    dead.stop(cleanly);
+    if (!cleanly) {
+      var _ = anyNode().process().orElseThrow().forget(dead.id().name());
+    }
+    events.runUntil(events.nanos() + SECOND);
+  }
+
+  /** Notes the outage number at one node, repairs, and reports that to another. */
+  private void operate() {
+    long repairNanos = SeededRandom.logUniform(random, SECOND / 5, 6 * SECOND);
+    OptionalInt outage =
+        anyNode()
+            .process()
+            .map(lock -> lock.status().claims().outage())
+            .orElse(OptionalInt.empty());
+    outage.ifPresent(number -> {
+      Runnable repair = data.repair();
+      events.after(
+          repairNanos,
+          () -> {
+            repair.run();
+            var _ = anyNode().process().map(lock -> lock.markRepaired(number));
+          });
+    });
+    events.after(outage.isPresent() ? repairNanos : SECOND / 2, this::operate);
+  }
+
+  private void setDatabase(boolean up) {
+    nodes.forEach(node -> node.setDatabase(up));
+  }
+
+  private DecidingNode anyNode() {
+    return nodes.get(random.nextInt(nodes.size()));
+  }
+
+  private void expect(Stance stance, long withinNanos, String when) {
+    BooleanSupplier reached =
+        () ->
+            nodes.stream()
+                .map(node -> node.process().orElseThrow().current())
+                .allMatch(term -> term.stance() == stance && term.conditions() == Conditions.HOME);
+    if (!events.runUntil(reached, events.nanos() + withinNanos)) {
+      violated(Invariant.RECOVERED, "the nodes are not %s in time %s".formatted(stance, when));
+    }
+  }
+
+  private void violated(Invariant invariant, String what) {
+    breaches.computeIfAbsent(
+        invariant.number(),
+        number ->
+            new InvariantBreach(
+                number,
+                "%s the region's decision, at %d ms: %s; %s"
+                    .formatted(
+                        number,
+                        TimeUnit.NANOSECONDS.toMillis(events.nanos()),
+                        what,
+                        nodes
+                            .getFirst()
+                            .process()
+                            .map(lock -> lock.status().claims().all())
+                            .orElse(List.of()))));
+  }
+}

@@ -1,0 +1,51 @@
+package dev.weir.chaos.sim.zoo;
+
+import static dev.weir.chaos.mutation.BytecodeChange.callGives;
+import static dev.weir.chaos.mutation.BytecodeChange.fieldGives;
+import static dev.weir.chaos.mutation.BytecodeChange.returns;
+
+import dev.weir.chaos.checker.Invariant;
+import dev.weir.chaos.mutation.ReplacementValue;
+import java.util.List;
+
+/** Bugs in a region's decision where its {@code LOCAL_*} statements run. */
+final class DecisionBugs {
+
+  private static final String DECISION = "dev.weir.node.failover.decision.";
+  private static final String CLAIMS = DECISION + "Claims";
+  private static final String LOCK = DECISION + "RegionLock";
+  private static final String STALE = Invariant.CQL_STALE.number();
+  private static final String TWICE = Invariant.CQL_LOCK.number();
+
+  private DecisionBugs() {}
+
+  static List<PlantedBug> all() {
+    return List.of(
+        PlantedBug.of("return-at-once", "A region returns without a repair.", STALE)
+            .in(CLAIMS, "allowHome", callGives("Claims.isBehind", ReplacementValue.of(false))),
+        PlantedBug.of("node-leaves-alone", "A node leaves while another is at home.", STALE)
+            .in(CLAIMS, "allowAway", returns(ReplacementValue.of(true))),
+        PlantedBug.of("relapse-ignored", "A repair counts for a later outage too.", STALE)
+            .in(LOCK, "markRepaired", callGives("OptionalInt.equals", ReplacementValue.of(true))),
+        PlantedBug.of("repair-too-early", "The outage has a number while a node is away.", STALE)
+            .in(CLAIMS, "outage", callGives("Claims.has", ReplacementValue.of(false))),
+        PlantedBug.of("term-not-revoked", "Answers outlive the right to give them.", STALE)
+            .in(DECISION + "Term", "revoke", returns(ReplacementValue.none())),
+        PlantedBug.of("absence-dies-with-node", "A retired claim loses its absence.", STALE)
+            .in(
+                DECISION + "Claim",
+                "retired",
+                fieldGives("Claim.absence", ReplacementValue.none())),
+        PlantedBug.of(
+                "unconfirmed-claim-counts", "A claim counts though its write failed.", STALE, TWICE)
+            .in(LOCK, "learn", fieldGives("RegionLock.stored", ReplacementValue.of(true)), 2),
+        PlantedBug.of("conditions-in-two-places", "Each node moves its conditions alone.", TWICE)
+            .in(CLAIMS, "allowConditions", returns(ReplacementValue.of(true))),
+        PlantedBug.of("conditions-return-early", "Conditions return before the repair.", TWICE)
+            .in(CLAIMS, "haveMovedConditions", returns(ReplacementValue.of(false))),
+        PlantedBug.of("conditions-leave-unasked", "Conditions leave without declare-lost.", TWICE)
+            .in(LOCK, "wantedConditions", callGives("Orders.lost", ReplacementValue.of(true))),
+        PlantedBug.of("old-claim-stays", "A restarted node leaves its old claim in place.", "I12")
+            .in(LOCK, "tidy", returns(ReplacementValue.none())));
+  }
+}

@@ -1,0 +1,205 @@
+package dev.weir.node.operations;
+
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.WeirException;
+import dev.weir.node.admin.DecisionView;
+import dev.weir.node.failover.decision.Claim;
+import dev.weir.node.failover.decision.Claims;
+import dev.weir.node.failover.decision.RegionLock;
+import dev.weir.node.failover.decision.Stance;
+import dev.weir.node.failover.decision.Term;
+import dev.weir.node.foundation.metrics.Metric;
+import dev.weir.node.foundation.metrics.MetricGroup;
+import dev.weir.node.foundation.text.ShellQuoting;
+import dev.weir.node.operations.advice.Rule;
+import dev.weir.topology.Region;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Shows operators the region's decision, and takes their word on repairs and dead nodes.
+ *
+ * @param isPresent whether a node of this name is in the region's cluster
+ */
+public record DecisionOperations(
+    Region region, Region refuge, RegionLock lock, Predicate<String> isPresent) {
+
+  public static final MetricGroup METRICS = new MetricGroup("CQL failover of a whole region");
+
+  private static final Metric STANCE =
+      METRICS
+          .gauge("weir.failover.stance")
+          .label("stance", Stance.class)
+          .help("1 for the stance in which the node serves LOCAL_ONE and LOCAL_QUORUM, else 0.");
+  public static final Metric BEHIND =
+      METRICS
+          .gauge("weir.failover.behind")
+          .help("1 from the region's switch until an operator reports its repair, else 0.");
+  public static final Metric BLOCKED =
+      METRICS
+          .gauge("weir.failover.blocked")
+          .help("1 if an absent node has a claim, or the node cannot read the claims, else 0.");
+
+  private static final int TIMEOUT_SECONDS = 3;
+  private static final int MAX_NAMED = 3;
+  private static final String STATUS = "weir region status";
+
+  public void registerMetrics(MeterRegistry registry) {
+    for (Stance stance : Stance.values()) {
+      STANCE.observe(
+          registry, () -> lock.current().stance() == stance ? 1 : 0, Metric.labelValue(stance));
+    }
+    BEHIND.observe(registry, () -> lock.status().claims().isBehind() ? 1 : 0);
+    BLOCKED.observe(registry, () -> obstacles(lock.status()).findAny().isPresent() ? 1 : 0);
+  }
+
+  /** Returns what this node knows. Does not block. */
+  public DecisionView view() {
+    RegionLock.Status status = lock.status();
+    Claims claims = status.claims();
+    return new DecisionView(
+        refuge.name(),
+        Metric.labelValue(status.term().stance()),
+        Metric.labelValue(status.term().conditions()),
+        claims.isBehind(),
+        claims.outage().stream().boxed().findAny(),
+        status.problem(),
+        claims.active().stream()
+            .sorted(Comparator.comparing(Claim::node))
+            .map(claim ->
+                new DecisionView.Holder(
+                    claim.node(),
+                    Metric.labelValue(claim.stance()),
+                    Metric.labelValue(claim.conditions()),
+                    isPresent.test(claim.node())))
+            .toList(),
+        callers(status.term()),
+        Stream.concat(obstacles(status), wayHome(status).stream()).toList());
+  }
+
+  private String callers(Term term) {
+    String plain =
+        switch (term.stance()) {
+          case HOME -> "run in " + region;
+          case WAITING -> "wait for the switch to " + refuge;
+          case AWAY -> "run in %s, and may miss %s's last writes".formatted(refuge, region);
+          case BOTH -> "need a quorum in every region";
+        };
+    String serial =
+        switch (term.conditions()) {
+          case HOME ->
+              term.stance() == Stance.AWAY
+                  ? "fails until %s's database is back, or is declared lost".formatted(region)
+                  : "runs in " + region;
+          case REFUGE -> "runs in " + refuge;
+          case NOWHERE -> "fails";
+        };
+    return "LOCAL_ONE and LOCAL_QUORUM %s. LOCAL_SERIAL %s. Weir's own clients %s."
+        .formatted(
+            plain,
+            serial,
+            term.stance() == Stance.AWAY ? "fail over too" : "follow each node's breaker");
+  }
+
+  private Stream<DecisionView.Step> obstacles(RegionLock.Status status) {
+    if (status.orders().refugeLost()) {
+      return Stream.empty();
+    }
+    if (status.problem().isPresent()) {
+      String effect =
+          status.term().stance() == Stance.HOME
+              ? "its CQL traffic cannot fail over."
+              : "its LOCAL_* statements may fail. If %s is gone, declare it lost."
+                  .formatted(refuge);
+      String cause =
+          "%s cannot read its claims in %s, so %s Last error: %s"
+              .formatted(region, refuge, effect, status.problem().get());
+      return Stream.of(step(Rule.REFUGE_UNREACHABLE, region.name(), cause, STATUS));
+    }
+    return names(status.claims(), claim -> !isPresent.test(claim.node()))
+        .map(node ->
+            step(
+                Rule.ABSENT_NODE_CLAIMS,
+                node,
+                ("%s is absent, and its claim can keep %s from leaving or returning. Start the"
+                        + " node. Forget it only if its process has ended.")
+                    .formatted(node, region),
+                "weir region forget %s %s --yes-i-am-sure"
+                    .formatted(region, ShellQuoting.quoted(node))));
+  }
+
+  private Optional<DecisionView.Step> wayHome(RegionLock.Status status) {
+    Claims claims = status.claims();
+    if (!claims.isBehind() || status.orders().refugeLost()) {
+      return Optional.empty();
+    }
+    if (claims.outage().isEmpty()) {
+      String away =
+          names(claims, claim -> claim.stance() == Stance.AWAY).collect(Collectors.joining(", "));
+      String cause =
+          "%s serves CQL through %s, on %s. Bring its database back; a repair counts only after that."
+              .formatted(region, refuge, away);
+      return Optional.of(step(Rule.REGION_BEHIND, region.name(), cause, STATUS));
+    }
+    return Optional.of(
+        step(
+            Rule.REGION_BEHIND,
+            region.name(),
+            ("The database of %s may lack the outage's writes. Note this command, repair every"
+                    + " keyspace that spans the regions, and then run it.")
+                .formatted(region),
+            "weir region restore %s --repaired %s".formatted(region, claims.outage().getAsInt())));
+  }
+
+  private static Stream<String> names(Claims claims, Predicate<Claim> test) {
+    return claims.active().stream()
+        .filter(test)
+        .map(Claim::node)
+        .distinct()
+        .sorted()
+        .limit(MAX_NAMED);
+  }
+
+  private static DecisionView.Step step(Rule rule, String subject, String cause, String command) {
+    return new DecisionView.Step(rule.toString(), subject, cause, command);
+  }
+
+  /** Ends the catching up. Blocks. */
+  void markRepaired(int outage) {
+    if (!await(lock.markRepaired(outage))) {
+      throw WeirException.invalid(
+          ("%s is not the number of %s's latest outage. Unless it is mistyped, a node has been"
+                  + " away since: note the number in weir region status, and repair again")
+              .formatted(outage, region));
+    }
+  }
+
+  /** Retires a dead node's claim. Blocks. */
+  void forget(String node) {
+    if (isPresent.test(node)) {
+      throw WeirException.invalid("%s is running; a clean stop retires its claim".formatted(node));
+    }
+    if (!await(lock.forget(node))) {
+      throw WeirException.invalid(
+          "%s has no claim in %s: see weir region status".formatted(node, region));
+    }
+  }
+
+  private boolean await(CompletionStage<Boolean> change) {
+    try {
+      return change.toCompletableFuture().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+    } catch (CompletionException e) {
+      throw new WeirException(
+          ErrorCode.UNAVAILABLE,
+          "%s, which keeps the claims of %s, does not answer".formatted(refuge, region),
+          e);
+    }
+  }
+}

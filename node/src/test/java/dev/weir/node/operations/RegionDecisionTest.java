@@ -1,0 +1,166 @@
+package dev.weir.node.operations;
+
+import static dev.weir.node.failover.decision.Stance.AWAY;
+import static dev.weir.node.failover.decision.Stance.BOTH;
+import static dev.weir.node.failover.decision.Stance.HOME;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.weir.node.admin.DecisionView;
+import dev.weir.node.failover.decision.Conditions;
+import dev.weir.node.failover.decision.InMemoryClaimTable;
+import dev.weir.node.failover.decision.Orders;
+import dev.weir.node.failover.decision.RegionLock;
+import dev.weir.node.failover.decision.Stance;
+import dev.weir.node.failover.decision.Term;
+import dev.weir.topology.NodeId;
+import dev.weir.topology.Region;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Two nodes and their operator, in virtual time. The simulator covers the races. */
+class RegionDecisionTest {
+
+  private final InMemoryClaimTable table = new InMemoryClaimTable();
+  private final Random random = new Random(1);
+  private final Map<String, RegionLock> running = new TreeMap<>();
+  private long nanos;
+  private Orders orders = Orders.NONE;
+  private final RegionLock first = start("eu-1");
+  private final RegionLock second = start("eu-2");
+  private final DecisionOperations operator =
+      new DecisionOperations(new Region("eu"), new Region("us"), first, running::containsKey);
+
+  @BeforeEach
+  void comeHome() {
+    assertThat(stancesWithout()).containsOnly(HOME);
+  }
+
+  @Test
+  void nodeAtHome_readsOnceInFiveSeconds() {
+    table.calls = 0;
+    stancesWithout();
+    assertThat(table.calls).isEqualTo(2);
+    assertThat(first.isIdle()).isTrue();
+  }
+
+  @Test
+  void outageWithoutStatements_needsNoRepair() {
+    Term old = first.enter();
+    assertThat(stancesWithout(first, second)).containsOnly(AWAY);
+    assertThat(old.isRevoked()).isTrue();
+    assertThat(stancesWithout()).containsOnly(HOME);
+  }
+
+  @Test
+  void relapse_voidsTheRepair_butOneNodesTroubleDoesNot() {
+    int voided = outage();
+    int latest = outage();
+    assertThatThrownBy(() -> operator.markRepaired(voided)).hasMessageContaining("latest outage");
+    assertThat(stancesWithout(first)).containsOnly(BOTH);
+    assertThat(commands()).containsExactly("weir region restore eu --repaired " + latest);
+    operator.markRepaired(latest);
+    assertThat(stancesWithout()).containsOnly(HOME);
+    assertThat(commands()).isEmpty();
+  }
+
+  @Test
+  void crashedNode_blocksUntilItIsForgotten() {
+    assertThatThrownBy(() -> operator.forget("eu-2")).hasMessageContaining("is running");
+    running.remove("eu-2");
+    assertThat(stancesWithout(first)).containsOnly(BOTH);
+    assertThat(commands()).containsExactly("weir region forget eu eu-2 --yes-i-am-sure");
+    operator.forget("eu-2");
+    assertThat(stancesWithout(first)).containsOnly(AWAY);
+  }
+
+  @Test
+  void wronglyForgottenNode_givesHomeUp() {
+    Term old = second.enter();
+    running.remove("eu-2");
+    operator.forget("eu-2");
+    stancesWithout(first);
+    running.put("eu-2", second);
+    assertThat(stancesWithout(first)).containsExactly(AWAY, BOTH);
+    assertThat(old.isRevoked()).isTrue();
+  }
+
+  @Test
+  void withoutTheRefuge_holdersStayHome_andANewNodeNeedsItDeclaredLost() {
+    table.reachable = false;
+    RegionLock third = start("eu-3");
+    assertThat(stancesWithout(first, second)).containsExactly(HOME, HOME, BOTH);
+    assertThat(third.current().conditions()).isEqualTo(Conditions.NOWHERE);
+    assertThat(operator.view().problem()).contains("no endpoint");
+    orders = new Orders(false, false, true);
+    assertThat(stancesWithout()).containsOnly(HOME);
+    table.reachable = true;
+    stancesWithout();
+    Term term = third.current();
+    orders = Orders.NONE;
+    assertThat(stancesWithout(first, second)).containsExactly(BOTH, BOTH, HOME);
+    assertThat(third.current()).isSameAs(term);
+  }
+
+  @Test
+  void conditions_leaveOnlyALostDatabase_andStayAwayUntilTheRepair() {
+    orders = new Orders(false, true, false);
+    stancesWithout();
+    assertThat(second.current().conditions()).isEqualTo(Conditions.HOME);
+    int outage = outage();
+    orders = Orders.NONE;
+    stancesWithout();
+    assertThat(second.current().conditions()).isEqualTo(Conditions.REFUGE);
+    operator.markRepaired(outage);
+    stancesWithout();
+    assertThat(second.current().conditions()).isEqualTo(Conditions.HOME);
+  }
+
+  @Test
+  void evacuation_revokesNothing_andNeedsNoRepair() {
+    Term old = first.enter();
+    orders = new Orders(true, false, false);
+    assertThat(stancesWithout()).containsOnly(BOTH);
+    first.enter().leave();
+    orders = Orders.NONE;
+    assertThat(stancesWithout()).containsOnly(HOME);
+    assertThat(old.isRevoked()).isFalse();
+  }
+
+  private int outage() {
+    assertThat(stancesWithout(first, second)).containsOnly(AWAY);
+    first.enter().leave();
+    assertThat(operator.view().outage()).isEmpty();
+    assertThat(stancesWithout()).containsOnly(BOTH);
+    return operator.view().outage().orElseThrow();
+  }
+
+  private Stream<String> commands() {
+    return operator.view().next().stream().map(DecisionView.Step::command);
+  }
+
+  private RegionLock start(String name) {
+    RegionLock lock = new RegionLock(new NodeId(name), () -> orders, () -> nanos, random);
+    lock.connect(table);
+    running.put(name, lock);
+    return lock;
+  }
+
+  /** Lets five seconds pass, in which these nodes lack the database. */
+  private List<Stance> stancesWithout(RegionLock... lacking) {
+    for (int tick = 0; tick < 50; tick++) {
+      nanos += Duration.ofMillis(100).toNanos();
+      for (RegionLock lock : running.values()) {
+        boolean lacks = List.of(lacking).contains(lock);
+        lock.tick(lacks, !lacks, true);
+      }
+    }
+    return running.values().stream().map(lock -> lock.current().stance()).toList();
+  }
+}
