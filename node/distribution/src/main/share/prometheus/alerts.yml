@@ -148,6 +148,26 @@ groups:
           runbook: docs/operations/runbooks.md#the-cql-endpoint-refuses-drivers
           command: 'weir cql report'
 
+      - alert: WeirRegionBehind
+        expr: |-
+          max by (home_region) (weir_failover_behind) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.home_region }} depends on another region until it is repaired.'
+          runbook: docs/operations/runbooks.md#a-region-is-behind
+          command: 'weir advise'
+
+      - alert: WeirCqlFailoverBlocked
+        expr: |-
+          max by (home_region) (weir_failover_blocked) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The CQL traffic of {{ $labels.home_region }} cannot leave or return.'
+          runbook: docs/operations/runbooks.md#cql-failover-is-blocked
+          command: 'weir advise'
+
       - alert: WeirCertificateExpiring
         expr: |-
           weir_tls_certificate_left_seconds < 7 * 86400

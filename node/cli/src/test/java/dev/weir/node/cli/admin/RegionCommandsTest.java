@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.weir.client.ClientConfig;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.admin.DecisionView;
 import dev.weir.node.admin.OverrideView;
 import dev.weir.node.admin.RegionView;
 import dev.weir.node.cli.CommandFixture;
@@ -112,6 +113,46 @@ class RegionCommandsTest {
               eu has 10 requests/s
             """);
     assertThat(fixture.err()).isEmpty();
+  }
+
+  @Test
+  void bothStatuses_showTheStanceAndTheNextCommand() {
+    var step =
+        new DecisionView.Step(
+            "region-behind", "eu", "Repair it.", "weir region restore eu --repaired 7");
+    var claim = new DecisionView.Holder("eu-3", "both", "home", false);
+    region.node("eu-1").decision =
+        Optional.of(
+            new DecisionView(
+                "us",
+                "both",
+                "home",
+                true,
+                Optional.of(7),
+                Optional.empty(),
+                List.of(claim),
+                "Slower.",
+                List.of(step)));
+
+    fixture.run("status");
+    assertThat(fixture.out()).contains("stance    both on 1 of 2: Slower.", step.command());
+    fixture.run("region", "status");
+    assertThat(fixture.out()).contains("CQL stance of eu-1: both", "ABSENT", step.command());
+    fixture.run("region", "status", "-o", "json");
+    assertThat(fixture.json().at("/decision/outage").asInt()).isEqualTo(7);
+  }
+
+  @Test
+  void repairsAndDeadNodes_reachTheNode_ifWellFormedAndConfirmed() {
+    assertThat(fixture.run("region", "restore", "eu", "--repaired", "-1")).isNotZero();
+    assertThat(fixture.run("region", "forget", "eu", "eu-3")).isNotZero();
+    assertThat(fixture.run("region", "forget", "eu", "a&b", "--yes-i-am-sure")).isNotZero();
+    assertThat(fixture.run("region", "restore", "eu", "--repaired", "482913057")).isZero();
+    assertThat(fixture.run("region", "forget", "eu", "eu-3", "--yes-i-am-sure")).isZero();
+
+    assertThat(region.node("eu-1").asked)
+        .map(asked -> asked.substring(0, asked.indexOf(" by ")))
+        .containsExactly("eu restore after the repair of outage 482913057", "eu forget eu-3");
   }
 
   @Test
