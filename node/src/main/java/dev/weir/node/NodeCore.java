@@ -9,10 +9,12 @@ import dev.weir.node.admin.ReadinessCheck;
 import dev.weir.node.admin.RequestMetrics;
 import dev.weir.node.admission.HeldPartition;
 import dev.weir.node.admission.SharedStage;
+import dev.weir.node.cql.CqlConfig;
 import dev.weir.node.failover.FailoverStatus;
 import dev.weir.node.failover.HealthProbe;
 import dev.weir.node.failover.bridge.RequestRateMeter;
 import dev.weir.node.failover.decision.Orders;
+import dev.weir.node.failover.decision.RegionDecision;
 import dev.weir.node.failover.decision.RegionLock;
 import dev.weir.node.failover.overrides.RegionOverrides;
 import dev.weir.node.foundation.auth.CertificateReloader;
@@ -92,9 +94,7 @@ public final class NodeCore implements AutoCloseable {
                   platform.wall(),
                   platform.thread("weir-orders")));
       this.decision = newDecision();
-      this.pipeline =
-          started.add(
-              new RequestPipeline(config, platform, membership, regionClients, overrides, clock));
+      this.pipeline = started.add(newPipeline(clock));
       this.requestMetrics = new RequestMetrics(platform.registry());
       observers.add(requestMetrics);
       this.serverSecurity = serverSecurity();
@@ -143,7 +143,8 @@ public final class NodeCore implements AutoCloseable {
   }
 
   private Optional<DecisionOperations> newDecision() {
-    if (config.regions().isEmpty() || config.cql().filter(cql -> false).isEmpty()) {
+    if (config.regions().isEmpty()
+        || config.cql().filter(cql -> cql.failover() == CqlConfig.Failover.REGION).isEmpty()) {
       return Optional.empty();
     }
     NodeId self = config.identity().node();
@@ -165,6 +166,12 @@ public final class NodeCore implements AutoCloseable {
   private boolean isPresent(String node) {
     return ownership().members().stream()
         .anyMatch(each -> each.present() && each.member().node().name().equals(node));
+  }
+
+  private RequestPipeline newPipeline(HybridClock clock) {
+    RegionDecision lock =
+        decision.<RegionDecision>map(DecisionOperations::lock).orElseGet(RegionDecision::atHome);
+    return new RequestPipeline(config, platform, membership, regionClients, overrides, clock, lock);
   }
 
   private ServerSecurity serverSecurity() {

@@ -29,6 +29,7 @@ import dev.weir.node.failover.FailoverMetrics;
 import dev.weir.node.failover.FailoverStatus;
 import dev.weir.node.failover.MultiRegionWrites;
 import dev.weir.node.failover.RegionTarget;
+import dev.weir.node.failover.decision.RegionDecision;
 import dev.weir.node.failover.overrides.RegionOverrides;
 import dev.weir.node.foundation.requests.RetryBudget;
 import dev.weir.node.ownership.route.HotKeys;
@@ -74,7 +75,7 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
             this::multiRegionWrites,
             // Notes channels to repair after an outage, before failover sends their requests away.
             this::catchUpRepair,
-            // Picks the region, so only requests served locally queue for the local database.
+            // Both ports. Picks the region, so only requests served here queue for the database.
             this::failover,
             // Both ports. Queues or sheds load; a cross-region read and its fallback take one slot.
             this::admissionControl,
@@ -94,6 +95,7 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
   private final Membership membership;
   private final RegionClients remotes;
   private final RegionOverrides overrides;
+  private final RegionDecision decision;
   private final HybridClock clock;
   private final Store store;
   private final Ticker ticker;
@@ -116,7 +118,9 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
       Membership membership,
       RegionClients remotes,
       RegionOverrides overrides,
-      HybridClock clock) {
+      HybridClock clock,
+      RegionDecision decision) {
+    this.decision = decision;
     this.config = config;
     this.platform = platform;
     this.membership = membership;
@@ -134,7 +138,8 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
     this.stages = buildStages();
     this.sharedStages =
         stages.stream()
-            .filter(SharedStage.class::isInstance)
+            .filter(stage ->
+                stage instanceof SharedStage && !(singleRegion && stage instanceof Failover))
             .map(SharedStage.class::cast)
             .reduce(SharedStage::then)
             .orElseThrow();
@@ -214,7 +219,8 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
     var targets = new FailoverTargets(local, region, store::probe, remotes.targets());
     var clocks = new Clocks(ticker, platform.wall());
     var stage =
-        new Failover(targets, config.failover(), overrides::awayShare, budget, clocks, metrics);
+        new Failover(
+            targets, config.failover(), overrides::awayShare, decision, budget, clocks, metrics);
     metrics.watch(stage);
     metrics.watch(budget);
     return stage;

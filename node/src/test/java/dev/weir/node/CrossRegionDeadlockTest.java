@@ -25,6 +25,7 @@ import dev.weir.node.failover.Failover.FailoverTargets;
 import dev.weir.node.failover.FailoverEvents;
 import dev.weir.node.failover.FailoverSettings;
 import dev.weir.node.failover.RegionTarget;
+import dev.weir.node.failover.decision.RegionDecision;
 import dev.weir.node.foundation.requests.RetryBudget;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeId;
@@ -129,6 +130,7 @@ class CrossRegionDeadlockTest {
                   List.of(other)),
               FailoverSettings.DEFAULT,
               () -> 0,
+              RegionDecision.atHome(),
               new RetryBudget(100),
               new Clocks(TICKER, InstantSource.system()),
               FailoverEvents.NONE);

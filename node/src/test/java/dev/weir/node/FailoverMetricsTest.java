@@ -14,6 +14,7 @@ import dev.weir.node.failover.Failover.FailoverTargets;
 import dev.weir.node.failover.FailoverMetrics;
 import dev.weir.node.failover.FailoverSettings;
 import dev.weir.node.failover.RegionTarget;
+import dev.weir.node.failover.decision.RegionDecision;
 import dev.weir.node.foundation.requests.RetryBudget;
 import dev.weir.topology.Region;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -60,6 +61,7 @@ class FailoverMetricsTest {
                 List.of()),
             FailoverSettings.DEFAULT,
             () -> 0,
+            RegionDecision.atHome(),
             new RetryBudget(1),
             new Clocks(() -> 0, InstantSource.system()),
             meter);

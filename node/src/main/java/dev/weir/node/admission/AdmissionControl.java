@@ -209,6 +209,10 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
 
   @Override
   public <T> void run(Work<T> work, Consumer<Reply<T>> rest, Reply<T> reply) {
+    if (!work.isCounted()) {
+      rest.accept(reply);
+      return;
+    }
     QueuedRequest<T> queued = new QueuedRequest<>(work, rest, reply);
     work.onQueued();
     if (work.isDryRun()) {

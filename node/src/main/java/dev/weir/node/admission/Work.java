@@ -72,4 +72,9 @@ public interface Work<T> {
   default boolean isDryRun() {
     return false;
   }
+
+  /** False for a dry run that admission control ignores. */
+  default boolean isCounted() {
+    return true;
+  }
 }

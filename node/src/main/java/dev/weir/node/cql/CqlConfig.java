@@ -23,6 +23,7 @@ public record CqlConfig(
     Optional<NodeAddress> advertise,
     Share share,
     Protect protect,
+    Failover failover,
     Set<String> tables,
     int connections,
     int databaseConnections,
@@ -48,6 +49,13 @@ public record CqlConfig(
     ON
   }
 
+  /** Which statements another region may serve. */
+  public enum Failover {
+    OFF,
+    SAFE,
+    REGION
+  }
+
   public static final ConfigSection KEYS = new ConfigSection("CQL endpoint");
   public static final ConfigKey<Optional<NodeAddress>> LISTEN =
       KEYS.optionalAddress("cql.listen")
@@ -69,6 +77,12 @@ public record CqlConfig(
           .help(
               "Whether statements pass admission control, which keeps each partition to its share."
                   + " With measure, none waits, and the node counts those beyond their share.");
+  public static final ConfigKey<Failover> FAILOVER =
+      KEYS.oneOf("cql.failover", Failover.SAFE)
+          .help(
+              "Which statements another region may serve. With safe, those whose consistency level"
+                  + " means the same everywhere. With region, also LOCAL_ONE and LOCAL_QUORUM; all"
+                  + " of a region's endpoints then need this value.");
   private static final ConfigKey<Set<String>> TABLES =
       KEYS.parsed(
               "cql.tables",
@@ -120,6 +134,7 @@ public record CqlConfig(
             settings.get(ADVERTISE),
             settings.get(SHARE),
             settings.get(PROTECT),
+            settings.get(FAILOVER),
             settings.get(TABLES),
             settings.get(CONNECTIONS),
             settings.get(DATABASE_CONNECTIONS),

@@ -135,7 +135,12 @@ public final class CqlEndpoint implements AutoCloseable {
             pools,
             new PeerPools(pools, region.peers(), access.towardsPeers()),
             new OtherRegions(
-                region.regions(), true, database, pools, access.towardsPeers(), loops.loop(0)),
+                region.regions(),
+                config.failover() != CqlConfig.Failover.OFF,
+                database,
+                pools,
+                access.towardsPeers(),
+                loops.loop(0)),
             () -> topology.orElseThrow(),
             prepared,
             new Mirror(prepared, loops, ticker),

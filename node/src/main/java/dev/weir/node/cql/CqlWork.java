@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * A statement on its way through the stages that both ports share. They call from any thread; the
  * statement is sent and answered on its connection's event loop.
  */
-final class CqlWork implements RoutedWork<Frame> {
+sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
 
   private static final Logger log = LoggerFactory.getLogger(CqlWork.class);
 
@@ -41,8 +41,8 @@ final class CqlWork implements RoutedWork<Frame> {
 
   /** An error frame as the stages see it. The driver gets the frame unchanged. */
   @SuppressWarnings("serial") // It never leaves the process.
-  private static final class ErrorAnswer extends WeirException {
-    private final Frame frame;
+  static final class ErrorAnswer extends WeirException {
+    final Frame frame;
 
     ErrorAnswer(WeirException meaning, Frame frame) {
       super(meaning.code(), meaning.getMessage());
@@ -50,9 +50,9 @@ final class CqlWork implements RoutedWork<Frame> {
     }
   }
 
-  private final Origin origin;
-  private final CqlRequest request;
-  private final HopFrames.Caller caller;
+  final Origin origin;
+  final CqlRequest request;
+  final HopFrames.Caller caller;
   private final boolean forwarded;
   private final long key;
   private final long deadlineNanos;
@@ -62,7 +62,9 @@ final class CqlWork implements RoutedWork<Frame> {
   private boolean left;
 
   private boolean waited;
-  private boolean ended;
+
+  /** Takes the outcome at the local database; null while the statement is not there. */
+  private @Nullable Reply<Frame> homeReply;
 
   CqlWork(Origin origin, CqlRequest request, HopFrames.Caller caller, boolean forwarded) {
     this.caller = caller;
@@ -95,32 +97,55 @@ final class CqlWork implements RoutedWork<Frame> {
     }
   }
 
-  private void send(CqlHandler next, Reply<Frame> reply) {
-    left = true;
-    if (waited) {
-      request.progress().onStarted(origin.context().ticker().nanos());
-    }
-    try {
-      next.handle(request, frame -> complete(reply, frame));
-    } catch (RuntimeException e) {
-      end(reply, null, e);
-    }
+  /** Returns what the local database gets; null if failover has withdrawn the statement. */
+  @Nullable CqlRequest takeForHome() {
+    return request;
   }
 
-  private void complete(Reply<Frame> reply, Frame frame) {
-    WeirException meaning = CqlFailures.of(frame.errorCode(), request.kind());
-    if (meaning == null) {
-      end(reply, frame, null);
-    } else {
-      end(reply, null, new ErrorAnswer(meaning, frame));
+  private void send(CqlHandler next, Reply<Frame> reply) {
+    CqlRequest sent = takeForHome();
+    if (sent == null) {
+      reply.accept(null, new WeirException(ErrorCode.NOT_CONNECTED, "the statement has moved"));
+      return;
+    }
+    onSending();
+    homeReply = reply;
+    try {
+      next.handle(
+          sent,
+          frame -> {
+            if (tryEnd(reply)) {
+              complete(reply, frame);
+            }
+          });
+    } catch (RuntimeException e) {
+      if (tryEnd(reply)) {
+        reply.accept(null, e);
+      }
     }
   }
 
   /** A call that has thrown may still answer. */
-  private void end(Reply<Frame> reply, @Nullable Frame answer, @Nullable Throwable failure) {
-    if (!ended) {
-      ended = true;
-      reply.accept(answer, failure);
+  private boolean tryEnd(Reply<Frame> reply) {
+    boolean first = reply.equals(homeReply);
+    homeReply = first ? null : homeReply;
+    return first;
+  }
+
+  /** Call this before any node gets the statement, because no read may join it afterwards. */
+  final void onSending() {
+    if (waited && !left) {
+      request.progress().onStarted(origin.context().ticker().nanos());
+    }
+    left = true;
+  }
+
+  final void complete(Reply<Frame> reply, Frame frame) {
+    WeirException meaning = CqlFailures.of(frame.errorCode(), request.kind());
+    if (meaning == null) {
+      reply.accept(frame, null);
+    } else {
+      reply.accept(null, new ErrorAnswer(meaning, frame));
     }
   }
 
@@ -145,6 +170,9 @@ final class CqlWork implements RoutedWork<Frame> {
           ? ErrorFrames.shed(request.frame(), name().toString(), failure.getMessage())
           : ErrorFrames.notRun(request.frame(), failure.getMessage());
     }
+    if (failure.code() == ErrorCode.NOT_CONNECTED) {
+      return ErrorFrames.notRun(request.frame(), failure.getMessage());
+    }
     if (failure.code() != ErrorCode.CONNECTION_LOST) {
       log.error("a CQL request failed in the node", failure);
     }
@@ -153,8 +181,12 @@ final class CqlWork implements RoutedWork<Frame> {
 
   @Override
   public boolean mayHop() {
-    return request.partition().isPresent()
-        && origin.upstream().mayHop()
+    return request.partition().isPresent() && fitsHop();
+  }
+
+  /** Whether another Weir node could take its login and its size. */
+  final boolean fitsHop() {
+    return origin.upstream().mayHop()
         && bytes() + HopFrames.MAX_ADDED_BYTES <= origin.context().config().requestBytes();
   }
 
@@ -215,10 +247,10 @@ final class CqlWork implements RoutedWork<Frame> {
     return request.kind().isRepeatable();
   }
 
-  /** A lower priority could starve, and no driver can ask for one. */
+  /** A deferrable statement could starve, and no driver can ask for that. */
   @Override
   public Priority priority() {
-    return Priority.HOME;
+    return caller.regional() ? Priority.OTHER_REGION : Priority.HOME;
   }
 
   @Override
@@ -263,7 +295,12 @@ final class CqlWork implements RoutedWork<Frame> {
 
   @Override
   public boolean isDryRun() {
-    return origin.context().config().protect() == CqlConfig.Protect.MEASURE;
+    return origin.context().config().protect() != CqlConfig.Protect.ON;
+  }
+
+  @Override
+  public boolean isCounted() {
+    return origin.context().config().protect() != CqlConfig.Protect.OFF;
   }
 
   @Override

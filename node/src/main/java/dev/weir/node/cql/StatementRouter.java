@@ -330,7 +330,13 @@ final class StatementRouter {
 
   private Step protect(Supplier<HopFrames.Caller> caller, boolean forwarded) {
     return (request, next, respond) -> {
-      if (context.config().protect() != CqlConfig.Protect.OFF && request.isOnData()) {
+      CqlWork regional =
+          request.isOnData()
+              ? RegionalStatement.of(origin, request, caller.get(), forwarded)
+              : null;
+      if (regional != null) {
+        regional.run(next, respond);
+      } else if (context.config().protect() != CqlConfig.Protect.OFF && request.isOnData()) {
         new CqlWork(origin, request, caller.get(), forwarded).run(next, respond);
       } else {
         next.handle(request, respond);

@@ -6,13 +6,19 @@ import dev.weir.messages.Request;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Ticker;
+import dev.weir.node.admission.Reply;
+import dev.weir.node.admission.SharedStage;
+import dev.weir.node.admission.Work;
+import dev.weir.node.failover.decision.RegionDecision;
 import dev.weir.node.foundation.requests.RetryBudget;
+import dev.weir.node.store.driver.CrossRegionLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
 /**
@@ -29,15 +35,18 @@ import java.util.function.IntSupplier;
  *       whether a write may have been stored.
  * </ol>
  *
+ * <p>CQL statements follow the same breakers, as far as {@link StatementRoutes} lets them.
+ *
  * <p>Thread-safe and non-blocking. One thread calls {@link #tick} every few milliseconds; that
  * interval is the precision of all timeouts.
  */
-public final class Failover implements RequestHandler {
+public final class Failover implements RequestHandler, SharedStage {
 
   private final FailoverContext context;
   private final FailoverTargets targets;
   private final TransitionLog timeline;
   private final RegionLatencyComparison comparison;
+  private final FailoverStatement.Shared statements;
   private final AtomicInteger begun = new AtomicInteger();
 
   /**
@@ -50,6 +59,7 @@ public final class Failover implements RequestHandler {
       FailoverTargets targets,
       FailoverSettings settings,
       IntSupplier awayShare,
+      RegionDecision decision,
       RetryBudget budget,
       Clocks clocks,
       FailoverEvents events) {
@@ -67,6 +77,24 @@ public final class Failover implements RequestHandler {
             events,
             ConcurrentHashMap.newKeySet());
     this.comparison = new RegionLatencyComparison(context);
+    this.statements =
+        new FailoverStatement.Shared(
+            context,
+            new StatementRoutes(context),
+            decision,
+            new CrossRegionLimit(clocks.ticker()),
+            ConcurrentHashMap.newKeySet());
+  }
+
+  @Override
+  public <T> void run(Work<T> work, Consumer<Reply<T>> rest, Reply<T> reply) {
+    if (work instanceof RegionalWork<T> regional && statements.routes().mayLeave(regional)) {
+      var pending = new FailoverStatement<>(regional, rest, reply, statements);
+      statements.pending().add(pending);
+      pending.advance();
+    } else {
+      rest.accept(reply);
+    }
   }
 
   @Override
@@ -98,6 +126,15 @@ public final class Failover implements RequestHandler {
     for (FailoverRequest<?> pending : context.inFlight()) {
       pending.tick(now);
     }
+    if (!context.remotes().isEmpty()) {
+      statements
+          .decision()
+          .tick(
+              context.local().isFailedOver(),
+              context.local().isHealthy() && targets.local().isReachable(),
+              targets.remotes().getFirst().isReachable());
+      statements.pending().forEach(FailoverStatement::advance);
+    }
   }
 
   /**
@@ -110,7 +147,11 @@ public final class Failover implements RequestHandler {
         return 0;
       }
     }
-    return context.inFlight().isEmpty() ? context.local().idleNanos(context.ticker().nanos()) : 0;
+    return context.inFlight().isEmpty()
+            && statements.pending().isEmpty()
+            && statements.decision().isIdle()
+        ? context.local().idleNanos(context.ticker().nanos())
+        : 0;
   }
 
   /** Returns a snapshot. Thread-safe and non-blocking. */

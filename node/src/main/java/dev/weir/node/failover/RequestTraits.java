@@ -26,6 +26,10 @@ record RequestTraits(
     boolean bulk,
     boolean read) {
 
+  /** A CQL statement, which may be slow or fail in a healthy region. */
+  static final RequestTraits STATEMENT =
+      new RequestTraits(Optional.empty(), false, false, false, true, false);
+
   /**
    * Classifies a request.
    *

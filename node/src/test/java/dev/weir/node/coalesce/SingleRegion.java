@@ -8,6 +8,7 @@ import dev.weir.node.failover.Failover.FailoverTargets;
 import dev.weir.node.failover.FailoverEvents;
 import dev.weir.node.failover.FailoverSettings;
 import dev.weir.node.failover.RegionTarget;
+import dev.weir.node.failover.decision.RegionDecision;
 import dev.weir.node.foundation.requests.RetryBudget;
 import dev.weir.topology.Region;
 import java.time.InstantSource;
@@ -26,6 +27,7 @@ record SingleRegion(Region region, RequestHandler handler) implements RegionTarg
             List.of()),
         FailoverSettings.DEFAULT,
         () -> 0,
+        RegionDecision.atHome(),
         budget,
         new Clocks(ticker, InstantSource.system()),
         FailoverEvents.NONE);

@@ -18,6 +18,8 @@ import dev.weir.messages.Served;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
 import dev.weir.node.failover.Failover.FailoverTargets;
+import dev.weir.node.failover.decision.RegionDecision;
+import dev.weir.node.failover.decision.Term;
 import dev.weir.node.foundation.requests.RetryBudget;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.Region;
@@ -33,7 +35,7 @@ import java.util.function.LongSupplier;
 /**
  * Failover with regions, probes and time under the test's control. The local region is {@code eu}.
  */
-final class FailoverFixture implements FailoverEvents {
+final class FailoverFixture implements FailoverEvents, RegionDecision {
 
   static final int HOME = 1;
   static final ChannelId CHANNEL = new ChannelId(42);
@@ -143,6 +145,7 @@ final class FailoverFixture implements FailoverEvents {
   ProbeBehaviour probeBehaviour = ProbeBehaviour.GOOD;
   LongSupplier slowMillis = () -> 900;
   int away;
+  Term term = RegionDecision.atHome().current();
 
   /** Runs once, just before the next request's first attempt. */
   Runnable meanwhile = () -> {};
@@ -166,6 +169,7 @@ final class FailoverFixture implements FailoverEvents {
             new FailoverTargets(eu, HOME, this::probe, List.copyOf(peers)),
             settings,
             this::awayShare,
+            this,
             budget,
             new Clocks(() -> nowNanos, () -> Instant.EPOCH.plusNanos(nowNanos)),
             this);
@@ -276,6 +280,24 @@ final class FailoverFixture implements FailoverEvents {
       throw new AssertionError("not failed: " + ended);
     }
     return WeirException.of(ended.exceptionNow());
+  }
+
+  @Override
+  public Term enter() {
+    return term;
+  }
+
+  @Override
+  public Term current() {
+    return term;
+  }
+
+  @Override
+  public void tick(boolean failedOver, boolean healthy, boolean refugeReachable) {}
+
+  @Override
+  public boolean isIdle() {
+    return true;
   }
 
   @Override

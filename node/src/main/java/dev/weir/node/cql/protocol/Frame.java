@@ -3,6 +3,8 @@ package dev.weir.node.cql.protocol;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ResultKind;
 import dev.weir.messages.TraceContext;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -112,6 +114,25 @@ public record Frame(int versionByte, int flags, int stream, int opcode, byte[] b
     byte[] bytes = Arrays.copyOf(body, start + other.body.length);
     System.arraycopy(other.body, 0, bytes, start, other.body.length);
     return new Frame(versionByte, flags, stream, other.opcode, bytes);
+  }
+
+  /** Puts a warning before this response's own. Version 3 has no warnings. */
+  public Frame withWarning(String warning) {
+    if (version() == LOWEST_VERSION) {
+      return this;
+    }
+    byte[] text = warning.getBytes(StandardCharsets.UTF_8);
+    int start = (flags & TRACING) == 0 ? 0 : TRACING_ID_BYTES;
+    ByteBuffer rest = ByteBuffer.wrap(body).position(start);
+    int others = (flags & WARNINGS) == 0 ? 0 : rest.getChar();
+    ByteBuffer bytes =
+        ByteBuffer.allocate(start + 2 * Short.BYTES + text.length + rest.remaining());
+    bytes
+        .put(body, 0, start)
+        .putShort((short) (others + 1))
+        .putShort((short) text.length)
+        .put(text);
+    return new Frame(versionByte, flags | WARNINGS, stream, opcode, bytes.put(rest).array());
   }
 
   /** Returns a reader that stands after the tracing id, the warnings and the custom payload. */

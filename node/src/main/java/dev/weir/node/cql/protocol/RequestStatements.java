@@ -85,6 +85,19 @@ public final class RequestStatements {
     return ByteBuffer.wrap(frame.body()).getChar(flagsAt - Short.BYTES);
   }
 
+  /** The level of its conditions. */
+  public int serialConsistency() {
+    return (frame.body()[flagsAt] & StatementFrame.SERIAL_CONSISTENCY) == 0
+        ? ConsistencyLevel.SERIAL
+        : ByteBuffer.wrap(frame.body()).getChar(timestampAt - Short.BYTES);
+  }
+
+  public Frame withConsistency(int level) {
+    byte[] bytes = frame.body().clone();
+    ByteBuffer.wrap(bytes).putShort(flagsAt - Short.BYTES, (short) level);
+    return frame.withBody(bytes);
+  }
+
   /** Names a request's consistency level; empty if it has no valid one. */
   public static String consistencyName(Frame request) {
     try {

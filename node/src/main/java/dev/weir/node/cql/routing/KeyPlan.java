@@ -7,6 +7,7 @@ import com.datastax.oss.driver.internal.core.util.RoutingKey;
 import com.datastax.oss.protocol.internal.ProtocolConstants.DataType;
 import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
 import dev.weir.node.cql.protocol.StatementFrame.Value;
+import dev.weir.node.cql.statements.Effects;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.cql.statements.RowAccess;
 import dev.weir.node.cql.statements.Statement;
@@ -29,7 +30,7 @@ record KeyPlan(
     List<ColumnMetadata> columns,
     List<Component> components,
     Optional<RowAccess> json,
-    boolean conditional) {
+    Effects effects) {
   /**
    * A longer simple statement or JSON document stays unread, because parsing it would hold up the
    * event loop.
@@ -43,8 +44,6 @@ record KeyPlan(
   private static final String CDC_LOG = "_scylla_cdc_log";
 
   private static final Murmur3TokenFactory MURMUR3 = new Murmur3TokenFactory();
-  private static final KeyPlan NONE =
-      new KeyPlan("", "", List.of(), List.of(), Optional.empty(), false);
 
   /** Finds the bytes of one key column. */
   interface Component {
@@ -54,29 +53,32 @@ record KeyPlan(
   static KeyPlan of(
       String text, String usedKeyspace, Optional<PreparedStatements.Entry> prepared, Ring ring) {
     List<RowAccess> all = RowAccess.of(text, usedKeyspace).orElse(List.of());
+    List<ColumnSpec> variables =
+        prepared.map(PreparedStatements.Entry::variables).orElse(List.of());
+    Effects effects = Effects.of(all, variables);
     if (all.isEmpty()) {
-      return NONE;
+      return withoutKey(effects);
     }
     RowAccess first = all.getFirst();
     if (first.table().endsWith(CDC_LOG) || Statement.isSystemTable(first.table())) {
-      return NONE;
+      return withoutKey(effects);
     }
     String[] name = first.table().split("\\.", 2);
     List<ColumnMetadata> columns = ring.partitionKey(name[0], name[1]);
     List<Component> components =
         columns.isEmpty()
             ? prepared.map(entry -> byIndices(first, entry)).orElse(List.of())
-            : bySchema(
-                first,
-                columns,
-                prepared.map(PreparedStatements.Entry::variables).orElse(List.of()));
+            : bySchema(first, columns, variables);
     return new KeyPlan(
-        name[0],
-        name[1],
-        columns,
-        components,
-        first.clauses().json().map(_ -> first),
-        all.stream().anyMatch(each -> each.clauses().conditional()));
+        name[0], name[1], columns, components, first.clauses().json().map(_ -> first), effects);
+  }
+
+  private static KeyPlan withoutKey(Effects effects) {
+    return new KeyPlan("", "", List.of(), List.of(), Optional.empty(), effects);
+  }
+
+  boolean conditional() {
+    return !table.isEmpty() && effects.conditional();
   }
 
   /** False once the table has appeared, or has returned with another key. */

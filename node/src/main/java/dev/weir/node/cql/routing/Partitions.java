@@ -9,6 +9,7 @@ import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.protocol.RequestStatements.Part;
 import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.statements.CqlTokenizer;
+import dev.weir.node.cql.statements.Effects;
 import dev.weir.node.cql.statements.Partition;
 import dev.weir.node.cql.statements.PreparedStatements;
 import java.util.Optional;
@@ -77,6 +78,14 @@ public final class Partitions {
     } catch (MalformedFrameException _) {
       return Optional.empty();
     }
+  }
+
+  /** Describes all statements of a request. */
+  public Effects effectsOf(RequestStatements statements, CqlRequest request) {
+    return statements.parts().stream()
+        .map(part -> planOf(part, request).map(KeyPlan::effects).orElse(Effects.UNKNOWN))
+        .reduce(Effects::and)
+        .orElse(Effects.UNKNOWN);
   }
 
   /** Hashes {@link CqlRequest#partition}, or else the first statement. All nodes agree on it. */

@@ -1,0 +1,189 @@
+package dev.weir.node.cql;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants;
+import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
+import com.datastax.oss.protocol.internal.ProtocolConstants.ResultKind;
+import dev.weir.messages.WeirException;
+import dev.weir.node.admission.Reply;
+import dev.weir.node.cql.protocol.ErrorFrames;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.HopFrames;
+import dev.weir.node.cql.protocol.RequestStatements;
+import dev.weir.node.cql.statements.CqlRequest;
+import dev.weir.node.cql.statements.Effects;
+import dev.weir.node.cql.upstream.OtherRegions;
+import dev.weir.node.cql.upstream.OtherRegions.Replicas;
+import dev.weir.node.failover.RegionalWork;
+import dev.weir.node.foundation.eventloops.EventLoops;
+import dev.weir.topology.Region;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** A statement that {@code cql.failover} lets leave the region. */
+final class RegionalStatement extends CqlWork implements RegionalWork<Frame> {
+
+  private final OtherRegions regions;
+  private final Effects effects;
+  private final Reach reach;
+
+  /** What the local database gets next; null once that is sent or withdrawn. */
+  private final AtomicReference<@Nullable CqlRequest> forHome;
+
+  private RegionalStatement(
+      Origin origin,
+      CqlRequest request,
+      HopFrames.Caller caller,
+      boolean forwarded,
+      Effects effects,
+      Reach reach) {
+    super(origin, request, caller, forwarded);
+    this.regions = origin.context().regions();
+    this.effects = effects;
+    this.reach = reach;
+    this.forHome = new AtomicReference<>(request);
+  }
+
+  /** Returns null for a statement that stays in this region, whatever happens. */
+  static @Nullable CqlWork of(
+      Origin origin, CqlRequest request, HopFrames.Caller caller, boolean forwarded) {
+    CqlConfig.Failover mode = origin.context().config().failover();
+    if (mode == CqlConfig.Failover.OFF
+        || caller.regional()
+        || origin.context().regions().isEmpty()) {
+      return null;
+    }
+    var statements = new RequestStatements(request.frame());
+    if (mode == CqlConfig.Failover.SAFE && isLocal(statements.consistency())) {
+      return null;
+    }
+    Effects effects = origin.context().pools().partitions().effectsOf(statements, request);
+    return reachOf(mode, statements, effects.conditional())
+        .map(reach -> new RegionalStatement(origin, request, caller, forwarded, effects, reach))
+        .orElse(null);
+  }
+
+  private static Optional<Reach> reachOf(
+      CqlConfig.Failover mode, RequestStatements request, boolean conditional) {
+    int level = request.consistency();
+    if (level == ConsistencyLevel.LOCAL_SERIAL
+        || (conditional && request.serialConsistency() == ConsistencyLevel.LOCAL_SERIAL)) {
+      return Optional.of(Reach.CONDITION).filter(_ -> mode == CqlConfig.Failover.REGION);
+    }
+    if (isLocal(level)) {
+      return Optional.of(Reach.STANCE);
+    }
+    boolean one = level == ConsistencyLevel.ONE || level == ConsistencyLevel.ANY;
+    return Optional.of(one && !conditional ? Reach.ANY_REPLICA : Reach.ANY_COORDINATOR);
+  }
+
+  private static boolean isLocal(int level) {
+    return level == ConsistencyLevel.LOCAL_ONE || level == ConsistencyLevel.LOCAL_QUORUM;
+  }
+
+  @Override
+  public Reach reach() {
+    return reach;
+  }
+
+  @Override
+  public boolean mayHaveReplicasIn(Region region) {
+    return effects.keyspaces().isEmpty()
+        || effects.keyspaces().stream()
+            .anyMatch(each -> regions.replicas(region, each) != Replicas.NO);
+  }
+
+  @Override
+  public boolean isServedBy(Region region) {
+    return !effects.keyspaces().isEmpty()
+        && fitsHop()
+        && regions.hasEndpoints(region)
+        && effects.keyspaces().stream()
+            .allMatch(each -> regions.replicas(region, each) == Replicas.YES);
+  }
+
+  @Override
+  public boolean isIdempotent() {
+    return !isWrite() || effects.idempotent();
+  }
+
+  @Override
+  public void aimAtHome(boolean spanning) {
+    forHome.set(spanning ? spanning() : request);
+  }
+
+  @Override
+  public boolean withdrawFromHome() {
+    return takeForHome() != null;
+  }
+
+  @Override
+  @Nullable CqlRequest takeForHome() {
+    return forHome.getAndSet(null);
+  }
+
+  /** ScyllaDB refuses reads at EACH_QUORUM. */
+  private CqlRequest spanning() {
+    var statements = new RequestStatements(request.frame());
+    int level =
+        !isWrite() && regions.isScylla() ? ConsistencyLevel.ALL : ConsistencyLevel.EACH_QUORUM;
+    // A lock must be in both regions before its conditions move again.
+    boolean lock =
+        reach == Reach.CONDITION && isWrite() && statements.consistency() != ConsistencyLevel.ALL;
+    return lock || isLocal(statements.consistency())
+        ? request.withFrame(statements.withConsistency(level))
+        : request;
+  }
+
+  @Override
+  public void sendTo(Region region, boolean spanning, Reply<Frame> reply) {
+    var answer = new CompletableFuture<Frame>();
+    var _ =
+        answer.whenComplete((frame, failure) -> {
+          if (failure == null) {
+            complete(reply, HopFrames.forDriver(frame));
+          } else {
+            reply.accept(null, failure);
+          }
+        });
+    EventLoops.runOn(
+        origin.loop(),
+        () -> {
+          onSending();
+          request.progress().onSentToRegion(region, origin.context().ticker().nanos());
+          origin.upstream().sendTo(region, spanning ? spanning() : request, caller, answer);
+        });
+  }
+
+  @Override
+  public Failure judge(Throwable failure) {
+    WeirException known = WeirException.of(failure);
+    if (known instanceof ErrorAnswer error) {
+      return judge(error.frame);
+    }
+    return switch (known.code()) {
+      case NOT_CONNECTED -> Failure.NOT_RUN;
+      case CONNECTION_LOST -> Failure.LOST;
+      default -> Failure.FINAL;
+    };
+  }
+
+  private Failure judge(Frame error) {
+    return switch (error.errorCode()) {
+      case ProtocolConstants.ErrorCode.IS_BOOTSTRAPPING -> Failure.NOT_RUN;
+      // A later partition, or a later round of Paxos, can lack replicas after a first has run.
+      case ProtocolConstants.ErrorCode.UNAVAILABLE ->
+          effects.single() && !effects.conditional() ? Failure.NOT_RUN : Failure.LOST;
+      default -> ErrorFrames.isOutcomeUnknown(error) ? Failure.LOST : Failure.FINAL;
+    };
+  }
+
+  @Override
+  public Frame markIncomplete(Frame answer, Region servedBy) {
+    return answer.resultKind() == ResultKind.ROWS
+        ? answer.withWarning(
+            "Weir: served by region " + servedBy + ", which may lack another region's last writes")
+        : answer;
+  }
+}

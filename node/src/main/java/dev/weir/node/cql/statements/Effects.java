@@ -1,0 +1,80 @@
+package dev.weir.node.cql.statements;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.DataType;
+import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * What failover has to know about the statements of a request.
+ *
+ * @param keyspaces empty if a text is not understood
+ * @param conditional also true if a text is not understood
+ * @param idempotent whether a second run with the same timestamp provably ends in the same cells
+ * @param single whether it is one statement, on named rows of one partition at most
+ */
+public record Effects(
+    Set<String> keyspaces, boolean conditional, boolean idempotent, boolean single) {
+
+  public static final Effects UNKNOWN = new Effects(Set.of(), true, false, false);
+
+  /** A number, UUID, blob, boolean or null. A counter's {@code n-1} starts with a name. */
+  private static final Pattern SCALAR =
+      Pattern.compile(
+          "-?\\d[\\w.]*|\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}|null|true|false");
+
+  /**
+   * Describes the statements of one text.
+   *
+   * @param variables empty unless it is prepared
+   */
+  public static Effects of(List<RowAccess> statements, List<ColumnSpec> variables) {
+    // The elements of a list get new keys in each run.
+    boolean plainMarkers =
+        !variables.isEmpty()
+            && variables.stream()
+                .noneMatch(
+                    each -> each.type.id == DataType.LIST || each.type.id == DataType.COUNTER);
+    return statements.stream()
+        .map(each ->
+            new Effects(
+                Set.of(each.table().substring(0, each.table().indexOf('.'))),
+                each.clauses().conditional(),
+                isIdempotent(each, plainMarkers),
+                each.fixed().values().stream()
+                    .noneMatch(term -> term instanceof Term.AnyOf || term instanceof Term.AnyIn)))
+        .reduce(Effects::and)
+        .orElse(UNKNOWN);
+  }
+
+  private static boolean isIdempotent(RowAccess write, boolean plainMarkers) {
+    RowAccess.Clauses clauses = write.clauses();
+    return !clauses.conditional()
+        && clauses.pure()
+        && clauses.json().isEmpty()
+        && write.vague().isEmpty()
+        && write.assigned().values().stream().allMatch(term -> isPlain(term, plainMarkers));
+  }
+
+  private static boolean isPlain(Term term, boolean plainMarkers) {
+    return switch (term) {
+      case Term.Marker _ -> plainMarkers;
+      case Term.Literal literal ->
+          literal.string().isPresent() || SCALAR.matcher(literal.text()).matches();
+      case Term.AnyOf _, Term.AnyIn _, Term.Computed _ -> false;
+    };
+  }
+
+  /** Returns what holds for a batch of both. */
+  public Effects and(Effects other) {
+    if (keyspaces.isEmpty() || other.keyspaces.isEmpty()) {
+      return UNKNOWN;
+    }
+    Set<String> both = new HashSet<>(keyspaces);
+    both.addAll(other.keyspaces);
+    return new Effects(
+        both, conditional || other.conditional, idempotent && other.idempotent, false);
+  }
+}

@@ -1,0 +1,292 @@
+package dev.weir.node.failover;
+
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.WeirException;
+import dev.weir.node.admission.Reply;
+import dev.weir.node.failover.Failover.FailoverContext;
+import dev.weir.node.failover.GuardedRegion.AttemptOutcome;
+import dev.weir.node.failover.RegionalWork.Failure;
+import dev.weir.node.failover.RegionalWork.Reach;
+import dev.weir.node.failover.StatementRoutes.Route;
+import dev.weir.node.failover.decision.RegionDecision;
+import dev.weir.node.failover.decision.Stance;
+import dev.weir.node.failover.decision.Term;
+import dev.weir.node.store.driver.CrossRegionLimit;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One CQL statement's attempts across regions, one at a time. Unlike a {@link FailoverRequest}, it
+ * has no hedge and no time limit, because a user's statement may be slow anywhere.
+ *
+ * <ul>
+ *   <li>A write that may have run is sent again only if it is idempotent, and is never reported as
+ *       not run.
+ *   <li>An answer under a revoked {@link Term} is discarded, because the region may have moved.
+ * </ul>
+ *
+ * <p>Each event is evaluated under the lock and yields the next step, which runs outside it.
+ *
+ * @param <T> the answer
+ */
+final class FailoverStatement<T> {
+
+  /**
+   * The state that all statements share.
+   *
+   * @param dependent bounds the statements at remote coordinators that need this region's replicas
+   * @param pending all statements without an outcome
+   */
+  record Shared(
+      FailoverContext context,
+      StatementRoutes routes,
+      RegionDecision decision,
+      CrossRegionLimit dependent,
+      Set<FailoverStatement<?>> pending) {}
+
+  /** The wait for a route, unless a switch is under way. Below the drivers' shortest timeout. */
+  static final Duration PATIENCE = Duration.ofMillis(1_500);
+
+  private static final String NO_ROUTE =
+      "no region can serve this consistency level; see weir status";
+
+  @SuppressWarnings("UnnecessaryLambda") // Names the step that does nothing.
+  private static final Runnable WAIT = () -> {};
+
+  private final class Attempt implements Reply<T> {
+    final Route route;
+
+    /** Null unless the statement follows the region's decision. */
+    final @Nullable Term term;
+
+    Attempt(Route route, @Nullable Term term) {
+      this.route = route;
+      this.term = term;
+    }
+
+    boolean isRevoked() {
+      return term != null && term.isRevoked();
+    }
+
+    @Override
+    public void accept(@Nullable T answer, @Nullable Throwable error) {
+      record(route, error);
+      onOutcome(this, answer, error).run();
+    }
+  }
+
+  private final RegionalWork<T> work;
+  private final Consumer<Reply<T>> rest;
+  private final Reply<T> reply;
+  private final Shared shared;
+  private final FailoverContext context;
+
+  /** This field and those below are guarded by this. */
+  private final List<Route> failed = new ArrayList<>();
+
+  private @Nullable Attempt running;
+  private @Nullable Throwable failure;
+  private long waitingNanos;
+
+  /** Whether the later stages have the statement. They take one attempt at a time. */
+  private boolean atHome;
+
+  private boolean mayHaveRun;
+  private boolean finished;
+
+  FailoverStatement(RegionalWork<T> work, Consumer<Reply<T>> rest, Reply<T> reply, Shared shared) {
+    this.work = work;
+    this.rest = rest;
+    this.reply = reply;
+    this.shared = shared;
+    this.context = shared.context();
+    this.waitingNanos = context.ticker().nanos();
+  }
+
+  /** Starts, moves or ends the statement, if one of these is due. */
+  void advance() {
+    due().run();
+  }
+
+  private synchronized Runnable due() {
+    Attempt attempt = running;
+    if (finished || attempt == null) {
+      return finished ? WAIT : next();
+    }
+    if (!attempt.isRevoked() && !isStranded(attempt.route)) {
+      return WAIT;
+    }
+    boolean unsent = attempt.route.isHome() && work.withdrawFromHome();
+    if (!unsent && !work.isIdempotent() && !attempt.isRevoked()) {
+      // Its own answer is the only one that it can get.
+      return WAIT;
+    }
+    end(attempt);
+    mayHaveRun |= !unsent;
+    return next();
+  }
+
+  /** Whether a route waits for the failed local database, and a better one is open. */
+  private boolean isStranded(Route route) {
+    if (!context.local().isFailedOver() || !(route.isHome() || route.spanning())) {
+      return false;
+    }
+    Route best = best(shared.decision().current());
+    return best != null && !best.equals(route);
+  }
+
+  private synchronized Runnable onOutcome(
+      Attempt attempt, @Nullable T answer, @Nullable Throwable error) {
+    atHome &= !attempt.route.isHome();
+    if (!attempt.equals(running)) {
+      return WAIT;
+    }
+    boolean revoked = attempt.isRevoked();
+    end(attempt);
+    if (error == null) {
+      mayHaveRun = true;
+      return revoked ? next() : succeed(attempt.route, Objects.requireNonNull(answer));
+    }
+    Failure kind = work.judge(error);
+    if (kind == Failure.FINAL || (kind == Failure.LOST && !work.isIdempotent())) {
+      return fail(error);
+    }
+    mayHaveRun |= kind == Failure.LOST;
+    failure = error;
+    failed.add(attempt.route);
+    return next();
+  }
+
+  private void end(Attempt attempt) {
+    running = null;
+    waitingNanos = context.ticker().nanos();
+    if (attempt.term != null) {
+      attempt.term.leave();
+    }
+  }
+
+  private Runnable next() {
+    long now = context.ticker().nanos();
+    if ((mayHaveRun && !work.isIdempotent()) || work.leftNanos(now) <= 0) {
+      return giveUp("no region served the statement within cql.request-timeout");
+    }
+    return StatementRoutes.followsDecision(work) ? nextByDecision(now) : nextAnywhere(now);
+  }
+
+  private Runnable nextByDecision(long now) {
+    Term term = shared.decision().current();
+    Route route = best(term);
+    if (route != null) {
+      Term entered = shared.decision().enter();
+      if (entered.equals(term) && tryTake(route)) {
+        return start(new Attempt(route, term));
+      }
+      entered.leave();
+    } else if (work.reach() == Reach.CONDITION && term.stance() == Stance.AWAY) {
+      return giveUp("LOCAL_SERIAL stays in its region until weir region declare-lost");
+    }
+    return term.stance() == Stance.WAITING ? WAIT : waitOrGiveUp(now);
+  }
+
+  private Runnable nextAnywhere(long now) {
+    Route route = best(shared.decision().current());
+    if (route == null) {
+      return giveUp(NO_ROUTE);
+    }
+    // A switch only moves load. A second try beside a healthy database adds to it.
+    boolean extra = failure != null && !context.local().isFailedOver();
+    if (extra && !context.budget().tryWithdraw()) {
+      context.events().refusedByBudget();
+      return giveUp(NO_ROUTE);
+    }
+    if (tryTake(route)) {
+      return start(new Attempt(route, null));
+    }
+    return extra ? giveUp(NO_ROUTE) : waitOrGiveUp(now);
+  }
+
+  private Runnable waitOrGiveUp(long now) {
+    return now - waitingNanos < PATIENCE.toNanos() ? WAIT : giveUp(NO_ROUTE);
+  }
+
+  private @Nullable Route best(Term term) {
+    for (Route route : shared.routes().of(work, term)) {
+      if (!failed.contains(route)) {
+        return route;
+      }
+    }
+    return null;
+  }
+
+  private boolean tryTake(Route route) {
+    return route.isHome() ? !atHome : !isDependent(route) || shared.dependent().tryAcquire();
+  }
+
+  private boolean isDependent(Route route) {
+    return !route.isHome() && (route.spanning() || work.reach() == Reach.ANY_COORDINATOR);
+  }
+
+  private Runnable start(Attempt attempt) {
+    Route route = attempt.route;
+    running = attempt;
+    if (failure != null || mayHaveRun) {
+      context.events().retried(route.region().region());
+    }
+    if (!route.isHome()) {
+      return () -> work.sendTo(route.region().region(), route.spanning(), attempt);
+    }
+    atHome = true;
+    work.aimAtHome(route.spanning());
+    return () -> rest.accept(attempt);
+  }
+
+  /** Only a lost connection counts against a region. Probes judge the local database. */
+  private void record(Route route, @Nullable Throwable error) {
+    Optional<ErrorCode> code =
+        Optional.ofNullable(error).map(each -> WeirException.of(each).code());
+    context.events().answered(route.region().region(), code);
+    if (!route.isHome() && code.map(ErrorCode.CONNECTION_LOST::equals).orElse(true)) {
+      AttemptOutcome outcome = error == null ? AttemptOutcome.GOOD : AttemptOutcome.FAILED;
+      route
+          .region()
+          .recordOutcome(RequestTraits.STATEMENT, outcome, 0, "a CQL connection was lost");
+    }
+    if (isDependent(route)) {
+      if (code.map(ErrorCode.INVALID_ARGUMENT::equals).orElse(true)) {
+        shared.dependent().onSuccess();
+      } else {
+        shared.dependent().onError();
+      }
+    }
+  }
+
+  private Runnable succeed(Route route, T answer) {
+    return finish(
+        route.incomplete() ? work.markIncomplete(answer, route.region().region()) : answer, null);
+  }
+
+  private Runnable giveUp(String reason) {
+    return fail(failure == null ? new WeirException(ErrorCode.NOT_CONNECTED, reason) : failure);
+  }
+
+  private Runnable fail(Throwable error) {
+    return finish(
+        null,
+        mayHaveRun && work.isWrite()
+            ? new WeirException(
+                ErrorCode.CONNECTION_LOST, "the region failed while the write was running")
+            : error);
+  }
+
+  private Runnable finish(@Nullable T answer, @Nullable Throwable error) {
+    finished = true;
+    shared.pending().remove(this);
+    return () -> reply.accept(answer, error);
+  }
+}

@@ -1,0 +1,65 @@
+package dev.weir.node.failover;
+
+import dev.weir.node.admission.Reply;
+import dev.weir.node.admission.Work;
+import dev.weir.topology.Region;
+
+/**
+ * A CQL statement that another region may serve. A <i>spanning</i> attempt asks a quorum in every
+ * region where the statement asks for local replicas.
+ *
+ * @param <T> its answer
+ */
+public interface RegionalWork<T> extends Work<T> {
+
+  /** What decides where a statement runs. */
+  enum Reach {
+    /** One replica suffices, in any region. */
+    ANY_REPLICA,
+
+    /** Its level means the same everywhere, and may need this region's replicas. */
+    ANY_COORDINATOR,
+
+    /** Its level is local, so the node's stance decides. */
+    STANCE,
+
+    /** It runs a local Paxos round, so the region's place for conditions decides. */
+    CONDITION
+  }
+
+  /** What a failed attempt allows. */
+  enum Failure {
+    /** The region has not run it. */
+    NOT_RUN,
+
+    /** The region has failed, and may have run it. */
+    LOST,
+
+    /** It is the statement's own answer, and says nothing about the region. */
+    FINAL
+  }
+
+  Reach reach();
+
+  /** Whether any of its keyspaces has, or may have, replicas there. */
+  boolean mayHaveReplicasIn(Region region);
+
+  /** Whether that region has endpoints, and replicas of all its keyspaces. */
+  boolean isServedBy(Region region);
+
+  /** Whether a second run provably changes nothing. */
+  boolean isIdempotent();
+
+  /** Says how the later stages send it next. They send it unchanged by default. */
+  void aimAtHome(boolean spanning);
+
+  /** Keeps the later stages from sending it. False if they have. */
+  boolean withdrawFromHome();
+
+  void sendTo(Region region, boolean spanning, Reply<T> reply);
+
+  Failure judge(Throwable failure);
+
+  /** Declares that an answer of this region may lack another region's last writes. */
+  T markIncomplete(T answer, Region servedBy);
+}
