@@ -78,12 +78,12 @@ class ArchitectureTest {
   }
 
   @Test
-  void driver_isUsedOnlyForComparison() {
+  void driver_isUsedOnlyForComparisonAndCqlLoad() {
     ArchRuleDefinition.noClasses()
         .that()
         .resideInAPackage("dev.weir.chaos..")
         .and()
-        .resideOutsideOfPackage("dev.weir.chaos.bench..")
+        .resideOutsideOfPackages("dev.weir.chaos.bench..", "dev.weir.chaos.workload.cql")
         .should()
         .dependOnClassesThat()
         .resideInAPackage("com.datastax..")

@@ -215,11 +215,16 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Starts a region's stopped nodes and blocks until they are ready. */
   public void startNodes(RegionPlan region) {
+    startNodes(region, Map.of());
+  }
+
+  /** Like {@link #startNodes(RegionPlan)}, with settings that the region's own override. */
+  public void startNodes(RegionPlan region, Map<String, String> defaults) {
     Set<NodeId> running =
         alive(region).stream().map(node -> node.plan().id()).collect(Collectors.toSet());
     List<NodePlan> missing =
         region.nodes().stream().filter(node -> !running.contains(node.id())).toList();
-    missing.forEach(node -> launch(region, node, Map.of()));
+    missing.forEach(node -> launch(region, node, defaults));
     missing.forEach(node -> process(node.id()).awaitReady(READY_LIMIT));
   }
 

@@ -1,10 +1,12 @@
 package dev.weir.chaos.cluster;
 
 import dev.weir.node.embedded.CassandraMember;
+import dev.weir.topology.NodeAddress;
 import dev.weir.topology.Region;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -25,6 +27,8 @@ public record RegionPlan(
     List<NodePlan> nodes,
     Map<String, String> settings) {
 
+  private static final int CQL_OFFSET = 1_742;
+
   public RegionPlan {
     databaseAddresses = List.copyOf(databaseAddresses);
     nodes = List.copyOf(nodes);
@@ -44,6 +48,28 @@ public record RegionPlan(
   /** Returns a copy with these settings. */
   public RegionPlan with(Map<String, String> more) {
     return new RegionPlan(region, number, databaseAddresses, databaseNamespace, nodes, more);
+  }
+
+  /** Returns a copy whose nodes have CQL endpoints, by their index. */
+  public RegionPlan withEndpoints(IntFunction<NodeAddress> endpoint) {
+    List<NodePlan> all =
+        IntStream.range(0, nodes.size())
+            .mapToObj(index -> nodes.get(index).withCql(endpoint.apply(index)))
+            .toList();
+    return new RegionPlan(region, number, databaseAddresses, databaseNamespace, all, settings);
+  }
+
+  /** Returns a copy with a CQL endpoint on each node's host: at 9142 for the client port 7400. */
+  public RegionPlan withEndpoints() {
+    return withEndpoints(index -> {
+      NodeAddress listen = nodes.get(index).listen();
+      return new NodeAddress(listen.host(), listen.port() + CQL_OFFSET);
+    });
+  }
+
+  /** Returns the addresses of the nodes' CQL endpoints. */
+  public List<NodeAddress> endpoints() {
+    return nodes.stream().flatMap(node -> node.cql().stream()).toList();
   }
 
   /** Returns a copy whose database runs in a network namespace. */

@@ -31,7 +31,8 @@ public final class TwoRegionCluster implements AutoCloseable {
    *
    * @param euNodes 1 to 9
    * @param usNodes 1 to 9
-   * @param settings additional settings for a region's nodes
+   * @param settings additional settings for a region's nodes; with {@code cql.failover}, they get
+   *     CQL endpoints
    */
   public record Shape(
       int euNodes,
@@ -108,13 +109,15 @@ public final class TwoRegionCluster implements AutoCloseable {
 
   /** Limits a region's plan to the requested nodes and adds their settings. */
   private static RegionPlan planned(RegionPlan region, int nodes, Shape shape) {
-    return new RegionPlan(
-        region.region(),
-        region.number(),
-        region.databaseAddresses(),
-        region.databaseNamespace(),
-        region.nodes().subList(0, nodes),
-        shape.settings().apply(region));
+    var plan =
+        new RegionPlan(
+            region.region(),
+            region.number(),
+            region.databaseAddresses(),
+            region.databaseNamespace(),
+            region.nodes().subList(0, nodes),
+            shape.settings().apply(region));
+    return plan.settings().containsKey("cql.failover") ? plan.withEndpoints() : plan;
   }
 
   /** The region into which faults are injected. */

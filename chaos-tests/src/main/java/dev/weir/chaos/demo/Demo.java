@@ -1,5 +1,6 @@
 package dev.weir.chaos.demo;
 
+import dev.weir.chaos.cluster.BlockingTasks;
 import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.chaos.cluster.RegionPlan;
@@ -23,6 +24,7 @@ final class Demo implements AutoCloseable {
   private final LocalCluster cluster;
   private final DemoFaults faults;
   private final DemoLoad load;
+  private final DemoCql cql;
   private final RegionSummaries summaries;
   private final EventLog events = new EventLog();
   private final ControlSocket control;
@@ -35,6 +37,7 @@ final class Demo implements AutoCloseable {
     this.cluster = cluster;
     this.faults = new DemoFaults(cluster, topology);
     this.load = new DemoLoad(ticker);
+    this.cql = new DemoCql(topology.regions(), ticker);
     this.summaries = new RegionSummaries(topology.regions());
     this.control = ControlSocket.listen(this, cluster.directory());
   }
@@ -58,7 +61,11 @@ final class Demo implements AutoCloseable {
     Demo demo = new Demo(ticker, cluster, topology);
     try {
       if (rate.isEmpty() || rate.getAsInt() > 0) {
-        demo.load.start(topology.regions(), rate, progress);
+        BlockingTasks.both(
+            demo.cql::prepare, () -> demo.load.start(topology.regions(), rate, progress));
+        if (!Thread.currentThread().isInterrupted()) {
+          demo.cql.start();
+        }
       }
     } catch (RuntimeException e) {
       demo.close();
@@ -116,6 +123,10 @@ final class Demo implements AutoCloseable {
     return load;
   }
 
+  DemoCql cql() {
+    return cql;
+  }
+
   RegionSummaries summaries() {
     return summaries;
   }
@@ -126,7 +137,8 @@ final class Demo implements AutoCloseable {
 
   /** Stops the load, waits for the requests in flight, and returns the totals. */
   DemoReport report() {
-    return new DemoReport(startedMillis, millisSince(loadBegunNanos) / 1_000.0, load.stop());
+    return new DemoReport(
+        startedMillis, millisSince(loadBegunNanos) / 1_000.0, load.stop(), cql.totals());
   }
 
   private long millisSince(long nanos) {
@@ -138,6 +150,7 @@ final class Demo implements AutoCloseable {
     if (!closed) {
       closed = true;
       load.close();
+      cql.close();
       control.close();
       faults.close();
       cluster.close();

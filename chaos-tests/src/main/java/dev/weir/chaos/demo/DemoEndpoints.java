@@ -1,6 +1,5 @@
 package dev.weir.chaos.demo;
 
-import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.node.cli.command.WeirHome;
 import dev.weir.topology.NodeAddress;
@@ -9,7 +8,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -36,13 +34,8 @@ final class DemoEndpoints {
             .mapToObj(number -> region.databaseAddress() + number)
             .toList();
     return hosts.stream().allMatch(isLocal)
-        ? with(region, index -> new NodeAddress(hosts.get(index), PORT))
-        : with(region, index -> new NodeAddress(region.databaseAddress(), PORT + index));
-  }
-
-  /** Uses the address of each node's network namespace. */
-  static RegionPlan inNamespaces(RegionPlan region) {
-    return with(region, index -> new NodeAddress(region.nodes().get(index).listen().host(), PORT));
+        ? region.withEndpoints(index -> new NodeAddress(hosts.get(index), PORT))
+        : region.withEndpoints(index -> new NodeAddress(region.databaseAddress(), PORT + index));
   }
 
   static boolean isLocal(String host) {
@@ -53,20 +46,6 @@ final class DemoEndpoints {
     }
   }
 
-  private static RegionPlan with(RegionPlan region, IntFunction<NodeAddress> endpoint) {
-    List<NodePlan> nodes =
-        IntStream.range(0, region.nodes().size())
-            .mapToObj(index -> region.nodes().get(index).withCql(endpoint.apply(index)))
-            .toList();
-    return new RegionPlan(
-        region.region(),
-        region.number(),
-        region.databaseAddresses(),
-        region.databaseNamespace(),
-        nodes,
-        region.settings());
-  }
-
   /** Returns the lines that tell a user how to connect. */
   static List<String> instructions(List<RegionPlan> regions) {
     List<String> lines = new ArrayList<>();
@@ -75,10 +54,7 @@ final class DemoEndpoints {
             .formatted(PORT));
     for (RegionPlan region : regions) {
       String contacts =
-          region.nodes().stream()
-              .flatMap(node -> node.cql().stream())
-              .map(NodeAddress::toString)
-              .collect(Collectors.joining(", "));
+          region.endpoints().stream().map(NodeAddress::toString).collect(Collectors.joining(", "));
       lines.add(
           "  data centre %s at %s; then %s cql report --admin %s"
               .formatted(

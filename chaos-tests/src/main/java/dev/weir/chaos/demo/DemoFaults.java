@@ -25,6 +25,8 @@ final class DemoFaults implements AutoCloseable {
   /** Too low to open a breaker, which takes 50 %, but high enough to exhaust the retry budget. */
   private static final double ERROR_SHARE = 0.25;
 
+  static final String HEALTHY = "all is well";
+
   private final LocalCluster cluster;
   private final List<RegionPlan> regions;
   private final Optional<RegionHosts> hosts;
@@ -169,7 +171,7 @@ final class DemoFaults implements AutoCloseable {
     if (cut != null) {
       status.add(describeCut(cut));
     }
-    return status.isEmpty() ? "all is well" : String.join(", ", status);
+    return status.isEmpty() ? HEALTHY : String.join(", ", status);
   }
 
   private String describeErrors(RegionPlan region) {

@@ -44,7 +44,7 @@ final class DemoPrompt {
   /** Executes commands until {@code quit} or the end of the input. */
   void run(InputStream input) throws InterruptedException {
     Thread.ofPlatform().daemon().name("demo-input").start(() -> read(input));
-    screen.line("Type storm, then kill eu-db, then heal. help lists all commands.");
+    screen.line("Type storm, then kill eu-db, heal and repair. help lists all commands.");
     String line;
     do {
       line = lines.take();
@@ -94,6 +94,7 @@ final class DemoPrompt {
       }
       case PromptCommand.Storm _ ->
           screen.print(new Storm(demo, STORM_LENGTH, ticker).run(screen::note).table()::print);
+      case PromptCommand.Repair _ -> repair();
       case PromptCommand.Status _ -> status();
       case PromptCommand.Hot _ -> HotChannelReport.lines(demo.regions()).forEach(screen::line);
       case PromptCommand.Timeline _ ->
@@ -118,11 +119,24 @@ final class DemoPrompt {
             SUMMARY_LIMIT,
             () -> !demo.summaries().isPending() || Thread.currentThread().isInterrupted(),
             ticker);
+    screen.line(demo.cql().status());
+  }
+
+  private void repair() {
+    String faults = demo.faults().status();
+    if (!faults.equals(DemoFaults.HEALTHY)) {
+      throw WeirException.invalid(faults + "; type heal first");
+    }
+    screen.note("repairing …");
+    demo.cql().repair();
+    demo.events().append(new Event(clock.instant(), "you", "repaired"));
+    screen.line(demo.cql().status());
   }
 
   private void status() {
     screen.line(demo.faults().status());
     demo.inventory().forEach(screen::line);
+    screen.line(demo.cql().status());
     screen.line(screen.status());
   }
 
@@ -135,6 +149,7 @@ final class DemoPrompt {
     output.line("restart TARGET restart its nodes gracefully, one at a time");
     output.line("cut A [to] B   drop packets between two targets, or one way; needs --namespaces");
     output.line("heal           end all faults, and wait until everything serves");
+    output.line("repair         repair the databases after an outage, and bring CQL traffic home");
     output.line("status         show the faults, the processes and the last second's load");
     output.line("hot            show each node's most read channels");
     output.line("timeline       show past events");

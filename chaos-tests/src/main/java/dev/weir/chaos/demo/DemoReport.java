@@ -10,9 +10,9 @@ import java.util.stream.Collectors;
  *
  * @param startedMillis time from the launch until databases, nodes and load were up
  * @param secondsOfLoad how long the load ran
- * @param total the requests of all regions
+ * @param total the Java clients' requests in all regions
  */
-record DemoReport(long startedMillis, double secondsOfLoad, LoadStats total) {
+record DemoReport(long startedMillis, double secondsOfLoad, LoadStats total, DemoCql.Totals cql) {
 
   /** Whether there were reads and appends, and no errors. */
   boolean isGood() {
@@ -30,6 +30,9 @@ record DemoReport(long startedMillis, double secondsOfLoad, LoadStats total) {
     values.put("read_p99_ms", total.readMillis(99));
     values.put("append_p50_ms", total.appendMillis(50));
     values.put("append_p99_ms", total.appendMillis(99));
+    values.put("cql_reads", cql.reads());
+    values.put("cql_writes", cql.writes());
+    values.put("cql_errors", cql.failedReads() + cql.failedWrites());
     return values;
   }
 

@@ -28,7 +28,7 @@ record DemoTopology(
 
   /** A short warm-up suffices, because the demo's nodes have no optimising compiler to wait for. */
   private static final Map<String, String> SETTINGS =
-      Map.of("admin.banner", "demo, blue", "warm-up", "200ms");
+      Map.of("admin.banner", "demo, blue", "warm-up", "200ms", "cql.failover", "region");
 
   DemoTopology {
     regions = List.copyOf(regions);
@@ -50,7 +50,7 @@ record DemoTopology(
     RegionHosts hosts = RegionHosts.create(List.of("eu", "us"), NODES, SEED, ticker);
     List<RegionPlan> regions =
         hosts.plans().stream()
-            .map(DemoEndpoints::inNamespaces)
+            .map(RegionPlan::withEndpoints)
             .map(region -> region.with(SETTINGS))
             .toList();
     return new DemoTopology(regions, Optional.of(hosts), Map.of());

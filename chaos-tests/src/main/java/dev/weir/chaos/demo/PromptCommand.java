@@ -63,6 +63,9 @@ sealed interface PromptCommand {
   /** Ends all faults. */
   record Heal() implements PromptCommand {}
 
+  /** Repairs the databases after an outage, and brings the CQL traffic home. */
+  record Repair() implements PromptCommand {}
+
   /** Runs a crowd on one channel, without and with Weir. */
   record Storm() implements PromptCommand {}
 
@@ -92,6 +95,7 @@ sealed interface PromptCommand {
       case Cut cut ->
           "cut %s%s%s".formatted(cut.from().word(), cut.bothWays() ? " " : " to ", cut.to().word());
       case Heal _ -> "heal";
+      case Repair _ -> "repair";
       case Storm _ -> "storm";
       case Status _ -> "status";
       case Hot _ -> "hot";
@@ -116,6 +120,7 @@ sealed interface PromptCommand {
           case "restart" -> new Restart(target(words, regions));
           case "cut" -> cut(words, regions);
           case "heal" -> alone(words, new Heal());
+          case "repair" -> alone(words, new Repair());
           case "storm" -> alone(words, new Storm());
           case "status" -> alone(words, new Status());
           case "hot" -> alone(words, new Hot());

@@ -3,6 +3,7 @@ package dev.weir.chaos.drill;
 import dev.weir.chaos.drill.spec.DrillSpec;
 import dev.weir.chaos.drill.spec.FaultMode;
 import dev.weir.chaos.drill.spec.PhaseDurations;
+import dev.weir.chaos.workload.cql.CqlApplication;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -78,6 +79,11 @@ final class DrillPlanText {
                 spec.stop().survivorErrorPercent(),
                 text(spec.stop().survivorP99()),
                 text(spec.stop().window())));
+    if (spec.cql().enabled()) {
+      bounds.add(
+          "CQL: an application in %s writes to the keyspace %s"
+              .formatted(spec.scope().region(), CqlApplication.KEYSPACE));
+    }
     if (!spec.hooks().commands().isEmpty()) {
       spec.hooks().commands().forEach((name, command) -> bounds.add(name + ": " + command));
     }

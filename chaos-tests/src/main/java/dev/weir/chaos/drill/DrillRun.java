@@ -46,6 +46,7 @@ public final class DrillRun {
   private final DrillLog log;
   private final Consumer<String> phase;
   private final DrillLoad drillLoad;
+  private final DrillCql cql;
   private final PhaseCounters counters;
   private final BreakerMonitor breakers;
   private final List<FaultEvidence> evidence = new ArrayList<>();
@@ -77,6 +78,7 @@ public final class DrillRun {
     this.drillLoad =
         new DrillLoad(
             spec, context.targets(), context.port().security(), context.firstChannel(), ticker);
+    this.cql = new DrillCql(context, log, ticker);
     this.counters = new PhaseCounters(context.nodes(), context.port(), log, ticker);
     this.breakers = new BreakerMonitor(context.nodes(), context.port());
     this.recorder = new RecordingBuilder(context, drillLoad, counters, breakers, ticker);
@@ -106,7 +108,9 @@ public final class DrillRun {
   DrillRecording run() throws InterruptedException {
     try (counters;
         breakers;
-        drillLoad) {
+        drillLoad;
+        cql) {
+      cql.prepare();
       begin();
       try {
         preconditions();
@@ -191,6 +195,7 @@ public final class DrillRun {
     if (!inconclusive.isEmpty()) {
       return;
     }
+    cql.start();
     enter("baseline");
     baseline = ticker.nanos();
     counters.begin(DrillRecording.BEFORE);
@@ -285,6 +290,7 @@ public final class DrillRun {
         }
         sleep(Duration.ofMillis(200), false);
       }
+      cql.bringHome();
       sleep(spec.timing().settle(), false);
     } catch (DrillAborted e) {
       log.add("drill", "stopped waiting for the return: " + e.getMessage());
@@ -332,7 +338,7 @@ public final class DrillRun {
     enter("sweep");
     PhaseTimes times = new PhaseTimes(baseline, fault, heal, healed, ticker.nanos());
     requireTraffic(times);
-    return recorder.build(times, log, evidence, inconclusive, aborted);
+    return recorder.build(times, log, evidence, inconclusive, aborted, cql.sweep(times));
   }
 
   private void requireSurge(LoadStats extra, int perSecond) {

@@ -11,6 +11,7 @@ import dev.weir.chaos.checker.history.OperationStats;
 import dev.weir.chaos.checker.history.RecordedHistory;
 import dev.weir.chaos.cluster.BreakerMonitor;
 import dev.weir.chaos.cluster.Eventually;
+import dev.weir.chaos.drill.report.CqlFindings;
 import dev.weir.chaos.drill.report.DrillRecording;
 import dev.weir.chaos.drill.report.NodeRequestCounts;
 import dev.weir.chaos.drill.report.PhaseTimes;
@@ -154,7 +155,8 @@ final class RecordingBuilder {
       DrillLog log,
       List<FaultEvidence> evidence,
       List<String> inconclusive,
-      Optional<String> aborted) {
+      Optional<String> aborted,
+      Optional<CqlFindings> cql) {
     RecordedHistory history = drillLoad.history();
     // Must precede the STRONG reads, which repair what a region lacks.
     Map<String, Long> missing = new LinkedHashMap<>();
@@ -186,7 +188,8 @@ final class RecordingBuilder {
         Checkers.all(history, observations, CheckerSettings.ofSeveralRegions()),
         why,
         aborted,
-        drillLoad.failures());
+        drillLoad.failures(),
+        cql);
   }
 
   private Map<String, NodeRequestCounts> usage(PhaseTimes times, RecordedHistory history) {

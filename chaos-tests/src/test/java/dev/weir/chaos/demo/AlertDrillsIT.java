@@ -88,6 +88,7 @@ class AlertDrillsIT {
   void fault_bringsItsAlertAndItsAdvice_andNoOtherPage(
       String drill, String fault, String alert, String asked, String rule) throws Exception {
     run("heal");
+    demo.cql().repair();
     await().atMost(PATIENCE).untilAsserted(() -> assertCalm(asked, rule));
 
     long begun = System.nanoTime();

@@ -34,7 +34,7 @@ class DemoEndpointsTest {
         new RegionPlan(
             new Region("eu"), 0, "10.0.0.1", List.of(NodePlan.in("a", "eu-1", "10.0.0.2")));
 
-    assertThat(DemoEndpoints.inNamespaces(region).nodes().getFirst().cql())
+    assertThat(region.withEndpoints().nodes().getFirst().cql())
         .contains(new NodeAddress("10.0.0.2", 9142));
   }
 

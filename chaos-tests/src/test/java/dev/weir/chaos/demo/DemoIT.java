@@ -60,11 +60,16 @@ class DemoIT {
       pressCtrlCInTheChildren();
       regions.forEach(DemoIT::assertADriverReadsThroughTheEndpoints);
       assertAStormIsCoalesced(demo);
-      assertThat(type(demo, "kill eu-db\nheal\nstatus\n"))
+      assertThat(type(demo, "kill eu-db\nrepair\nheal\nrepair\nstatus\n"))
           .contains(
               """
               eu's database is down; us serves eu; 0 calls failed
               us is healthy; us serves us; 0 calls failed
+              CQL: us serves eu; us serves us; 0 of\
+              """,
+              "CQL: eu needs both databases until you type repair",
+              "CQL: eu serves eu; us serves us; 0 of",
+              """
               eu is healthy; eu serves eu; 0 calls failed
               us is healthy; us serves us; 0 calls failed
               """)
@@ -74,6 +79,8 @@ class DemoIT {
 
       assertThat(report.isGood()).as(report.json()).isTrue();
       assertThat(report.json()).contains("\"started_ms\": ", "\"errors\": 0", "\"read_p99_ms\": ");
+      assertThat(report.cql().reads()).isPositive();
+      assertThat(report.cql().writes()).isPositive();
       assertThat(demo.inventory()).hasSize(6);
       assertBothRegionsHoldTheHotChannel(regions);
     }

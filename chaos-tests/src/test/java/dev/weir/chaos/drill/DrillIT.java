@@ -58,9 +58,22 @@ class DrillIT {
   @Test
   @Tag("core")
   void databaseLoss_appearsInTheReport() throws Exception {
-    DrillReport told = databaseLoss();
+    assertThat(assertDatabaseLoss(false).cql()).isEmpty();
+  }
+
+  @Test
+  void cqlApplication_failsOver_andComesHome() throws Exception {
+    DrillReport told = assertDatabaseLoss(true);
+    System.out.println(said());
+    assertThat(told.cql().orElseThrow().callers().get("reads").get(1).away()).isPositive();
+    assertThat(said()).contains("eu, CQL locks", "failed CQL reads");
+    assertThat(told.events()).anyMatch(event -> event.what().equals("at home"));
+  }
+
+  private static DrillReport assertDatabaseLoss(boolean cql) throws Exception {
+    DrillReport told = databaseLoss(cql);
     for (int again = 1; again < TRIES && told.outcome() == DrillOutcome.INCONCLUSIVE; again++) {
-      told = databaseLoss();
+      told = databaseLoss(cql);
     }
 
     assertThat(told.outcome()).as(said()).isIn(DrillOutcome.PASS, DrillOutcome.DEVIATED);
@@ -76,10 +89,12 @@ class DrillIT {
     assertThat(report().resolve(ReportFiles.PAGE)).exists();
     assertThat(report().resolve(ReportFiles.JUNIT)).exists();
     assertThat(orders.send("check")).isEqualTo(HEALTHY);
+    return told;
   }
 
-  private static DrillReport databaseLoss() throws Exception {
+  private static DrillReport databaseLoss(boolean cql) throws Exception {
     Map<String, String> set = new LinkedHashMap<>();
+    set.put("load.cql", Boolean.toString(cql));
     set.put("hold", "5s");
     set.put("baseline", "2s");
     set.put("preconditions", "2s");

@@ -70,6 +70,7 @@ final class ChaosRun implements AutoCloseable {
   private final WeirClient eu;
   private final WeirClient us;
   private final SessionLoad load;
+  private final ChaosCql cql;
   private final MetricsObserver metricsObserver;
   private final StallMeter stallMeter;
   private final long firstChannel;
@@ -91,6 +92,7 @@ final class ChaosRun implements AutoCloseable {
     this.regions = testbed.regions();
     this.ticker = testbed.ticker();
     this.firstChannel = CHANNELS_OF_A_RUN * number;
+    this.cql = new ChaosCql(regions.eu(), number, ticker);
     this.eu = regions.client(regions.eu());
     this.us = regions.client(regions.us());
     this.load =
@@ -113,6 +115,7 @@ final class ChaosRun implements AutoCloseable {
 
   ChaosRunResult run() throws InterruptedException {
     load.start();
+    cql.start();
     OperationStats calm = awaitCalm();
     long calmUntil = ticker.nanos();
     faultNanos = calmUntil;
@@ -131,6 +134,7 @@ final class ChaosRun implements AutoCloseable {
     long ended = ticker.nanos();
     stopped = true;
     RecordedHistory history = load.stop();
+    breaches.addAll(cql.finish(new Period(calmUntil, healed), notes::add));
     FinalState finalState = new FinalState(regions, ticker, firstChannel);
     observations.add(
         new RecoveryObservation(
@@ -281,6 +285,7 @@ final class ChaosRun implements AutoCloseable {
     if (!stopped) {
       load.stop();
     }
+    cql.close();
     metricsObserver.close();
     stallMeter.close();
     eu.close();

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Counts and latencies of a set of operations.
@@ -78,14 +79,23 @@ public record OperationStats(
               ? 1
               : 0;
     }
+    return of(operations.stream().map(Operation::span), answered, degraded, away, failures);
+  }
+
+  static OperationStats of(
+      Stream<TimeSpan> spans,
+      long answered,
+      long degraded,
+      long away,
+      Map<ErrorCode, Long> failures) {
     double[] millis =
-        operations.stream()
-            .mapToDouble(each -> (each.span().endedNanos() - each.span().startedNanos()) / 1e6)
+        spans
+            .mapToDouble(span -> (span.endedNanos() - span.startedNanos()) / 1e6)
             .sorted()
             .toArray();
     return new OperationStats(
         answered,
-        operations.size() - answered,
+        millis.length - answered,
         degraded,
         away,
         percentile(millis, 0.5),

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * Checks a drill's recording against its objectives and produces the report. The objectives' names
@@ -46,6 +47,7 @@ public final class DrillEvaluator {
     if (!run.evidence().isEmpty()) {
       checkObjectives(spec.objectives());
       checkInvariants();
+      run.cql().ifPresent(this::checkCql);
     }
   }
 
@@ -107,10 +109,28 @@ public final class DrillEvaluator {
         "0 beyond %.0f %% plus credit".formatted(100 * NodeRequestCounts.EARNED),
         usage.beyond() == 0);
     // Nodes that lose their database must open their circuit breakers and close them again.
-    if (spec.mode() == FaultMode.DATABASE_ONLY
-        || (spec.mode() == FaultMode.PAUSE && spec.scope().part() == FaultScope.Part.DATABASE)) {
+    if (losesDatabase()) {
       transition("a breaker opened", "open");
       transition("a breaker closed again", "closed");
+    }
+  }
+
+  private boolean losesDatabase() {
+    return spec.mode() == FaultMode.DATABASE_ONLY
+        || (spec.mode() == FaultMode.PAUSE && spec.scope().part() == FaultScope.Part.DATABASE);
+  }
+
+  private void checkCql(CqlFindings cql) {
+    none("CQL invariants violated", cql.verdict().violated());
+    behaviour("CQL rows could be read in the end", cql.swept() ? "yes" : "no", "yes", cql.swept());
+    // Other faults take the driver's endpoints away, or pass the database's errors on to it.
+    if (spec.mode() == FaultMode.PRACTICE || (cql.failsOver() && losesDatabase())) {
+      CallerStats reads = cql.readsDuringFault();
+      percent(
+          "failed CQL reads",
+          reads.failed(),
+          reads.failed() + reads.answered(),
+          spec.objectives().errorPercent());
     }
   }
 
@@ -169,14 +189,23 @@ public final class DrillEvaluator {
         OperationTimeline.of(run.history(), times.fault()).seconds().stream()
             .map(this::plotted)
             .toList(),
-        run.verdict().violations().stream()
-            .filter(each -> each.invariant() != Invariant.ONE_OUTCOME)
-            .limit(MAX_LISTED_VIOLATIONS)
-            .map(Object::toString)
-            .toList(),
+        violations(),
         run.callerFailures(),
+        run.cql(),
         provenance,
         Optional.empty());
+  }
+
+  private List<String> violations() {
+    return Stream.concat(
+            run.verdict().violations().stream()
+                .filter(each -> each.invariant() != Invariant.ONE_OUTCOME)
+                .limit(MAX_LISTED_VIOLATIONS)
+                .map(Object::toString),
+            run.cql().stream()
+                .flatMap(cql -> cql.verdict().breaches().stream())
+                .map(each -> each.invariant() + " " + each.description()))
+        .toList();
   }
 
   private DrillOutcome outcome(List<String> reasons) {
@@ -186,7 +215,9 @@ public final class DrillEvaluator {
     }
     reasons.addAll(run.inconclusive());
     // Wrong data counts even if the drill is otherwise inconclusive.
-    if (run.violated() > 0 || run.missingAfter().values().stream().anyMatch(count -> count > 0)) {
+    if (run.violated() > 0
+        || run.cql().filter(cql -> cql.verdict().violated() > 0).isPresent()
+        || run.missingAfter().values().stream().anyMatch(count -> count > 0)) {
       reasons.add("writes are missing, or answers violated a guarantee");
     } else if (results.isEmpty() || !reasons.isEmpty()) {
       return DrillOutcome.INCONCLUSIVE;

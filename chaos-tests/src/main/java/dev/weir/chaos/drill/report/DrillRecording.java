@@ -28,6 +28,7 @@ import java.util.stream.Stream;
  * @param inconclusive reasons why the drill proves nothing
  * @param aborted the reason for an abort
  * @param callerFailures the first error message for each error code
+ * @param cql empty without CQL load
  */
 public record DrillRecording(
     int home,
@@ -44,7 +45,8 @@ public record DrillRecording(
     Verdict verdict,
     List<String> inconclusive,
     Optional<String> aborted,
-    Map<String, String> callerFailures) {
+    Map<String, String> callerFailures,
+    Optional<CqlFindings> cql) {
 
   /** The phase names, which are the keys of {@link #usage}. */
   public static final String BEFORE = "before";

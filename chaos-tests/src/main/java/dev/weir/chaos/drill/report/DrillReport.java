@@ -17,6 +17,8 @@ import java.util.Optional;
  * @param openings circuit breakers opened since the fault
  * @param closings circuit breakers closed since the fault
  * @param failures the first error message for each error code
+ * @param cql empty without CQL load; {@code callers}, {@code data} and the times describe the Java
+ *     client
  */
 public record DrillReport(
     String drill,
@@ -39,6 +41,7 @@ public record DrillReport(
     List<PerSecondStats> seconds,
     List<String> violations,
     Map<String, String> failures,
+    Optional<CqlFindings> cql,
     Provenance provenance,
     Optional<ReportDiff> difference) {
 
@@ -64,6 +67,7 @@ public record DrillReport(
         seconds,
         violations,
         failures,
+        cql,
         provenance,
         Optional.of(changes));
   }

@@ -33,6 +33,7 @@ public final class ReportText {
     bars.print(output);
     output.line("");
     facts(report).forEach(line -> output.line(line));
+    report.cql().ifPresent(cql -> output.line("CQL       " + cql.verdict().summary()));
     output.line("");
     callers(report).print(output);
     output.line("");
@@ -91,9 +92,18 @@ public final class ReportText {
     TextTable table =
         TextTable.of(
             "CALLERS OF", "", "ANSWERED", "FAILED", "REMOTE", "P50 MS", "P99 MS", "MAX MS");
-    for (CallerStats each : report.callers()) {
+    addRows(table, "", report.callers());
+    report
+        .cql()
+        .ifPresent(
+            cql -> cql.callers().forEach((job, phases) -> addRows(table, ", CQL " + job, phases)));
+    return table;
+  }
+
+  private static void addRows(TextTable table, String suffix, List<CallerStats> callers) {
+    for (CallerStats each : callers) {
       table.row(
-          each.region(),
+          each.region() + suffix,
           each.part(),
           each.answered(),
           each.failed() + (each.failures().isEmpty() ? "" : " " + each.failures()),
@@ -102,7 +112,6 @@ public final class ReportText {
           "%.1f".formatted(each.p99Millis()),
           "%.0f".formatted(each.slowestMillis()));
     }
-    return table;
   }
 
   private static void print(Output output, ReportDiff difference) {

@@ -70,6 +70,8 @@ public final class DrillKeys {
   static final ConfigKey<Integer> SURGE =
       KEYS.number("load.surge", 0, 0, 100_000, "")
           .help("Maximum extra requests per second. A surge rises until requests fail.");
+  static final ConfigKey<Boolean> CQL =
+      KEYS.flag("load.cql", true).help("Whether a CQL application runs in the affected region.");
   static final ConfigKey<Integer> SEED =
       KEYS.number("load.seed", 1, 0, Integer.MAX_VALUE, "")
           .help("Seed of the sessions' random choices.");
@@ -117,6 +119,9 @@ public final class DrillKeys {
   static final ConfigKey<String> ADMIN =
       KEYS.text("cluster.admin", "")
           .help("Admin addresses: eu = HOST:PORT, HOST:PORT; us = HOST:PORT.");
+  static final ConfigKey<String> CQL_DRIVER =
+      KEYS.text("cluster.cql-driver", "")
+          .help("A Java driver's configuration file for the affected region's CQL endpoints.");
   static final ConfigKey<Duration> HOOK_TIMEOUT =
       KEYS.duration("hooks.timeout", "30s", "1s", "1h").help("Time limit of each hook.");
   static final List<ConfigKey<String>> HOOKS =

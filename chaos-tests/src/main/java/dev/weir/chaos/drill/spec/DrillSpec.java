@@ -26,6 +26,7 @@ public record DrillSpec(
     boolean cold,
     Objectives objectives,
     LoadSpec load,
+    CqlSpec cql,
     PhaseDurations timing,
     StopConditions stop,
     ShellHooks hooks,

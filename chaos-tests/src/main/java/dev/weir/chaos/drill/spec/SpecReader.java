@@ -3,6 +3,7 @@ package dev.weir.chaos.drill.spec;
 import dev.weir.node.foundation.config.ConfigFile;
 import dev.weir.node.foundation.config.ConfigKey;
 import dev.weir.node.foundation.config.Settings;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -38,6 +39,7 @@ final class SpecReader {
                 get(DrillKeys.P99),
                 get(DrillKeys.STALE)),
             load(),
+            cql(targets.isEmpty()),
             timing,
             new StopConditions(
                 get(DrillKeys.STOP_ERRORS),
@@ -69,6 +71,15 @@ final class SpecReader {
         get(DrillKeys.SCROLLERS),
         get(DrillKeys.SURGE),
         get(DrillKeys.SEED));
+  }
+
+  private CqlSpec cql(boolean isDemo) {
+    Optional<Path> driver =
+        Optional.of(get(DrillKeys.CQL_DRIVER)).filter(file -> !file.isEmpty()).map(Path::of);
+    if (isDemo && driver.isPresent()) {
+      settings.reject(DrillKeys.CQL_DRIVER, "nothing, unless cluster.regions names your cluster");
+    }
+    return new CqlSpec(get(DrillKeys.CQL) && (isDemo || driver.isPresent()), driver);
   }
 
   private PhaseDurations timing() {

@@ -56,6 +56,7 @@ function text() {
   tile(String(during.reduce((sum, c) => sum + c.failed, 0)), `failed of ${during.reduce((sum, c) => sum + c.failed + c.answered, 0)} during the fault`);
   tile(`${d.missing} of ${d.acknowledged}`, `acknowledged writes missing at the end; ${d.missing_away} during the outage`);
   tile(`${d.violated} of ${d.judged}`, 'invariant checks failed');
+  if (report.cql) tile(`${report.cql.verdict.violated} of ${report.cql.verdict.judged}`, 'CQL checks failed');
   tile(`${report.openings} / ${report.closings}`, 'breakers opened / closed');
 }
 
@@ -63,7 +64,9 @@ function tables() {
   table('bars', report.bars, [
     ['', b => b.what], ['measured', b => b.measured], ['bound', b => b.bound],
     ['', b => b.met ? 'met' : 'MISSED', b => b.met ? 'met' : 'missed']]);
-  table('callers', report.callers, [
+  const cql = Object.entries(report.cql?.callers ?? {})
+    .flatMap(([job, phases]) => phases.map(c => ({ ...c, region: `${c.region}, CQL ${job}` })));
+  table('callers', [...report.callers, ...cql], [
     ['region', c => c.region, 'word'], ['', c => c.part, 'word'], ['answered', c => c.answered, 'number'],
     ['failed', c => c.failed + (c.failures ? ' ' + c.failures : ''), 'number'], ['elsewhere', c => c.away, 'number'],
     ['p50', c => ms(c.p50_millis), 'number'], ['p99', c => ms(c.p99_millis), 'number'], ['slowest', c => ms(c.slowest_millis), 'number']]);
@@ -111,7 +114,8 @@ function tables() {
   table('provenance', [
     ['started', p.started], ['took', p.seconds.toFixed(0) + ' s'], ...Object.entries(p.versions),
     ['configuration', p.config_hash], ['seed', p.seed], ['again', p.command],
-    ...Object.entries(report.failures).map(([code, said]) => ['first ' + code, said])],
+    ...Object.entries(report.failures).map(([code, said]) => ['first ' + code, said]),
+    ...Object.entries(report.cql?.failures ?? {}).map(([job, said]) => ['first error of CQL ' + job, said])],
     [['', e => e[0]], ['', e => e[1]]], true);
 }
 

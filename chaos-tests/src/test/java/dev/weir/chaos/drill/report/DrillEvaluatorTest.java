@@ -39,6 +39,15 @@ class DrillEvaluatorTest {
   }
 
   @Test
+  void cqlViolation_deviates() {
+    assertThat(SampleRecordings.recoveringAfter(0).readingCql(0).report().outcome())
+        .isEqualTo(DrillOutcome.PASS);
+    DrillReport report = SampleRecordings.recoveringAfter(0).readingCql(1).report();
+    assertThat(report.outcome()).isEqualTo(DrillOutcome.DEVIATED);
+    assertThat(report.violations()).singleElement().asString().startsWith("I27 ");
+  }
+
+  @Test
   void recoveryThatComesLate_deviates() {
     DrillReport report = SampleRecordings.recoveringAfter(3_000).report();
     assertThat(report.outcome()).isEqualTo(DrillOutcome.DEVIATED);

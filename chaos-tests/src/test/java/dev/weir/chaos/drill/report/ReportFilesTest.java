@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.weir.messages.WeirException;
 import dev.weir.node.cli.CommandsInProcess;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,5 +113,17 @@ class ReportFilesTest {
             assertThat(text)
                 .contains("FORGED")
                 .doesNotContain("\nFORGED", "\u001b", "\u009b", "\u202e"));
+  }
+
+  @Test
+  void cqlFindings_areReadBack_andMayBeAbsent(@TempDir Path folder) throws IOException {
+    DrillReport report = SampleRecordings.recoveringAfter(0).readingCql(1).report();
+    ReportFiles.write(folder, report);
+    assertThat(ReportFiles.read(folder).cql()).isEqualTo(report.cql());
+
+    Files.writeString(
+        folder.resolve(ReportFiles.JSON),
+        ReportFiles.json(report).replace("\"cql\":", "\"unknown\":"));
+    assertThat(ReportFiles.read(folder).cql()).isEmpty();
   }
 }

@@ -4,6 +4,8 @@ import dev.weir.chaos.checker.CheckerSettings;
 import dev.weir.chaos.checker.Checkers;
 import dev.weir.chaos.checker.evidence.FaultEvidence;
 import dev.weir.chaos.checker.history.Action;
+import dev.weir.chaos.checker.history.CqlCall;
+import dev.weir.chaos.checker.history.CqlHistory;
 import dev.weir.chaos.checker.history.Operation;
 import dev.weir.chaos.checker.history.Outcome;
 import dev.weir.chaos.checker.history.RecordedHistory;
@@ -55,6 +57,7 @@ public final class SampleRecordings {
   private final List<TimelineEvent> events = new ArrayList<>();
   private final List<String> inconclusive = new ArrayList<>();
   private final Map<Integer, Map<Long, Integer>> contents = new HashMap<>();
+  private Optional<CqlFindings> cql = Optional.empty();
   private Optional<String> aborted = Optional.empty();
   private List<FaultEvidence> evidence =
       List.of(new FaultEvidence("kill eu", true, "eu-db is dead"));
@@ -175,6 +178,17 @@ public final class SampleRecordings {
         metadata);
   }
 
+  /** Adds a CQL application that reads this value during the fault, although it wrote none. */
+  SampleRecordings readingCql(long value) {
+    var history = new CqlHistory();
+    history.add(
+        new CqlCall(
+            CqlCall.Kind.COUNT, 0, value, new TimeSpan(FAULT, FAULT), Outcome.OK, false, ""));
+    var times = new PhaseTimes(FAULT - 1, FAULT, FAULT + 1, FAULT + 1, FAULT + 2);
+    cql = Optional.of(CqlFindings.of("eu", history, times, true, true));
+    return this;
+  }
+
   public DrillRecording recording() {
     RecordedHistory history = new RecordedHistory();
     operations.forEach(history::add);
@@ -202,7 +216,8 @@ public final class SampleRecordings {
         Checkers.sessions(history, CheckerSettings.ofSeveralRegions()),
         inconclusive,
         aborted,
-        Map.of());
+        Map.of(),
+        cql);
   }
 
   DrillReport report() {

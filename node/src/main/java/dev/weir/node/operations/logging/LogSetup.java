@@ -68,6 +68,13 @@ public final class LogSetup {
     context.getLogger(AUDIT).setLevel(Level.INFO);
   }
 
+  /** Drops the CQL driver's warnings, for a tool that causes them on purpose. */
+  public static void quietDriver() {
+    ((LoggerContext) LoggerFactory.getILoggerFactory())
+        .getLogger("com.datastax.oss.driver")
+        .setLevel(Level.ERROR);
+  }
+
   /** Flushes the queued lines. Call at the end of the process. */
   public static void close() {
     if (isConfigured) {

@@ -1,0 +1,107 @@
+package dev.weir.chaos.checker;
+
+import dev.weir.chaos.checker.evidence.InvariantBreach;
+import dev.weir.chaos.checker.history.CqlCall;
+import dev.weir.chaos.checker.history.CqlCall.Kind;
+import dev.weir.chaos.checker.history.CqlHistory;
+import dev.weir.chaos.checker.history.Outcome;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Checks a CQL application's registers, counters and locks.
+ *
+ * <p>The check asks no node when the region switched. The first read with Weir's warning proves the
+ * switch, so every write that starts later must stay visible. Once the region is restored, writes
+ * may run at home again, and a further switch may miss them.
+ */
+public final class CqlCheck {
+  private final Map<Long, List<CqlCall>> writes;
+  private final long switchedNanos;
+  private final long restoredNanos;
+  private final Map<Long, CqlCall> holders = new HashMap<>();
+  private final List<InvariantBreach> breaches = new ArrayList<>();
+  private long violated;
+  private long excused;
+
+  private CqlCheck(List<CqlCall> calls, long restoredNanos) {
+    this.restoredNanos = restoredNanos;
+    writes =
+        calls.stream()
+            .filter(call -> call.isWrite() && call.outcome() != Outcome.FAILED)
+            .collect(Collectors.groupingBy(CqlCall::key));
+    switchedNanos =
+        calls.stream()
+            .filter(call -> call.isRead() && call.warned())
+            .mapToLong(call -> call.span().endedNanos())
+            .min()
+            .orElse(Long.MAX_VALUE);
+  }
+
+  /** Checks a history whose calls have all ended. */
+  public static CqlVerdict of(CqlHistory history) {
+    List<CqlCall> calls = history.calls();
+    var check = new CqlCheck(calls, history.restoredNanos());
+    List<CqlCall> answers = calls.stream().filter(call -> call.isOk() && !call.isWrite()).toList();
+    answers.stream().filter(CqlCall::isLock).forEach(check::checkLock);
+    answers.stream().filter(CqlCall::isRead).forEach(check::checkRead);
+    return new CqlVerdict(answers.size(), check.violated, check.excused, check.breaches);
+  }
+
+  private void checkRead(CqlCall read) {
+    Kind written = read.kind() == Kind.GET ? Kind.SET : Kind.ADD;
+    List<CqlCall> possible =
+        writes.getOrDefault(read.key(), List.of()).stream()
+            .filter(write -> write.kind() == written && !read.precedes(write))
+            .toList();
+    List<CqlCall> acknowledged =
+        possible.stream().filter(write -> write.isOk() && write.precedes(read)).toList();
+    List<CqlCall> sinceSwitch = acknowledged.stream().filter(this::isSinceSwitch).toList();
+    if (read.value() > valueAfter(possible)) {
+      violate("I27", "a CQL write takes effect twice, or although it was refused", read, possible);
+    } else if (read.value() < valueAfter(sinceSwitch)) {
+      violate(
+          Invariant.CQL_STALE.number(),
+          "a CQL read misses a write acknowledged since the switch",
+          read,
+          sinceSwitch);
+    } else if (read.value() < valueAfter(acknowledged)) {
+      if (read.warned()) {
+        excused++;
+      } else {
+        violate(
+            "I26", "a CQL read misses an acknowledged write without a warning", read, acknowledged);
+      }
+    }
+  }
+
+  private boolean isSinceSwitch(CqlCall write) {
+    return write.span().startedNanos() > switchedNanos && write.span().endedNanos() < restoredNanos;
+  }
+
+  private static long valueAfter(List<CqlCall> writes) {
+    long value = 0;
+    for (CqlCall write : writes) {
+      value = write.kind() == Kind.ADD ? value + write.value() : Math.max(value, write.value());
+    }
+    return value;
+  }
+
+  /** A refusal names the holder too, so it reveals a grant whose answer was lost. */
+  private void checkLock(CqlCall call) {
+    CqlCall first = holders.putIfAbsent(call.key(), call);
+    if (first != null && first.value() != call.value()) {
+      violate(Invariant.CQL_LOCK.number(), "a CQL lock is granted twice", call, List.of(first));
+    }
+  }
+
+  private void violate(String invariant, String meaning, CqlCall call, List<CqlCall> others) {
+    if (violated++ < Verdict.MAX_REPORTED) {
+      breaches.add(
+          new InvariantBreach(invariant, "%s: %s after %s".formatted(meaning, call, others)));
+    }
+  }
+}

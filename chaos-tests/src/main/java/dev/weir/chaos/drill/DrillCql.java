@@ -1,0 +1,140 @@
+package dev.weir.chaos.drill;
+
+import dev.weir.chaos.checker.history.CqlHistory;
+import dev.weir.chaos.cluster.Eventually;
+import dev.weir.chaos.cluster.RegionOperator;
+import dev.weir.chaos.drill.report.CqlFindings;
+import dev.weir.chaos.drill.report.PhaseTimes;
+import dev.weir.chaos.drill.spec.DrillSpec;
+import dev.weir.chaos.workload.cql.CqlApplication;
+import dev.weir.chaos.workload.cql.CqlLoad;
+import dev.weir.messages.Ticker;
+import dev.weir.messages.WeirException;
+import dev.weir.node.admin.CqlView;
+import dev.weir.node.admin.DecisionView;
+import dev.weir.topology.NodeAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** A drill's CQL application, which knows only the affected region's endpoints. Blocking. */
+final class DrillCql implements AutoCloseable {
+  private static final Duration THINK = Duration.ofMillis(100);
+
+  private final DrillContext context;
+  private final DrillSpec spec;
+  private final Duration patience;
+  private final DrillLog log;
+  private final Ticker ticker;
+  private final CqlHistory history = new CqlHistory();
+  private @Nullable CqlApplication application;
+  private @Nullable CqlLoad load;
+  private boolean failsOver;
+
+  DrillCql(DrillContext context, DrillLog log, Ticker ticker) {
+    this.context = context;
+    this.spec = context.spec();
+    this.patience = spec.timing().patience();
+    this.log = log;
+    this.ticker = ticker;
+  }
+
+  /** Connects and creates the tables, if the drill has CQL load and the region has endpoints. */
+  void prepare() {
+    if (!spec.cql().enabled()) {
+      return;
+    }
+    Eventually.untilAvailable(patience, this::connect, ticker)
+        .ifPresent(connected -> {
+          application = connected;
+          load = Eventually.untilAvailable(patience, () -> newLoad(connected), ticker);
+        });
+  }
+
+  private Optional<CqlApplication> connect() {
+    if (!spec.targetsDemo()) {
+      return spec.cql().driver().map(CqlApplication::connect);
+    }
+    List<NodeAddress> endpoints =
+        context.affected().target().admin().stream()
+            .flatMap(
+                node -> context.port().get(List.of(node), "/cql", CqlView.class).address().stream())
+            .map(NodeAddress::parse)
+            .toList();
+    return endpoints.isEmpty()
+        ? Optional.empty()
+        : Optional.of(CqlApplication.connect(endpoints, context.affected().name()));
+  }
+
+  private CqlLoad newLoad(CqlApplication connected) {
+    if (spec.targetsDemo()) {
+      connected.createKeyspace(context.regions().stream().map(DrillRegion::name).toList());
+    }
+    connected.createTables();
+    failsOver = operator(context.affected()).decision().isPresent();
+    return new CqlLoad(
+        connected, context.firstChannel(), history::add, CqlLoad.RECORDED_CALLS, ticker);
+  }
+
+  /** Starts the load. Call once the cluster is calm, because a failover leaves a region behind. */
+  void start() {
+    if (load != null) {
+      if (spec.targetsDemo()) {
+        repairDemo();
+      }
+      load.start(THINK);
+    }
+  }
+
+  /** Brings the demo's CQL traffic home. Any other cluster needs its operator's repair. */
+  void bringHome() {
+    if (load == null) {
+      return;
+    }
+    history.markRestored(ticker.nanos());
+    try {
+      if (spec.targetsDemo()) {
+        repairDemo();
+        log.add("cql", "at home");
+      } else if (operator(context.affected()).decision().filter(DecisionView::behind).isPresent()) {
+        log.add(
+            "cql",
+            "%1$s is behind: repair its database, then run weir region restore %1$s --repaired N"
+                .formatted(context.affected().name()));
+      }
+    } catch (WeirException e) {
+      log.add("cql", String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void repairDemo() {
+    for (DrillRegion region : context.regions()) {
+      operator(region).bringHome(Objects.requireNonNull(application)::repair, patience, ticker);
+    }
+  }
+
+  private RegionOperator operator(DrillRegion region) {
+    return new RegionOperator(region.target().region(), region.nodes(), context.port());
+  }
+
+  /** Stops the load, reads all that it wrote, and checks the history. */
+  Optional<CqlFindings> sweep(PhaseTimes times) {
+    if (load == null) {
+      return Optional.empty();
+    }
+    boolean swept = Eventually.holdsWithin(patience, load::sweep, ticker);
+    return Optional.of(CqlFindings.of(context.affected().name(), history, times, failsOver, swept));
+  }
+
+  @Override
+  public void close() {
+    if (load != null) {
+      load.close();
+    }
+    if (application != null) {
+      application.close();
+    }
+  }
+}

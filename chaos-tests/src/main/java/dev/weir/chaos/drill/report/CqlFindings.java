@@ -1,0 +1,64 @@
+package dev.weir.chaos.drill.report;
+
+import dev.weir.chaos.checker.CqlCheck;
+import dev.weir.chaos.checker.CqlVerdict;
+import dev.weir.chaos.checker.history.CqlCall;
+import dev.weir.chaos.checker.history.CqlHistory;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+
+/**
+ * What the affected region's CQL application saw.
+ *
+ * @param failsOver whether the region has {@code cql.failover: region}
+ * @param callers the phases of {@code reads}, {@code writes} and {@code locks}
+ * @param swept whether every register and counter was read in the end
+ * @param failures the driver's first error for each key of {@code callers}
+ */
+public record CqlFindings(
+    boolean failsOver,
+    Map<String, List<CallerStats>> callers,
+    CqlVerdict verdict,
+    boolean swept,
+    Map<String, String> failures) {
+  private static final String READS = "reads";
+  private static final List<Map.Entry<String, Predicate<CqlCall>>> JOBS =
+      List.of(
+          Map.entry(READS, CqlCall::isRead),
+          Map.entry("writes", CqlCall::isWrite),
+          Map.entry("locks", CqlCall::isLock));
+
+  /** Checks and summarises a complete history. */
+  public static CqlFindings of(
+      String region, CqlHistory history, PhaseTimes times, boolean failsOver, boolean swept) {
+    Map<String, List<CallerStats>> callers = new LinkedHashMap<>();
+    Map<String, String> failures = new LinkedHashMap<>();
+    for (var job : JOBS) {
+      Predicate<CqlCall> which = job.getValue();
+      callers.put(
+          job.getKey(),
+          List.of(
+              CallerStats.of(
+                  region,
+                  DrillRecording.BEFORE,
+                  history.stats(times.baseline(), times.fault(), which)),
+              CallerStats.of(
+                  region, DrillRecording.DURING, history.stats(times.fault(), times.heal(), which)),
+              CallerStats.of(
+                  region, DrillRecording.AFTER, history.stats(times.heal(), times.end(), which))));
+      history.calls().stream()
+          .filter(which)
+          .filter(call -> !call.isOk())
+          .findFirst()
+          .ifPresent(call -> failures.put(job.getKey(), call.detail()));
+    }
+    return new CqlFindings(failsOver, callers, CqlCheck.of(history), swept, failures);
+  }
+
+  CallerStats readsDuringFault() {
+    return Objects.requireNonNull(callers.get(READS)).get(1);
+  }
+}

@@ -1,0 +1,11 @@
+package dev.weir.chaos.drill.spec;
+
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * A drill's CQL application.
+ *
+ * @param driver the driver's configuration file; without it, only the demo gets CQL load
+ */
+public record CqlSpec(boolean enabled, Optional<Path> driver) {}

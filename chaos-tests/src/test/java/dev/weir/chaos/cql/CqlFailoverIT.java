@@ -1,0 +1,339 @@
+package dev.weir.chaos.cql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.DefaultConsistencyLevel;
+import com.datastax.oss.driver.api.core.DriverException;
+import com.datastax.oss.driver.api.core.cql.BoundStatement;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import dev.weir.chaos.checker.CqlCheck;
+import dev.weir.chaos.checker.evidence.InvariantBreach;
+import dev.weir.chaos.checker.history.CqlCall;
+import dev.weir.chaos.checker.history.CqlHistory;
+import dev.weir.chaos.checker.history.OperationStats;
+import dev.weir.chaos.cluster.AdminHttpClient;
+import dev.weir.chaos.cluster.ClusterFaults;
+import dev.weir.chaos.cluster.Eventually;
+import dev.weir.chaos.mutation.MutantLoader;
+import dev.weir.chaos.sim.zoo.BugZoo;
+import dev.weir.chaos.workload.cql.CqlApplication;
+import dev.weir.chaos.workload.cql.CqlLoad;
+import dev.weir.node.admin.CqlView;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Drivers that know only eu's endpoints survive the loss of its database, and come home. */
+@Tag("long")
+@Tag("chaos")
+class CqlFailoverIT {
+  private static final double MAX_READ_MILLIS = 2_000;
+  private static final int CROWD = 1_000;
+  private static final String READ =
+      "SELECT value FROM weir_drill.registers WHERE run = 0 AND key = 0";
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private static Path directory;
+
+  private static FailoverRegions regions;
+  private static ClusterFaults faults;
+
+  @BeforeAll
+  static void start() throws Exception {
+    regions = FailoverRegions.onLoopback(directory);
+    faults = regions.cluster.faults();
+    // Cold processes may fail over without a fault.
+    new FailoverDrivers("warm-up", regions).close();
+  }
+
+  @BeforeEach
+  void reset() {
+    regions.reset();
+  }
+
+  @AfterAll
+  static void stop() {
+    regions.close();
+  }
+
+  @Test
+  void killedDatabase_failsNoRead() throws Exception {
+    assertSurvives("kill", () -> faults.killDatabase(regions.eu));
+  }
+
+  @Test
+  void frozenDatabase_failsNoRead() throws Exception {
+    assertSurvives("freeze", () -> faults.freezeDatabase(regions.eu));
+  }
+
+  private static void assertSurvives(String name, Runnable fault) throws Exception {
+    try (var drivers = new FailoverDrivers(name, regions)) {
+      long begun = drivers.enter("outage");
+      fault.run();
+      regions.awaitStance("away");
+      long switched = System.nanoTime();
+      drivers.awaitWrites(100);
+      assertNewDriversWork();
+      returnDatabase(drivers);
+      drivers.comeHome();
+
+      assertThat(drivers.finish()).isEmpty();
+      assertThat(drivers.failedSince(begun))
+          .filteredOn(call -> !call.isLock())
+          .as("at most the call in flight of each of the three writers")
+          .allMatch(call -> call.isWrite() && call.span().startedNanos() < switched)
+          .hasSizeLessThanOrEqualTo(3);
+      for (CqlHistory history : drivers.histories()) {
+        OperationStats reads =
+            history.stats(call -> call.isRead() && call.span().endedNanos() > begun);
+        assertThat(reads.away()).isPositive();
+        assertThat(reads.slowestMillis()).isLessThanOrEqualTo(MAX_READ_MILLIS);
+      }
+    }
+  }
+
+  private static void assertNewDriversWork() throws Exception {
+    try (var late = new FailoverDrivers("started in the outage", regions)) {
+      assertThat(late.finish()).isEmpty();
+      for (CqlHistory history : late.histories()) {
+        assertThat(history.calls())
+            .as("only locks fail")
+            .allMatch(call -> call.isOk() != call.isLock());
+      }
+      var scan = SimpleStatement.newInstance("SELECT key FROM weir_drill.registers LIMIT 20");
+      assertThat(late.application.session().execute(scan.setPageSize(3)).all()).hasSize(20);
+    }
+  }
+
+  private static void killDatabase(FailoverDrivers drivers) {
+    drivers.enter("outage");
+    faults.killDatabase(regions.eu);
+    regions.awaitStance("away");
+    drivers.awaitWrites(100);
+  }
+
+  private static void returnDatabase(FailoverDrivers drivers) {
+    drivers.enter("return");
+    faults.restoreAll();
+    regions.awaitStance("both");
+    drivers.awaitWrites(100);
+  }
+
+  @Test
+  void returnWithoutHints_missesNoWriteIn100000Reads() throws Exception {
+    try (var drivers = new FailoverDrivers("return", regions)) {
+      killDatabase(drivers);
+      drivers.load.startReaders(8, FailoverDrivers.THINK);
+      long returning = System.nanoTime();
+      returnDatabase(drivers);
+      drivers.load.startReaders(32, Duration.ZERO);
+      drivers.awaitCalls(30_000, call -> call.isRead() && call.isOk());
+      drivers.comeHome();
+      drivers.awaitCalls(70_000, call -> call.isRead() && call.isOk());
+
+      assertThat(drivers.finish()).isEmpty();
+      Map<String, Long> byEndpoint =
+          drivers.java.calls().stream()
+              .filter(
+                  call -> call.isRead() && call.isOk() && call.span().startedNanos() > returning)
+              .collect(Collectors.groupingBy(CqlCall::detail, Collectors.counting()));
+      System.out.println("reads during and after the return: " + byEndpoint);
+      assertThat(byEndpoint.values()).hasSize(2).allMatch(reads -> reads > 10_000);
+    }
+  }
+
+  @Test
+  void plantedReturnAtOnce_isFound() throws Exception {
+    new MutantLoader(getClass().getClassLoader(), BugZoo.named("return-at-once").mutations())
+        .writeTo(regions.patches);
+    regions.restartEu("region");
+    try (var drivers = new FailoverDrivers("return at once", regions)) {
+      killDatabase(drivers);
+      drivers.enter("return");
+      faults.restoreAll();
+      regions.awaitStance("home");
+      assertThat(drivers.finish()).extracting(InvariantBreach::invariant).contains("I24");
+    } finally {
+      faults.killNodes(regions.eu);
+      Files.move(regions.patches, directory.resolve("used-patches"));
+    }
+  }
+
+  @Test
+  void flappingDatabase_breaksNoInvariant() throws Exception {
+    Duration period = Duration.ofSeconds(3);
+    try (var drivers = new FailoverDrivers("flapping", regions)) {
+      drivers.enter("flapping");
+      for (int flap = 0; flap < 4; flap++) {
+        try (var _ = faults.freezeDatabase(regions.eu)) {
+          Eventually.sleep(period, System::nanoTime);
+        }
+        Eventually.sleep(period, System::nanoTime);
+      }
+      returnDatabase(drivers);
+      drivers.comeHome();
+      assertThat(drivers.finish()).isEmpty();
+      assertThat(drivers.java.stats(CqlCall::isRead).away()).isPositive();
+    }
+  }
+
+  @Test
+  void declaredLoss_movesTheLocks_andANodeStartsWithoutItsDatabase() throws Exception {
+    try (var drivers = new FailoverDrivers("declared lost", regions)) {
+      killDatabase(drivers);
+      drivers.enter("restart");
+      faults.kill(regions.eu.nodes().getLast().id());
+      regions.startNodes(regions.eu, "region");
+      String restarted = regions.eu.endpoints().getLast().toString();
+      drivers.awaitCalls(10, call -> call.warned() && call.detail().endsWith(restarted));
+      drivers.enter("declared");
+      regions.operator.order("declare-lost?sure");
+      drivers.awaitCalls(30, call -> call.isLock() && call.isOk());
+      drivers.enter("return");
+      faults.restoreAll();
+      regions.operator.order("declare-back");
+      drivers.comeHome();
+      assertThat(drivers.finish()).isEmpty();
+    }
+  }
+
+  @Test
+  void evacuation_losesNothing_andNeedsNoRepair() throws Exception {
+    try (var drivers = new FailoverDrivers("evacuation", regions)) {
+      long begun = drivers.enter("evacuated");
+      long before = readsInUs();
+      regions.operator.order("evacuate?expires_s=120&steps=25,100&step_ms=1000&force");
+      regions.awaitStance("both");
+      drivers.awaitWrites(200);
+      long moved = readsInUs() - before;
+      drivers.enter("restored");
+      regions.operator.order("restore");
+      regions.awaitStance("home");
+      drivers.awaitWrites(100);
+
+      assertThat(drivers.finish()).isEmpty();
+      assertThat(moved).isGreaterThan(100);
+      assertThat(drivers.failedSince(begun)).filteredOn(call -> !call.isLock()).isEmpty();
+      assertThat(drivers.histories()).allMatch(history -> CqlCheck.of(history).excused() == 0);
+    }
+  }
+
+  private static long readsInUs() {
+    return regions.us.nodes().stream()
+        .mapToLong(
+            node -> AdminHttpClient.PLAIN.get(List.of(node.admin()), "/cql", CqlView.class).reads())
+        .sum();
+  }
+
+  @Test
+  void safe_keepsLocalLevelsAtHome_andServesOne() throws Exception {
+    regions.restartEu("safe");
+    try (var drivers = new FailoverDrivers("safe", regions)) {
+      CqlSession session = drivers.application.session();
+      BoundStatement read = session.prepare(READ).bind().setIdempotent(true);
+      faults.killDatabase(regions.eu);
+      long killed = drivers.enter("outage");
+      for (int i = 0; i < 500; i++) {
+        session.execute(read.setConsistencyLevel(DefaultConsistencyLevel.ONE));
+      }
+      assertThat(session.executeAsync(read.setConsistencyLevel(DefaultConsistencyLevel.LOCAL_ONE)))
+          .failsWithin(FailoverRegions.LIMIT);
+      drivers.awaitCalls(20, _ -> true);
+      long returning = drivers.enter("return");
+      faults.restoreAll();
+      drivers.awaitWrites(50);
+
+      assertThat(drivers.finish()).isEmpty();
+      for (CqlHistory history : drivers.histories()) {
+        assertThat(
+                history
+                    .stats(killed, returning, call -> call.span().endedNanos() < returning)
+                    .answered())
+            .isZero();
+        assertThat(history.calls()).noneMatch(CqlCall::warned);
+      }
+    } finally {
+      faults.killNodes(regions.eu);
+    }
+  }
+
+  /** The crowd also runs in the baseline, because all processes share this machine's processors. */
+  @Test
+  void crowdThatFailsOver_sparesTheSurvivorsCallers() {
+    var own = new CqlHistory();
+    try (CqlApplication eu = FailoverRegions.connect(regions.eu);
+        CqlApplication us = FailoverRegions.connect(regions.us);
+        CqlLoad callers = FailoverDrivers.newLoad(us, own);
+        var crowd = new Readers(eu.session())) {
+      callers.startWriters(2, FailoverDrivers.THINK);
+      callers.startReaders(8, FailoverDrivers.THINK);
+      FailoverDrivers.awaitCalls(own, 1_000, _ -> true);
+      regions.bringHome();
+      long baseline = System.nanoTime();
+      FailoverDrivers.awaitCalls(own, 2_000, _ -> true);
+      long killed = System.nanoTime();
+      crowd.failed.reset();
+      faults.killDatabase(regions.eu);
+      FailoverDrivers.awaitCalls(own, 2_000, _ -> true);
+
+      OperationStats before = own.stats(baseline, killed, _ -> true);
+      OperationStats during = own.stats(killed, Long.MAX_VALUE, _ -> true);
+      System.out.printf(
+          "crowd: %s reads served by us, %s failed%n  us before: %s%n  us during: %s%n",
+          crowd.warned, crowd.failed, before, during);
+      assertThat(crowd.warned.sum()).isGreaterThan(CROWD);
+      assertThat(during.failed()).isZero();
+      assertThat(during.p99Millis()).isLessThanOrEqualTo(3 * before.p99Millis());
+    }
+  }
+
+  /** Readers of one partition. Each pauses for about a quarter of a second after an answer. */
+  private static final class Readers implements AutoCloseable {
+    private final LongAdder warned = new LongAdder();
+    private final LongAdder failed = new LongAdder();
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+
+    Readers(CqlSession session) {
+      session.execute("UPDATE weir_drill.registers SET value = 1 WHERE run = 0 AND key = 0");
+      BoundStatement read =
+          session
+              .prepare(READ)
+              .bind()
+              .setIdempotent(true)
+              .setConsistencyLevel(DefaultConsistencyLevel.LOCAL_QUORUM);
+      for (int i = 0; i < CROWD; i++) {
+        long pauseNanos = Duration.ofMillis(150 + i % 200).toNanos();
+        threads.execute(() -> {
+          while (!threads.isShutdown()) {
+            LockSupport.parkNanos(pauseNanos);
+            try {
+              warned.add(session.execute(read).getExecutionInfo().getWarnings().size());
+            } catch (DriverException _) {
+              failed.increment();
+            }
+          }
+        });
+      }
+    }
+
+    @Override
+    public void close() {
+      threads.close();
+    }
+  }
+}
