@@ -11,7 +11,7 @@ import dev.weir.node.failover.StatementRoutes.Route;
 import dev.weir.node.failover.decision.RegionDecision;
 import dev.weir.node.failover.decision.Stance;
 import dev.weir.node.failover.decision.Term;
-import dev.weir.node.store.driver.CrossRegionLimit;
+import dev.weir.node.foundation.breaker.CrossRegionLimit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -19,6 +19,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
+import dev.weir.node.foundation.breaker.CrossRegionLimit;
 import dev.weir.node.foundation.requests.RequestProgress;
 import dev.weir.node.foundation.requests.RequestSpan;
 import dev.weir.topology.ChannelId;

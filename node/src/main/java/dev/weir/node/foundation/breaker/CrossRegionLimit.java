@@ -1,4 +1,4 @@
-package dev.weir.node.store.driver;
+package dev.weir.node.foundation.breaker;
 
 import dev.weir.messages.Ticker;
 import java.time.Duration;

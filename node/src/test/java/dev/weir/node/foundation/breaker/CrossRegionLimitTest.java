@@ -1,4 +1,4 @@
-package dev.weir.node.store.driver;
+package dev.weir.node.foundation.breaker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
