@@ -8,6 +8,8 @@ import com.datastax.oss.driver.api.core.AllNodesFailedException;
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
+import com.datastax.oss.driver.api.core.cql.ResultSet;
+import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
@@ -23,6 +25,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,8 +54,12 @@ class StartWithoutDatabaseIT {
         Node us = start(1, "60s");
         CqlSession setup = connect(us, "us")) {
       everywhere(setup, "CREATE TABLE t (k int PRIMARY KEY)");
+      for (int key = 1; key <= 4; key++) {
+        everywhere(setup, "INSERT INTO t (k) VALUES (%d)".formatted(key));
+      }
       everywhere(setup, "INSERT INTO schema_migrations (version) VALUES (99)");
-      database.kill("eu");
+      // A kill could lose the rows above, because the commit log is written periodically.
+      database.stop("eu");
 
       try (Node eu = start(0, "0s");
           CqlSession driver = connect(eu, "eu");
@@ -66,6 +73,13 @@ class StartWithoutDatabaseIT {
             .extracting(node -> node.getDatacenter())
             .containsOnly("eu", "us");
         assertThatThrownBy(() -> driver.execute(read)).isInstanceOf(AllNodesFailedException.class);
+        assertThat(driver.execute(read.setConsistencyLevel(ConsistencyLevel.ONE)).all()).hasSize(1);
+        ResultSet pages =
+            driver.execute(
+                SimpleStatement.newInstance("SELECT k FROM t")
+                    .setPageSize(1)
+                    .setConsistencyLevel(ConsistencyLevel.ONE));
+        List<Row> rows = new ArrayList<>(List.of(pages.one(), pages.one()));
 
         database.restart("eu");
         await()
@@ -83,6 +97,8 @@ class StartWithoutDatabaseIT {
             .until(() -> eu.core().failover().regions().getFirst().state() == BreakerState.CLOSED);
         assertThat(get(eu, "/storage").statusCode()).isEqualTo(200);
         assertThat(get(eu, "/copy").statusCode()).isEqualTo(200);
+        rows.addAll(pages.all());
+        assertThat(rows).extracting(row -> row.getInt(0)).containsExactlyInAnyOrder(1, 2, 3, 4);
         client.channel(1).append(7, "home");
         assertThat(client.channel(1).latest(2).messages()).hasSize(2);
       }

@@ -104,15 +104,21 @@ class OtherRegionIT {
   @Test
   void lostWrite_isNotRepeated_atAnotherEndpoint() throws IOException {
     start(Map.of());
-    list(near, "eu", link.address());
     String count = "SELECT n FROM abroad.c WHERE k = 1";
     query(count).join();
-    link.hold();
-    var write = query("UPDATE abroad.c SET n = n + 1 WHERE k = 1");
-    eventually(() -> !RawDriver.rows(direct(count)).isEmpty());
-    link.cut();
+    try (var second = new DatabaseRelay(socketOf(far))) {
+      // Its handshake stays unfinished, so the write takes the first link.
+      second.hold();
+      list(near, "eu", second.address());
+      eventually(() -> query(count).join().isEmpty() && second.connections() > 0);
+      link.hold();
+      var write = query("UPDATE abroad.c SET n = n + 1 WHERE k = 1");
+      eventually(() -> !RawDriver.rows(direct(count)).isEmpty());
+      second.release();
+      link.cut();
 
-    assertThat(failureOf(write)).isEqualTo("CONNECTION_LOST");
+      assertThat(failureOf(write)).isEqualTo("CONNECTION_LOST");
+    }
     assertThat(RawDriver.rows(direct(count)).getFirst().getFirst().getLong()).isOne();
   }
 
@@ -208,6 +214,18 @@ class OtherRegionIT {
     link.close();
     assertThat(cell(fresh.query(DATACENTER))).isEqualTo("near");
     assertThat(cell(old.query(READ))).isEqualTo("abroad");
+  }
+
+  @Test
+  void failoverOff_closesTheDriver_andSendsNothing() throws IOException {
+    start(Map.of("cql.failover", "off"));
+    RawDriver driver = near.connect();
+    near.relay.close();
+
+    assertThat(driver.call(new Query(DATACENTER)).errorCode())
+        .isEqualTo(ErrorCode.IS_BOOTSTRAPPING);
+    driver.awaitClosed();
+    assertThat(far.metric("requests")).isZero();
   }
 
   @Test
