@@ -78,6 +78,13 @@ class NodeConfigTest {
   }
 
   @Test
+  void failoverOfTheRegion_needsAnotherRegion() {
+    assertThat(problems("cql: {listen: '127.0.0.1:9142', failover: region}"))
+        .extracting(ConfigProblem::key)
+        .containsExactly("cql.failover");
+  }
+
+  @Test
   void beyondLoopback_needsExplicitInsecure() {
     assertThat(problems("listen: 0.0.0.0:7400\n"))
         .singleElement()

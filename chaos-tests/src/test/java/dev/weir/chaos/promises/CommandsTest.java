@@ -78,7 +78,11 @@ class CommandsTest {
           new Seal(
               "2026-12-27, shares",
               1094,
-              "1453ff4b14fdcb22339ab704822c55cb877d181c72ccdbac8f854b0b99484316"));
+              "1453ff4b14fdcb22339ab704822c55cb877d181c72ccdbac8f854b0b99484316"),
+          new Seal(
+              "2026-12-28, failover",
+              1112,
+              "e71f49d0a7f332682e037b952677e25543b9d6a31c3340f67c762ff05df21224"));
 
   private final Set<String> lines = new LinkedHashSet<>();
 

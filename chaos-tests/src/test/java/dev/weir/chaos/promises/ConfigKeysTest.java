@@ -63,7 +63,11 @@ class ConfigKeysTest {
           new Seal(
               "2026-12-27, shares",
               132,
-              "70fc60e8ce4c34297cc15a2e5de3fab1098e38ea15984204453ce957f1cf6ff7"));
+              "70fc60e8ce4c34297cc15a2e5de3fab1098e38ea15984204453ce957f1cf6ff7"),
+          new Seal(
+              "2026-12-28, failover",
+              136,
+              "7f7c46381326159fd4cbd5d617d5b01432e29f46d939dde0c312ffe6f27f24ab"));
 
   /** Such as {@code text, json}, or {@code true or false}. */
   private static final Pattern CHOICE = Pattern.compile("[a-z-]+((, | or )[a-z-]+)+");

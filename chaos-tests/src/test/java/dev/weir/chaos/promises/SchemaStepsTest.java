@@ -38,7 +38,11 @@ class SchemaStepsTest {
           new Seal(
               "2026-12-27, shares",
               11,
-              "941a83b66309715aad9e95c7587ea7a29ebeb24a8459c56ba25a1286a77c8b85"));
+              "941a83b66309715aad9e95c7587ea7a29ebeb24a8459c56ba25a1286a77c8b85"),
+          new Seal(
+              "2026-12-28, failover",
+              12,
+              "e807d81b4c7ba49fa1d7a02b6faaa271132a664cea1095baa19832becc3d140a"));
 
   @Test
   void releasedSteps_keepEveryByte() throws IOException {
