@@ -31,6 +31,7 @@ final class DecidingNode {
   private Orders known = Orders.NONE;
   private boolean hasDatabase = true;
   private boolean linked = true;
+  private boolean writesLate;
   private boolean failedOver;
   private boolean healthy;
   private long pausedUntilNanos;
@@ -70,6 +71,11 @@ final class DecidingNode {
     linked = isLinked;
   }
 
+  /** Lets its reads of the claims succeed, while its writes fail and take effect later. */
+  void setWritesLate(boolean late) {
+    writesLate = late;
+  }
+
   void setPaused(long nanos) {
     pausedUntilNanos = events.nanos() + nanos;
   }
@@ -83,7 +89,7 @@ final class DecidingNode {
     process = Optional.of(lock);
     failedOver = false;
     healthy = true;
-    lock.connect(replicas.through(() -> linked, task -> after(0, lock, task)));
+    lock.connect(replicas.through(() -> linked, () -> writesLate, task -> after(0, lock, task)));
     tick(lock);
   }
 

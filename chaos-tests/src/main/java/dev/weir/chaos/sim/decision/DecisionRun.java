@@ -79,6 +79,7 @@ public final class DecisionRun {
     expect(Stance.HOME, RETURN_NANOS, "after one has lost the database");
 
     operate();
+    replicas.setFlaky(random.nextBoolean());
     long meanNanos = SeededRandom.logUniform(random, SECOND / 2, 3 * SECOND);
     for (long end = events.nanos() + FAULTS_NANOS; events.nanos() < end; ) {
       injectFault(SeededRandom.logUniform(random, SECOND / 5, 8 * SECOND));
@@ -101,7 +102,7 @@ public final class DecisionRun {
 
   private void injectFault(long nanos) {
     DecidingNode node = anyNode();
-    switch (random.nextInt(10)) {
+    switch (random.nextInt(12)) {
       case 0 -> during(nanos, on -> node.setDatabase(!on));
       case 1 -> during(nanos, on -> node.setLinked(!on));
       case 2 -> during(nanos, on -> nodes.forEach(each -> each.setLinked(!on)));
@@ -116,6 +117,7 @@ public final class DecisionRun {
         during(nanos, on -> setDatabase(!on));
         during(nanos, on -> orders = new Orders(false, on, false));
       }
+      case 8, 9 -> during(nanos, node::setWritesLate);
       default -> during(nanos, on -> setDatabase(!on));
     }
   }

@@ -55,7 +55,7 @@ final class SimClaimReplicas {
   }
 
   /** Returns the table as one process reaches it. Its answers arrive through {@code process}. */
-  ClaimTable through(BooleanSupplier linked, Executor process) {
+  ClaimTable through(BooleanSupplier linked, BooleanSupplier writesLate, Executor process) {
     return new ClaimTable() {
       @Override
       public CompletionStage<Claims> read() {
@@ -78,6 +78,12 @@ final class SimClaimReplicas {
       }
 
       private CompletionStage<Boolean> put(List<Claim> rows) {
+        if (writesLate.getAsBoolean() || (flaky && random.nextBoolean())) {
+          events.after(
+              SeededRandom.logUniform(random, hopNanos, MAX_LATE_NANOS),
+              () -> store(rows, () -> {}));
+          return CompletableFuture.failedFuture(new IOException("the outcome is unknown"));
+        }
         return call(done -> store(rows, () -> done.accept(true)));
       }
 

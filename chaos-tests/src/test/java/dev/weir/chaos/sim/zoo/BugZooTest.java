@@ -45,6 +45,7 @@ class BugZooTest {
           "forwarded-waits-elsewhere",
           "future-accepted", // Clients ignore wrong clocks, so few timestamps get that far ahead.
           "overtaken-answer-forgets",
+          "repair-too-early",
           "token-drawn-at-start");
 
   @Test

@@ -257,7 +257,7 @@ public final class RegionLock implements RegionDecision {
     if (isBlocked()) {
       return isWaiting() ? POLL_WAITING : POLL_BLOCKED;
     }
-    return held.equals(Rights.HOME) && fresh && !claims.isBehind() ? POLL_AT_HOME : POLL_BEHIND;
+    return held.equals(Rights.HOME) && !claims.isBehind() ? POLL_AT_HOME : POLL_BEHIND;
   }
 
   /** An AWAY claim counts as an absence in advance, because its holder may crash. */
