@@ -90,6 +90,7 @@ final class FailoverStatement<T> {
   /** This field and those below are guarded by this. */
   private final List<Route> failed = new ArrayList<>();
 
+  private @Nullable Term latestTerm;
   private @Nullable Attempt running;
   private @Nullable Throwable failure;
   private long waitingNanos;
@@ -97,7 +98,12 @@ final class FailoverStatement<T> {
   /** Whether the later stages have the statement. They take one attempt at a time. */
   private boolean atHome;
 
+  /** Whether an attempt has ended without the database's error, and may have run. */
   private boolean mayHaveRun;
+
+  /** Whether an attempt was {@link Failure#REFUSED}. */
+  private boolean mayHaveRunInPart;
+
   private boolean finished;
 
   FailoverStatement(RegionalWork<T> work, Consumer<Reply<T>> rest, Reply<T> reply, Shared shared) {
@@ -154,11 +160,14 @@ final class FailoverStatement<T> {
       return revoked ? next() : succeed(attempt.route, Objects.requireNonNull(answer));
     }
     Failure kind = work.judge(error);
-    if (kind == Failure.FINAL || (kind == Failure.LOST && !work.isIdempotent())) {
+    boolean inDoubt = kind == Failure.LOST || kind == Failure.REFUSED;
+    if (kind == Failure.FINAL || (inDoubt && !work.isIdempotent())) {
       return fail(error);
     }
     mayHaveRun |= kind == Failure.LOST;
-    failure = error;
+    mayHaveRunInPart |= kind == Failure.REFUSED;
+    // The database's own error tells the driver more than a missing connection does.
+    failure = failure != null && kind == Failure.UNREACHED ? failure : error;
     failed.add(attempt.route);
     return next();
   }
@@ -181,6 +190,12 @@ final class FailoverStatement<T> {
 
   private Runnable nextByDecision(long now) {
     Term term = shared.decision().current();
+    if (!term.equals(latestTerm)) {
+      // A new term may reopen a route, and the wait for it has used up no patience.
+      latestTerm = term;
+      failed.clear();
+      waitingNanos = now;
+    }
     Route route = best(term);
     if (route != null) {
       Term entered = shared.decision().enter();
@@ -200,7 +215,10 @@ final class FailoverStatement<T> {
       return giveUp(NO_ROUTE);
     }
     // A switch only moves load. A second try beside a healthy database adds to it.
-    boolean extra = failure != null && !context.local().isFailedOver();
+    boolean extra =
+        failure != null
+            && work.judge(failure) != Failure.UNREACHED
+            && !context.local().isFailedOver();
     if (extra && !context.budget().tryWithdraw()) {
       context.events().refusedByBudget();
       return giveUp(NO_ROUTE);
@@ -276,9 +294,10 @@ final class FailoverStatement<T> {
   }
 
   private Runnable fail(Throwable error) {
+    boolean unknown = mayHaveRun || (mayHaveRunInPart && work.judge(error) != Failure.REFUSED);
     return finish(
         null,
-        mayHaveRun && work.isWrite()
+        unknown && work.isWrite()
             ? new WeirException(
                 ErrorCode.CONNECTION_LOST, "the region failed while the write was running")
             : error);

@@ -29,8 +29,17 @@ public interface RegionalWork<T> extends Work<T> {
 
   /** What a failed attempt allows. */
   enum Failure {
+    /** No database node has taken it, so another try adds no load. */
+    UNREACHED,
+
     /** The region has not run it. */
     NOT_RUN,
+
+    /**
+     * The database has refused it, perhaps after running a part. Its error stays true after another
+     * such refusal.
+     */
+    REFUSED,
 
     /** The region has failed, and may have run it. */
     LOST,

@@ -72,7 +72,8 @@ class FailoverStatementTest {
     @Override
     public Failure judge(Throwable failure) {
       return switch (WeirException.of(failure).code()) {
-        case NOT_CONNECTED -> Failure.NOT_RUN;
+        case NOT_CONNECTED -> Failure.UNREACHED;
+        case OUTCOME_UNKNOWN -> Failure.REFUSED;
         case CONNECTION_LOST -> Failure.LOST;
         default -> Failure.FINAL;
       };
@@ -304,6 +305,42 @@ class FailoverStatementTest {
     node.stallLocalDatabase();
 
     assertThat(many(Reach.ANY_COORDINATOR)).filteredOn(each -> !each.routes.isEmpty()).hasSize(16);
+  }
+
+  @Test
+  void deadDatabase_costsNoBudget_beforeItsBreakerOpens() {
+    List<Statement> reads = many(Reach.ANY_REPLICA);
+    reads.forEach(read -> read.fail(ErrorCode.NOT_CONNECTED));
+
+    assertThat(reads).allMatch(read -> read.routes.equals(List.of("eu", "us")));
+    assertThat(node.budget.spent()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "NOT_CONNECTED, OUTCOME_UNKNOWN",
+    "OUTCOME_UNKNOWN, OUTCOME_UNKNOWN",
+    "OVERLOADED, CONNECTION_LOST"
+  })
+  void refusedBatch_keepsTheDatabasesError_andIsNeverCalledNotRun(
+      ErrorCode second, ErrorCode reported) {
+    Statement batch = new Statement(Reach.ANY_COORDINATOR, Kind.INSERT);
+    batch.fail(ErrorCode.OUTCOME_UNKNOWN);
+    batch.fail(second);
+
+    assertThat(failureOf(batch.outcome)).isEqualTo(reported);
+  }
+
+  @Test
+  void switchThatEndsAtHome_triesHomeAgain() {
+    Statement read = new Statement(Reach.STANCE, Kind.READ);
+    read.fail(ErrorCode.NOT_CONNECTED);
+    switchTo(Stance.WAITING);
+    node.pass(2_000);
+    switchTo(Stance.HOME);
+    node.pass(10);
+
+    assertThat(read.routes).containsExactly("eu", "eu");
   }
 
   private List<Statement> many(Reach reach) {
