@@ -61,7 +61,8 @@ record CqlEndpointFactory(
             new OtherRegions.Contacts(
                 config.regions().stream().map(RemoteRegionConfig::region).toList(),
                 this::endpointsOf,
-                store.connection().login().map(StoreConnection.Login::saslToken)));
+                store.connection().login().map(StoreConnection.Login::saslToken),
+                core.membership()::isCutOff));
     StoreConnection connection = store.connection();
     String datacenter = connection.localDatacenter();
     var ring = DriverRing.ofPending(() -> store.opened().map(CqlStore::metadata), datacenter);

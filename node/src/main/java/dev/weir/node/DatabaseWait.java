@@ -139,13 +139,21 @@ final class DatabaseWait implements AutoCloseable {
       synchronized (this) {
         if (!stopped) {
           store.open(opened);
-          waiting.forEach(action -> action.accept(opened));
+          waiting.forEach(action -> runLogged(action, opened));
         }
       }
     } finally {
       if (store.opened().isEmpty()) {
         opened.close();
       }
+    }
+  }
+
+  private static void runLogged(Consumer<CqlStore> action, CqlStore opened) {
+    try {
+      action.accept(opened);
+    } catch (RuntimeException e) {
+      log.error("a component cannot use the database; restart the node", e);
     }
   }
 

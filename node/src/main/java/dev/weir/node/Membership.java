@@ -31,7 +31,7 @@ final class Membership implements AutoCloseable {
   private final Peers peers;
 
   /** Whether this node cannot use the database although its peers can. */
-  private boolean cutOff;
+  private volatile boolean cutOff;
 
   /** Guarded by this, as is {@code clockIsWrong}. */
   private boolean drainRequested;
@@ -113,6 +113,10 @@ final class Membership implements AutoCloseable {
               : "this node reaches the database again and takes ranges");
       ownership.cutOff(now);
     }
+  }
+
+  boolean isCutOff() {
+    return cutOff;
   }
 
   /** Picks a serving peer, if there is one. Consecutive numbers pick consecutive peers. */

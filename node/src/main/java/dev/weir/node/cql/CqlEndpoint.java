@@ -136,7 +136,7 @@ public final class CqlEndpoint implements AutoCloseable {
             new PeerPools(pools, region.peers(), access.towardsPeers()),
             new OtherRegions(
                 region.regions(),
-                config.failover() != CqlConfig.Failover.OFF,
+                () -> keepsDrivers(config.failover(), region),
                 database,
                 pools,
                 access.towardsPeers(),
@@ -151,6 +151,18 @@ public final class CqlEndpoint implements AutoCloseable {
             instruments.observers(),
             ticker,
             wall);
+  }
+
+  /**
+   * With {@code safe}, a peer that has the database serves all levels, so drivers should move
+   * there.
+   */
+  private static boolean keepsDrivers(CqlConfig.Failover mode, RegionView region) {
+    return switch (mode) {
+      case OFF -> false;
+      case SAFE -> !region.regions().isolated().getAsBoolean();
+      case REGION -> true;
+    };
   }
 
   /**

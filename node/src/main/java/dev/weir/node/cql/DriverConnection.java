@@ -460,7 +460,9 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void onNoDatabaseNode(boolean rejected) {
-    context.metrics().refused(rejected ? Refusal.REJECTED : Refusal.NO_DATABASE);
+    if (rejected || !session.isRegional()) {
+      context.metrics().refused(rejected ? Refusal.REJECTED : Refusal.NO_DATABASE);
+    }
     closeWhenIdle();
   }
 

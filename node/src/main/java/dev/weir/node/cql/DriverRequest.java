@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class DriverRequest extends RequestProgress implements AnsweredRequest {
   private final DecodedRequest decoded;
   private final CallerIdentity caller;
-  private final boolean fromNode;
+  private final DriverSession session;
 
   /** Null until the request's turn, which comes at {@link #startedNanos}. */
   private @Nullable CqlRequest inspected;
@@ -49,7 +49,7 @@ final class DriverRequest extends RequestProgress implements AnsweredRequest {
     super(nowNanos);
     this.decoded = decoded;
     this.caller = session.identity();
-    this.fromNode = session.isPeer();
+    this.session = session;
     this.fromApplication = frame().hasStatements() || frame().opcode() == Opcode.PREPARE;
   }
 
@@ -109,7 +109,7 @@ final class DriverRequest extends RequestProgress implements AnsweredRequest {
     }
     onEnded(nowNanos);
     RequestSpan span = span();
-    if (!redirected && !fromNode && (fromApplication || isConnectionFailure())) {
+    if (!redirected && !fromNode() && (fromApplication || isConnectionFailure())) {
       observers.answered(this);
     } else if (span != null) {
       span.endRequest(this);
@@ -161,7 +161,7 @@ final class DriverRequest extends RequestProgress implements AnsweredRequest {
 
   @Override
   public boolean fromNode() {
-    return fromNode;
+    return session.isPeer();
   }
 
   @Override

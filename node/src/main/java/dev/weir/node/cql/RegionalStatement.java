@@ -163,7 +163,7 @@ final class RegionalStatement extends CqlWork implements RegionalWork<Frame> {
       return judge(error.frame);
     }
     return switch (known.code()) {
-      case NOT_CONNECTED -> Failure.NOT_RUN;
+      case NOT_CONNECTED -> Failure.UNREACHED;
       case CONNECTION_LOST -> Failure.LOST;
       default -> Failure.FINAL;
     };
@@ -171,16 +171,19 @@ final class RegionalStatement extends CqlWork implements RegionalWork<Frame> {
 
   private Failure judge(Frame error) {
     return switch (error.errorCode()) {
-      case ProtocolConstants.ErrorCode.IS_BOOTSTRAPPING -> Failure.NOT_RUN;
+      case ProtocolConstants.ErrorCode.IS_BOOTSTRAPPING -> Failure.UNREACHED;
       // A later partition, or a later round of Paxos, can lack replicas after a first has run.
       case ProtocolConstants.ErrorCode.UNAVAILABLE ->
-          effects.single() && !effects.conditional() ? Failure.NOT_RUN : Failure.LOST;
+          effects.single() && !effects.conditional() ? Failure.NOT_RUN : Failure.REFUSED;
       default -> ErrorFrames.isOutcomeUnknown(error) ? Failure.LOST : Failure.FINAL;
     };
   }
 
   @Override
   public Frame markIncomplete(Frame answer, Region servedBy) {
+    if (isWrite()) {
+      origin.context().mirror().onFailedOver(request);
+    }
     return answer.resultKind() == ResultKind.ROWS
         ? answer.withWarning(
             "Weir: served by region " + servedBy + ", which may lack another region's last writes")

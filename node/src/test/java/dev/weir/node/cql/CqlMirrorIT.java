@@ -209,6 +209,30 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
   }
 
   @Test
+  void writeThatFailsOver_leavesAGap_inACopiedTableOnly() throws IOException {
+    direct("CREATE TABLE mirrored.other (k int PRIMARY KEY)");
+    try (var far = new TestEndpoint(Map.of());
+        var weir = new TestEndpoint(Map.of())) {
+      weir.far.add(
+          PeerPools.node(
+              TestEndpoint.OWNER,
+              "127.0.0.1",
+              new InetSocketAddress(far.address.host(), far.address.port()),
+              "eu"));
+      weir.endpoint.regions().refresh();
+      weir.away = true;
+      mirror(weir, SECOND);
+      RawDriver driver = weir.connect();
+      driver.query("INSERT INTO mirrored.other (k) VALUES (1)");
+      driver.query(select(1));
+      assertThat(missed).isEmpty();
+
+      driver.call(driver.prepare("UPDATE mirrored.t SET v = 'away' WHERE k = ?", number(900)));
+      assertThat(missed).contains("mirrored.t was written during a failover");
+    }
+  }
+
+  @Test
   void conditionsAndLostAnswers_areReported_andRefusedWritesAreNot() throws IOException {
     try (var weir = new TestEndpoint(Map.of())) {
       mirror(weir, SECOND);

@@ -33,6 +33,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The endpoints of two regions in front of one real database, with relays on all three links. */
 @Tag("long")
@@ -196,7 +198,7 @@ class OtherRegionIT {
   }
 
   @Test
-  void frozenDatabase_holdsNoRequest_andGetsItsDriversBack() throws IOException {
+  void frozenDatabase_holdsNoNewRequest_andGetsItsDriversBack() throws IOException {
     start(Map.of());
     RawDriver old = near.connect();
     near.relay.hold();
@@ -205,20 +207,25 @@ class OtherRegionIT {
       near.pass(Duration.ofMillis(20));
       return near.metric("database.nodes.left") == 1;
     });
-    assertThat(old.receive().errorCode()).isEqualTo(ErrorCode.IS_BOOTSTRAPPING);
+    assertThat(old.call(new Query(READ + " LIMIT 1")).errorCode())
+        .isEqualTo(ErrorCode.IS_BOOTSTRAPPING);
     RawDriver fresh = near.connect();
     assertThat(cell(fresh.query(DATACENTER))).isEqualTo("near");
 
     near.relay.release();
+    assertThat(cell(old.receive())).isEqualTo("abroad");
     eventually(() -> fresh.call(new Query(READ)).opcode() == Opcode.RESULT);
     link.close();
     assertThat(cell(fresh.query(DATACENTER))).isEqualTo("near");
     assertThat(cell(old.query(READ))).isEqualTo("abroad");
   }
 
-  @Test
-  void failoverOff_closesTheDriver_andSendsNothing() throws IOException {
-    start(Map.of("cql.failover", "off"));
+  @ParameterizedTest
+  @CsvSource({"off, false", "safe, true"})
+  void nodeThatMayNotStandIn_closesTheDriver_andSendsNothing(String mode, boolean isolated)
+      throws IOException {
+    start(Map.of("cql.failover", mode));
+    near.isolated.set(isolated);
     RawDriver driver = near.connect();
     near.relay.close();
 

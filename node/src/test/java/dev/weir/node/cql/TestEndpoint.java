@@ -7,12 +7,15 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.request.Startup;
 import dev.weir.node.NodeConfig;
 import dev.weir.node.admission.AdmissionControl;
+import dev.weir.node.admission.Reply;
+import dev.weir.node.admission.Work;
 import dev.weir.node.cql.discovery.CqlMember;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.routing.Ring;
 import dev.weir.node.cql.upstream.Database;
 import dev.weir.node.cql.upstream.OtherRegions;
 import dev.weir.node.embedded.SharedCassandra;
+import dev.weir.node.failover.RegionalWork;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.foundation.requests.RequestObservers;
@@ -44,6 +47,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.net.SocketFactory;
 
@@ -66,12 +70,17 @@ final class TestEndpoint implements AutoCloseable {
   final List<Database.Node> far = new CopyOnWriteArrayList<>();
   final List<OwnerRouting.RouteOutcome> routes = new CopyOnWriteArrayList<>();
   final AtomicBoolean draining = new AtomicBoolean();
+  final AtomicBoolean isolated = new AtomicBoolean();
   final AtomicLong nanos = new AtomicLong();
   final RetryBudget retries = new RetryBudget(10);
   final RequestObservers observers = new RequestObservers();
   final AdmissionControl admission;
   final CqlEndpoint endpoint;
   final NodeAddress address;
+
+  /** Sends each statement that may leave to {@link #FAR}. */
+  volatile boolean away;
+
   private final EventLoops loops = EventLoops.start("cql-test", 2);
   private final MeterRegistry registry = new SimpleMeterRegistry();
   private final List<Database.Node> nodes = new CopyOnWriteArrayList<>();
@@ -109,7 +118,8 @@ final class TestEndpoint implements AutoCloseable {
                 new OtherRegions.Contacts(
                     List.of(FAR),
                     _ -> List.copyOf(far),
-                    config.store().connection().login().map(StoreConnection.Login::saslToken))),
+                    config.store().connection().login().map(StoreConnection.Login::saslToken),
+                    isolated::get)),
             new Database(
                 datacenter,
                 () -> nodes,
@@ -118,13 +128,25 @@ final class TestEndpoint implements AutoCloseable {
                 retries,
                 Ring.UNKNOWN,
                 config.rack()),
-            routing().then(admission),
+            routing().then(this::serve),
             config.security().load(InstantSource.system()),
             loops,
             new CqlEndpoint.Instruments(registry, observers, Optional.empty()),
             nanos::get,
             InstantSource.system());
     address = endpoint.start();
+  }
+
+  private <T> void serve(Work<T> work, Consumer<Reply<T>> rest, Reply<T> reply) {
+    if (away && work instanceof RegionalWork<T> regional) {
+      regional.sendTo(
+          FAR,
+          false,
+          (answer, failure) ->
+              reply.accept(answer == null ? null : regional.markIncomplete(answer, FAR), failure));
+    } else {
+      admission.run(work, rest, reply);
+    }
   }
 
   /** Every partition is hot, and belongs to the first of the {@link #peers}. */

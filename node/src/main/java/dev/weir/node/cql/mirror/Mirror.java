@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.weir.messages.Ticker;
 import dev.weir.node.cql.protocol.RequestStatements;
+import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.cql.statements.RowAccess;
 import dev.weir.node.cql.upstream.DatabasePools;
@@ -101,6 +102,25 @@ public final class Mirror {
     }
     active.flatMap(Active::target).ifPresent(CopyTarget::close);
     return unfinished.awaitEmptyQueue(CLOSING) && answered;
+  }
+
+  /**
+   * Reports a write that the source's local replicas may lack. Repairs read those, so only a
+   * comparison, which reads all replicas, proves its tables again.
+   */
+  public void onFailedOver(CqlRequest write) {
+    MirrorPlan plan = active.map(Active::plan).orElse(null);
+    if (plan == null) {
+      return;
+    }
+    for (RequestStatements.Part part : new RequestStatements(write.frame()).parts()) {
+      accesses(part, write.keyspace())
+          .map(all -> all.stream().map(RowAccess::table))
+          .orElseGet(plan.tables().keySet()::stream)
+          .filter(plan.tables()::containsKey)
+          .forEach(table ->
+              plan.missed().onUnknownRows(table, table + " was written during a failover"));
+    }
   }
 
   public MirrorCounts counts() {

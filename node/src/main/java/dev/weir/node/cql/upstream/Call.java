@@ -333,7 +333,8 @@ public final class Call implements DatabasePools.Running {
     }
     if (!request.mayBeSent() && latest.withdraw()) {
       refuse(NOT_TAKEN);
-    } else if (isHopeless() && (request.kind().isRepeatable() || latest.withdraw())) {
+    } else if (isHopeless()
+        && ((request.home() && request.kind().isRepeatable()) || latest.withdraw())) {
       giveUp(false, NONE_ANSWERS);
     } else if (pools.isClosed() || pools.nanos() - deadlineNanos > 0) {
       timeOut(latest);

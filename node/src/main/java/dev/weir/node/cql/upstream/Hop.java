@@ -26,7 +26,8 @@ final class Hop implements DatabasePools.Running {
 
   /** No failure is thrown, so one instance serves. */
   static final WeirException NOT_RUN =
-      new WeirException(ErrorCode.NOT_CONNECTED, "no other node took the request");
+      new WeirException(
+          ErrorCode.NOT_CONNECTED, "no CQL endpoint of another node took the request");
 
   private static final WeirException OWNER_LOST =
       new WeirException(

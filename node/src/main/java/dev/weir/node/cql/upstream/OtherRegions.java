@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLEngine;
@@ -53,16 +54,19 @@ public final class OtherRegions implements AutoCloseable {
    * @param names in failover order
    * @param endpoints each made by {@link PeerPools#node}. It is thread-safe and does not block
    * @param token the SASL token of Weir's own login
+   * @param isolated whether this node alone has lost the database
    */
   public record Contacts(
       List<Region> names,
       Function<Region, List<Database.Node>> endpoints,
-      Optional<ByteBuffer> token) {
-    public static final Contacts NONE = new Contacts(List.of(), _ -> List.of(), Optional.empty());
+      Optional<ByteBuffer> token,
+      BooleanSupplier isolated) {
+    public static final Contacts NONE =
+        new Contacts(List.of(), _ -> List.of(), Optional.empty(), () -> false);
   }
 
   private final Contacts contacts;
-  private final boolean standsIn;
+  private final BooleanSupplier standsIn;
   private final Database database;
   private final DatabasePools local;
   private final EventLoop loop;
@@ -88,7 +92,7 @@ public final class OtherRegions implements AutoCloseable {
    */
   public OtherRegions(
       Contacts contacts,
-      boolean standsIn,
+      BooleanSupplier standsIn,
       Database database,
       DatabasePools local,
       Optional<Function<InetSocketAddress, SSLEngine>> tls,
@@ -117,7 +121,7 @@ public final class OtherRegions implements AutoCloseable {
       }
     }
     List<PeerPools> usable = standIns();
-    local.setReplaceable(!usable.isEmpty());
+    local.setReplaceable(!usable.isEmpty() && !isSilent(usable.getFirst()));
     if (usable.isEmpty() || !local.isCutOff()) {
       keyspaces = Map.of();
     } else if (!readingKeyspaces && local.nanos() - keyspacesDueNanos >= 0) {
@@ -220,12 +224,16 @@ public final class OtherRegions implements AutoCloseable {
     List<PeerPools> answering = new ArrayList<>();
     List<PeerPools> silent = new ArrayList<>();
     pools.forEach((region, way) -> {
-      if (standsIn && isElsewhere(endpointsOf(region))) {
-        (way.ifStarted().filter(DatabasePools::isCutOff).isPresent() ? silent : answering).add(way);
+      if (standsIn.getAsBoolean() && isElsewhere(endpointsOf(region))) {
+        (isSilent(way) ? silent : answering).add(way);
       }
     });
     answering.addAll(silent);
     return answering;
+  }
+
+  private static boolean isSilent(PeerPools region) {
+    return region.ifStarted().filter(DatabasePools::isCutOff).isPresent();
   }
 
   LoginPool ownPool(PeerPools region) {
@@ -243,7 +251,11 @@ public final class OtherRegions implements AutoCloseable {
       Region region, String cql, List<ByteBuffer> values) {
     return poolsOf(region)
         .map(way -> query(way, cql, values))
-        .orElseGet(() -> CompletableFuture.failedFuture(Hop.NOT_RUN));
+        .orElseGet(() ->
+            CompletableFuture.failedFuture(
+                new WeirException(
+                    ErrorCode.NOT_CONNECTED,
+                    "the bridge has named no CQL endpoint of region " + region)));
   }
 
   private CompletableFuture<List<List<ByteBuffer>>> query(

@@ -390,7 +390,10 @@ public final class Upstream {
     var call = new Call(joined(), request);
     call.start(answer -> {
       latest = call.connection();
-      if (call.isStranded() && call.rejection().isEmpty() && pools.isReplaceable() && mayHop()) {
+      if (call.isStranded()
+          && call.rejection().isEmpty()
+          && mayHop()
+          && !regions.standIns().isEmpty()) {
         // A peer hears of the loss, and closes its connection by itself.
         if (!owner.isPeer()) {
           checkConnected(request.keyspace());
