@@ -170,7 +170,7 @@ class CqlFailoverIT {
       assertThat(drivers.finish()).extracting(InvariantBreach::invariant).contains("I24");
     } finally {
       faults.killNodes(regions.eu);
-      Files.move(regions.patches, directory.resolve("used-patches"));
+      Files.move(regions.patches.resolve("dev"), directory.resolve("used-patches"));
     }
   }
 
