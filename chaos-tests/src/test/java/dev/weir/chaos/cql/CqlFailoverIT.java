@@ -15,15 +15,15 @@ import dev.weir.chaos.checker.history.OperationStats;
 import dev.weir.chaos.cluster.AdminHttpClient;
 import dev.weir.chaos.cluster.ClusterFaults;
 import dev.weir.chaos.cluster.Eventually;
+import dev.weir.chaos.cluster.NodeMetrics;
+import dev.weir.chaos.cluster.RegionOperator;
 import dev.weir.chaos.mutation.MutantLoader;
 import dev.weir.chaos.sim.zoo.BugZoo;
 import dev.weir.chaos.workload.cql.CqlApplication;
 import dev.weir.chaos.workload.cql.CqlLoad;
-import dev.weir.node.admin.CqlView;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -202,11 +202,13 @@ class CqlFailoverIT {
       String restarted = regions.eu.endpoints().getLast().toString();
       drivers.awaitCalls(10, call -> call.warned() && call.detail().endsWith(restarted));
       drivers.enter("declared");
-      regions.operator.order("declare-lost?sure");
+      var survivor =
+          new RegionOperator(regions.eu.region(), regions.us.nodes(), AdminHttpClient.PLAIN);
+      survivor.order("declare-lost?sure");
       drivers.awaitCalls(30, call -> call.isLock() && call.isOk());
       drivers.enter("return");
       faults.restoreAll();
-      regions.operator.order("declare-back");
+      survivor.order("declare-back");
       drivers.comeHome();
       assertThat(drivers.finish()).isEmpty();
     }
@@ -216,11 +218,11 @@ class CqlFailoverIT {
   void evacuation_losesNothing_andNeedsNoRepair() throws Exception {
     try (var drivers = new FailoverDrivers("evacuation", regions)) {
       long begun = drivers.enter("evacuated");
-      long before = readsInUs();
+      long before = answersFromUs();
       regions.operator.order("evacuate?expires_s=120&steps=25,100&step_ms=1000&force");
       regions.awaitStance("both");
       drivers.awaitWrites(200);
-      long moved = readsInUs() - before;
+      long moved = answersFromUs() - before;
       drivers.enter("restored");
       regions.operator.order("restore");
       regions.awaitStance("home");
@@ -233,10 +235,10 @@ class CqlFailoverIT {
     }
   }
 
-  private static long readsInUs() {
-    return regions.us.nodes().stream()
-        .mapToLong(
-            node -> AdminHttpClient.PLAIN.get(List.of(node.admin()), "/cql", CqlView.class).reads())
+  private static long answersFromUs() {
+    String series = "weir_failover_requests_total{outcome=\"ok\",region=\"us\"}";
+    return regions.eu.nodes().stream()
+        .mapToLong(node -> (long) NodeMetrics.of(node).value(series))
         .sum();
   }
 
