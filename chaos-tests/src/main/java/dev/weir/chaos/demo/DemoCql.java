@@ -101,7 +101,7 @@ final class DemoCql implements AutoCloseable {
   /** Says where each region's CQL traffic runs, and how the application has fared. */
   String status() {
     Totals sum = totals();
-    return "CQL: %s; %,d of %,d reads and %,d of %,d writes failed"
+    return "CQL: %s; %,d of %,d reads and %,d of %,d writes failed so far"
         .formatted(
             regions.stream().map(DemoCql::describe).collect(Collectors.joining("; ")),
             sum.failedReads(),

@@ -2,6 +2,7 @@ package dev.weir.chaos.suite;
 
 import dev.weir.chaos.checker.CheckerSettings;
 import dev.weir.chaos.checker.Checkers;
+import dev.weir.chaos.checker.Invariant;
 import dev.weir.chaos.checker.Verdict;
 import dev.weir.chaos.checker.evidence.FaultEvidence;
 import dev.weir.chaos.checker.evidence.HotChannelStorm;
@@ -29,6 +30,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ForkJoinPool;
 
 /**
@@ -269,7 +271,10 @@ final class ChaosRun implements AutoCloseable {
     notes.add(
         "%d operations, failures %s; %s"
             .formatted(history.size(), load.failuresByCode(), verdict.seen()));
-    notes.add("not checked: " + verdict.unjudged());
+    Set<Invariant> unjudged = verdict.unjudged();
+    // ChaosCql reports these.
+    unjudged.removeAll(Set.of(Invariant.CQL_STALE, Invariant.CQL_LOCK));
+    notes.add("not checked: " + unjudged);
     return new ChaosRunResult(schedule, invalid, breaches, evidence, notes);
   }
 

@@ -53,10 +53,14 @@ function text() {
   const during = report.callers.filter(c => c.part === 'during');
   tile(ms(r.total), `recovery: detection ${ms(r.detection)}, rerouting ${ms(r.rerouting)}`);
   tile(ms(report.return_millis), 'return, after the heal');
-  tile(String(during.reduce((sum, c) => sum + c.failed, 0)), `failed of ${during.reduce((sum, c) => sum + c.failed + c.answered, 0)} during the fault`);
+  tile(String(during.reduce((sum, c) => sum + c.failed, 0)), `failed of ${during.reduce((sum, c) => sum + c.failed + c.answered, 0)} Java client requests during the fault`);
   tile(`${d.missing} of ${d.acknowledged}`, `acknowledged writes missing at the end; ${d.missing_away} during the outage`);
   tile(`${d.violated} of ${d.judged}`, 'invariant checks failed');
-  if (report.cql) tile(`${report.cql.verdict.violated} of ${report.cql.verdict.judged}`, 'CQL checks failed');
+  if (report.cql) {
+    const reads = report.cql.callers.reads.find(c => c.part === 'during');
+    tile(`${reads.failed} of ${reads.failed + reads.answered}`, 'CQL reads failed during the fault');
+    tile(`${report.cql.verdict.violated} of ${report.cql.verdict.judged}`, 'CQL checks failed');
+  }
   tile(`${report.openings} / ${report.closings}`, 'breakers opened / closed');
 }
 
