@@ -15,7 +15,6 @@ import dev.weir.node.admin.DecisionView;
 import dev.weir.topology.NodeAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -111,7 +110,14 @@ final class DrillCql implements AutoCloseable {
 
   private void repairDemo() {
     for (DrillRegion region : context.regions()) {
-      operator(region).bringHome(Objects.requireNonNull(application)::repair, patience, ticker);
+      operator(region).bringHome(this::repair, patience, ticker);
+    }
+  }
+
+  /** The load's driver may still wait to reconnect. */
+  private void repair() {
+    try (CqlApplication fresh = connect().orElseThrow()) {
+      fresh.repair();
     }
   }
 

@@ -53,6 +53,9 @@ final class FailoverStatement<T> {
   /** The wait for a route, unless a switch is under way. Below the drivers' shortest timeout. */
   static final Duration PATIENCE = Duration.ofMillis(1_500);
 
+  private static final Set<ErrorCode> TIMEOUTS =
+      Set.of(ErrorCode.DEADLINE_EXCEEDED, ErrorCode.OUTCOME_UNKNOWN);
+
   private static final String NO_ROUTE =
       "no region can serve this consistency level; see weir status";
 
@@ -160,6 +163,8 @@ final class FailoverStatement<T> {
       return revoked ? next() : succeed(attempt.route, Objects.requireNonNull(answer));
     }
     Failure kind = work.judge(error);
+    // A local Paxos round can succeed before its spanning commit finds too few replicas.
+    mayHaveRun |= kind == Failure.REFUSED && attempt.route.spanning() && !work.isIdempotent();
     boolean inDoubt = kind == Failure.LOST || kind == Failure.REFUSED;
     if (kind == Failure.FINAL || (inDoubt && !work.isIdempotent())) {
       return fail(error);
@@ -203,7 +208,7 @@ final class FailoverStatement<T> {
         return start(new Attempt(route, term));
       }
       entered.leave();
-    } else if (work.reach() == Reach.CONDITION && term.stance() == Stance.AWAY) {
+    } else if (work.reach() == Reach.CONDITION && shared.routes().isCutOffFromConditions(term)) {
       return giveUp("LOCAL_SERIAL stays in its region until weir region declare-lost");
     }
     return term.stance() == Stance.WAITING ? WAIT : waitOrGiveUp(now);
@@ -276,10 +281,13 @@ final class FailoverStatement<T> {
           .recordOutcome(RequestTraits.STATEMENT, outcome, 0, "a CQL connection was lost");
     }
     if (isDependent(route)) {
-      if (code.map(ErrorCode.INVALID_ARGUMENT::equals).orElse(true)) {
+      if (error == null) {
         shared.dependent().onSuccess();
-      } else {
+      } else if (work.judge(error) != Failure.FINAL
+          || code.filter(TIMEOUTS::contains).isPresent()) {
         shared.dependent().onError();
+      } else {
+        shared.dependent().onNoVerdict();
       }
     }
   }

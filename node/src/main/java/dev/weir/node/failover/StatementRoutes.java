@@ -52,23 +52,41 @@ final class StatementRoutes {
             case HOME -> List.of(new Route(home, false, false));
             case WAITING -> List.of();
             case AWAY -> atRefuge(work, false, true);
-            // After a failure at home, a second coordinator would most likely wait for dead
-            // replicas.
-            case BOTH -> anywhere(work, true).subList(0, 1);
+            case BOTH -> spanning(work);
           };
       case CONDITION -> ofCondition(work, term);
     };
   }
 
+  /**
+   * Unless the region is evacuated, a second coordinator would most likely wait for dead replicas.
+   */
+  private List<Route> spanning(RegionalWork<?> work) {
+    List<Route> routes = anywhere(work, true);
+    return routes.getFirst().isHome() || home.isFailedOver() ? routes.subList(0, 1) : routes;
+  }
+
   /** A condition reads only its own region's replicas, whatever the level of its write. */
   private List<Route> ofCondition(RegionalWork<?> work, Term term) {
     boolean spanning = term.stance() == Stance.BOTH;
-    if (term.conditions() == Conditions.HOME && (spanning || term.stance() == Stance.HOME)) {
+    if (term.conditions() == Conditions.HOME
+        && !isCutOffFromConditions(term)
+        && (spanning || term.stance() == Stance.HOME)) {
       return List.of(new Route(home, spanning, term.isBehind()));
     }
     return term.conditions() == Conditions.REFUGE && (spanning || term.stance() == Stance.AWAY)
         ? atRefuge(work, spanning, true)
         : List.of();
+  }
+
+  /** Whether conditions stay at a database that this node has left. A peer may still reach it. */
+  boolean isCutOffFromConditions(Term term) {
+    return switch (term.stance()) {
+      case AWAY -> term.conditions() != Conditions.REFUGE;
+      case BOTH ->
+          term.conditions() == Conditions.HOME && home.isFailedOver() && !home.mayBeLastResort();
+      case HOME, WAITING -> false;
+    };
   }
 
   private List<Route> atRefuge(RegionalWork<?> work, boolean spanning, boolean incomplete) {

@@ -75,6 +75,7 @@ class FailoverStatementTest {
         case NOT_CONNECTED -> Failure.UNREACHED;
         case OUTCOME_UNKNOWN -> Failure.REFUSED;
         case CONNECTION_LOST -> Failure.LOST;
+        case DRAINING -> Failure.REFUSED;
         default -> Failure.FINAL;
       };
     }
@@ -272,14 +273,38 @@ class FailoverStatementTest {
     assertThat(node.budget.spent()).isOne();
   }
 
-  @Test
-  void localCondition_isRefusedAtOnce_untilTheRegionIsDeclaredLost() {
-    switchTo(Stance.AWAY);
+  @ParameterizedTest
+  @EnumSource(names = {"AWAY", "BOTH"})
+  void localCondition_isRefusedAtOnce_withoutItsDatabase(Stance stance) {
+    node.stallLocalDatabase();
+    node.pass(5_000);
+    switchTo(stance);
 
     Statement lock = new Statement(Reach.CONDITION, Kind.COUNTER);
 
     assertThat(lock.routes).isEmpty();
     assertThat(FailoverFixture.exceptionOf(lock.outcome)).hasMessageContaining("declare-lost");
+  }
+
+  @Test
+  void lockWhoseSpanningCommitIsRefused_hasAnUnknownOutcome() {
+    switchTo(Stance.BOTH);
+    Statement lock = new Statement(Reach.CONDITION, Kind.COUNTER);
+
+    lock.fail(ErrorCode.DRAINING);
+
+    assertThat(failureOf(lock.outcome)).isEqualTo(ErrorCode.CONNECTION_LOST);
+  }
+
+  @Test
+  void evacuation_fallsBackToTheHealthyDatabase() {
+    node.away = 100;
+    switchTo(Stance.BOTH);
+    Statement counter = new Statement(Reach.STANCE, Kind.COUNTER);
+
+    counter.fail(ErrorCode.NOT_CONNECTED);
+
+    assertThat(counter.routes).containsExactly("us spanning", "eu spanning");
   }
 
   @Test
@@ -303,6 +328,7 @@ class FailoverStatementTest {
   @Test
   void survivor_getsFewStatementsThatWaitForDeadReplicas() {
     node.stallLocalDatabase();
+    new Statement(Reach.ANY_COORDINATOR, Kind.READ).fail(ErrorCode.FORBIDDEN);
 
     assertThat(many(Reach.ANY_COORDINATOR)).filteredOn(each -> !each.routes.isEmpty()).hasSize(16);
   }

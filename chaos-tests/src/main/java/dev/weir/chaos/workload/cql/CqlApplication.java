@@ -58,7 +58,8 @@ public final class CqlApplication implements AutoCloseable {
       DriverConfigLoader config = DriverConfigLoader.fromPath(file);
       // The driver ignores a missing file, and would connect to a database on this machine.
       var profile = config.getInitialConfig().getDefaultProfile();
-if (!profile.isDefined(DefaultDriverOption.CONTACT_POINTS) || profile.getStringList(DefaultDriverOption.CONTACT_POINTS).isEmpty()) {
+      if (!profile.isDefined(DefaultDriverOption.CONTACT_POINTS)
+          || profile.getStringList(DefaultDriverOption.CONTACT_POINTS).isEmpty()) {
         throw new IllegalArgumentException(
             file + " is missing, or lacks datastax-java-driver.basic.contact-points");
       }

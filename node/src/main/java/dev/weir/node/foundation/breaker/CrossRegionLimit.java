@@ -74,6 +74,11 @@ public final class CrossRegionLimit {
     failedNanos = ticker.nanos();
   }
 
+  /** The statement failed for a reason of its own. */
+  public synchronized void onNoVerdict() {
+    waiting--;
+  }
+
   /** The coordinator did not answer. */
   public synchronized void onTimeout() {
     onError();
