@@ -50,6 +50,8 @@ class WholeRunsTest {
             Invariant.DATED_AHEAD,
             Invariant.NOT_SHARED,
             Invariant.NOT_SERVED,
+            Invariant.CQL_STALE,
+            Invariant.CQL_LOCK,
             Invariant.NEEDLESS);
   }
 

@@ -159,14 +159,19 @@ class RunningNodesIT {
           new Seal(
               "2026-12-27, shares",
               176,
-              "539f9681b75a6126892c4a955cd313a7fb6d4bc3cdfa8ff2473bc3e9531f1fcd"));
+              "539f9681b75a6126892c4a955cd313a7fb6d4bc3cdfa8ff2473bc3e9531f1fcd"),
+          new Seal(
+              "2026-12-28, failover",
+              180,
+              "21bd97beca37a09f7fe2b0711f5c76881d40127926dd97543e0911b412e0cb35"));
 
   /** A released result that was wrong: there is no such message. The list also has status 1. */
   private static final String CORRECTED = "weir delete 42 1: status 0";
 
   /** These nodes never export the matching metrics, so their declarations count instead. */
   private static final Pattern NEEDS_FAILOVER_LOAD_OR_TLS =
-      Pattern.compile("^weir_(failover_(hedges|transitions)|hot_channel|tls_certificate)_");
+      Pattern.compile(
+          "^weir_(failover_(hedges|transitions|stance|behind|blocked)|hot_channel_|tls_certificate_)");
 
   private static final Duration SOON = Duration.ofSeconds(40);
   private static final Duration SETTLED = Duration.ofSeconds(15);
