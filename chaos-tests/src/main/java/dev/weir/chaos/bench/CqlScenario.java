@@ -56,7 +56,7 @@ final class CqlScenario implements BenchScenario {
   private static final RoundPlan WARM = new RoundPlan(6, Duration.ofSeconds(2), 1);
 
   /** Many short rounds, because the difference is smaller than the machine's drift. */
-  private static final RoundPlan FINE = new RoundPlan(40, Duration.ofMillis(1_500), 30);
+  private static final RoundPlan FINE = new RoundPlan(120, Duration.ofMillis(1_500), 30);
 
   private static final int HEAP_SAMPLES = 5;
   private static final int READERS = 1_000;

@@ -214,11 +214,13 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
       return;
     }
     QueuedRequest<T> queued = new QueuedRequest<>(work, rest, reply);
+    if (!work.isDryRun() && tryStart(queued)) {
+      dispatch(queued);
+      return;
+    }
     work.onQueued();
     if (work.isDryRun()) {
       countOnly(queued);
-      dispatch(queued);
-    } else if (tryStart(queued)) {
       dispatch(queued);
     } else if (tryEnqueue(queued)) {
       dispatchAll();
@@ -435,7 +437,11 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
 
     queued.work.onStarted(queued.startedNanos);
     queued.rest.accept((answer, failure) -> {
-      ended(queued, answer == null ? 0 : queued.bytes + queued.work.bytesOf(answer), failure);
+      // Only the queues ask for the size.
+      ended(
+          queued,
+          answer != null && queued.tookTurn ? queued.bytes + queued.work.bytesOf(answer) : 0,
+          failure);
       queued.reply.accept(answer, failure);
     });
   }

@@ -129,7 +129,9 @@ final class PartitionShares {
   }
 
   private PartitionShare shareOf(QueuedRequest<?> request) {
-    return shares.computeIfAbsent(PartitionShare.Key.of(request), PartitionShare::new);
+    // Most requests find no share, and computeIfAbsent would cost them more than a spare one does.
+    var fresh = new PartitionShare(PartitionShare.Key.of(request));
+    return Objects.requireNonNullElse(shares.putIfAbsent(fresh.key, fresh), fresh);
   }
 
   private void pass(QueuedRequest<?> request, PartitionShare share, long nowNanos) {

@@ -62,7 +62,7 @@ public interface Work<T> {
     return false;
   }
 
-  /** Called when it reaches admission control. */
+  /** Called when it reaches admission control, unless it skips the queues. */
   void onQueued();
 
   /** Called when it leaves admission control for the database. */

@@ -55,7 +55,8 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
   final HopFrames.Caller caller;
   private final boolean forwarded;
   private final long key;
-  private final long deadlineNanos;
+  private final long fromNanos;
+  private final CqlConfig.Protect protect;
   private volatile boolean reachedAdmission;
 
   /** Whether it has been sent or answered. */
@@ -73,11 +74,11 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
     this.request = request;
     this.key = origin.context().pools().partitions().hashOf(request);
     // A read may have waited for its own driver to take earlier answers.
-    long fromNanos =
+    this.fromNanos =
         isWrite() || request.progress() instanceof SharedQuery
             ? request.progress().arrivedNanos()
             : origin.context().ticker().nanos();
-    this.deadlineNanos = fromNanos + origin.context().config().requestTimeout().toNanos();
+    this.protect = origin.context().config().protect();
   }
 
   /** Runs the stages, and then {@code next} unless one of them answers. */
@@ -278,6 +279,7 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
   public long leftNanos(long nowNanos) {
     boolean servesOthers = request.progress() instanceof SharedQuery query && query.servesOthers();
     boolean gone = origin.upstream().isGone() || request.progress().isGone();
+    long deadlineNanos = fromNanos + origin.context().config().requestTimeout().toNanos();
     return gone && !servesOthers ? 0 : deadlineNanos - nowNanos;
   }
 
@@ -295,12 +297,12 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
 
   @Override
   public boolean isDryRun() {
-    return origin.context().config().protect() != CqlConfig.Protect.ON;
+    return protect != CqlConfig.Protect.ON;
   }
 
   @Override
   public boolean isCounted() {
-    return origin.context().config().protect() != CqlConfig.Protect.OFF;
+    return protect != CqlConfig.Protect.OFF;
   }
 
   @Override

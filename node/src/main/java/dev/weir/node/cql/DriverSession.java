@@ -34,15 +34,15 @@ final class DriverSession {
   /** STARTUP and each AUTH_RESPONSE that the database has accepted. */
   private int loginSteps;
 
-  private String caller;
+  private HopFrames.Caller caller;
   private CallerIdentity identity;
   private DriverKind driver = DriverKind.OTHER;
-  private boolean regional;
+
   private boolean ready;
 
   DriverSession(String host) {
     this.host = host;
-    this.caller = host;
+    this.caller = new HopFrames.Caller(System.identityHashCode(this), host, false, false);
     this.identity = new CallerIdentity("", "", host);
   }
 
@@ -89,7 +89,7 @@ final class DriverSession {
 
   /** The driver's name in the report. */
   String caller() {
-    return caller;
+    return caller.name();
   }
 
   /** The driver's name in logs and spans. */
@@ -113,12 +113,12 @@ final class DriverSession {
    * bystanders.
    */
   HopFrames.Caller asCaller() {
-    return new HopFrames.Caller(hashCode(), caller, isPeer(), regional);
+    return caller;
   }
 
   /** Whether it is a peer in another region. */
   boolean isRegional() {
-    return regional;
+    return caller.regional();
   }
 
   boolean wants(String eventType) {
@@ -156,14 +156,15 @@ final class DriverSession {
         options.containsKey(HopFrames.OPTION)
             ? DriverKind.PEER
             : DriverKind.of(options.getOrDefault("DRIVER_NAME", ""));
-    regional = isPeer() && options.containsKey(HopFrames.REGION_OPTION);
+    boolean regional = isPeer() && options.containsKey(HopFrames.REGION_OPTION);
     options.keySet().removeIf(DriverSession::isHidden);
     String name = options.getOrDefault("APPLICATION_NAME", "");
     identity = new CallerIdentity(name, "", host);
-    caller =
+    String described =
         name.isEmpty()
             ? host
             : "%s (%s)".formatted(host, name.substring(0, Math.min(name.length(), MAX_NAME)));
+    caller = new HopFrames.Caller(caller.connection(), described, isPeer(), regional);
     return MessageCodec.encode(request.version(), new Startup(options));
   }
 
