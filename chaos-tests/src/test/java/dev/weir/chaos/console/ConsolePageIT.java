@@ -112,6 +112,30 @@ class ConsolePageIT {
     }
   }
 
+  @Test
+  void stance_isShownUnlessHomeOrOutdated_alsoBesideAWarning() {
+    try (SimulatedDeployment deployment = deployment(0, "words");
+        ConsoleTab tab = chromium.open(deployment.address())) {
+      tab.awaitText(FIRST_NODE, "ap-497");
+      for (int width : List.of(1440, 390)) {
+        tab.page().setViewportSize(width, 1000);
+        tab.screenshot("stances-" + width);
+        assertThat(tab.text("#nodes .badge.warning").lines())
+            .containsExactly("▲ requests fail, CQL away", "▲ no data", "▲ no data");
+        assertThat(tab.text("#nodes .badge.notice").lines())
+            .containsExactly(
+                "○ ready, CQL in both regions", "○ ready, CQL away", "○ ready, CQL waits");
+        Object edge =
+            tab.page()
+                .locator("#nodes .badge")
+                .evaluateAll(
+                    "all => Math.ceil(Math.max(...all.map(each =>"
+                        + " each.getBoundingClientRect().right)))");
+        assertThat((int) edge).isLessThan(width);
+      }
+    }
+  }
+
   private static void tabTo(ConsoleTab tab, String selector) {
     await()
         .until(() -> {

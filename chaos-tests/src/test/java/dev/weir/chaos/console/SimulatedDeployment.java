@@ -43,6 +43,8 @@ final class SimulatedDeployment implements AutoCloseable {
   static final ChannelId CHANNEL = new ChannelId(-9_007_199_254_740_993L);
 
   private static final List<String> REGIONS = List.of("eu", "us", "ap", "sa");
+  private static final Map<Integer, String> STANCES =
+      Map.of(0, "away", 4, "away", 5, "both", 7, "away", 10, "waiting");
   private static final int EVENTS = 1_000;
   private static final long SECOND = 1_000;
 
@@ -163,7 +165,7 @@ final class SimulatedDeployment implements AutoCloseable {
         Optional.of(new RegionState.Link(84_000, -1_300)).filter(_ -> number > 0));
   }
 
-  /** The silent region has two nodes. Only the node ap-497 is not ready. */
+  /** The silent region has two nodes. Only the node ap-497 is not ready, and only us-4 fails. */
   private NodeState node(int number, long second) {
     boolean isReady = number != 497;
     String region = REGIONS.get(number < 2 ? 3 : number % 3);
@@ -174,14 +176,14 @@ final class SimulatedDeployment implements AutoCloseable {
             startMillis - number * 600_000L,
             "127.0.0.1:7480",
             isReady ? "" : text,
-            rates(second + number, 0),
+            rates(second + number, number == 4 ? 12 : 0),
             4_000 + second % 1_000,
             (second + number) % 40,
             64,
             new NodeDetails.Memory(heap, heap / 2, 4L << 30, second % 7),
             Optional.of(2),
             Optional.of(true),
-            Optional.empty());
+            Optional.of(STANCES.getOrDefault(number, "home")));
     var status = isReady ? NodeState.Status.READY : NodeState.Status.NOT_READY;
     return new NodeState(region, region + "-" + number, status, 32, Optional.of(details));
   }

@@ -22,8 +22,13 @@ function state({ status, details }, isCurrent) {
   if (details.memory.live_bytes > NEARLY_FULL * details.memory.max_bytes) return ['warning', 'heap nearly full'];
   if (details.memory.gc_millis > LONG_GC_MILLIS) return ['warning', 'long GC pauses'];
   if (details.limit > 0 && details.in_flight > NEARLY_FULL * details.limit) return ['warning', 'at its limit'];
-  if (STANCES.has(details.stance)) return ['notice', `ready, ${STANCES.get(details.stance)}`];
   return ['good', 'ready'];
+}
+
+/** The stance stands beside a warning too, because it often explains the warning. */
+function withStance([level, text], details) {
+  const stance = STANCES.get(details?.stance);
+  return stance ? [level === 'good' ? 'notice' : level, `${text}, ${stance}`] : [level, text];
 }
 
 /** Healthy nodes stay in the order of their names, so that rows do not jump. */
@@ -53,8 +58,9 @@ export function render({ nodes, regions }, now) {
   const current = new Set(regions.filter(region => region.freshness === 'FRESH').map(region => region.region));
   const rows = nodes.map(node => {
     const isCurrent = current.has(node.region);
-    const [level, text] = state(node, isCurrent);
-    return { ...node, details: isCurrent ? node.details : null, level, words: text };
+    const details = isCurrent ? node.details : null;
+    const [level, text] = withStance(state(node, isCurrent), details);
+    return { ...node, details, level, words: text };
   });
   const shown = matching('nodes-filter', rows, row => `${row.node} ${row.region} ${row.words} ${row.details?.version ?? ''}`);
   show(part('nodes', 'body'), shown.length === 0
