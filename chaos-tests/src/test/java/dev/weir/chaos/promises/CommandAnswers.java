@@ -51,6 +51,9 @@ final class CommandAnswers {
       region evacuate us --expires 10m
       region evacuate eu --expires 10m
       region restore us
+      region restore eu --repaired 1
+      region forget eu dead
+      region forget eu dead --yes-i-am-sure
       region declare-lost us
       region declare-lost us --yes-i-am-sure
       region declare-back us

@@ -82,7 +82,11 @@ class CommandsTest {
           new Seal(
               "2026-12-28, failover",
               1112,
-              "e71f49d0a7f332682e037b952677e25543b9d6a31c3340f67c762ff05df21224"));
+              "e71f49d0a7f332682e037b952677e25543b9d6a31c3340f67c762ff05df21224"),
+          new Seal(
+              "2026-12-28, decision",
+              1157,
+              "269f3763cc4c46b79f38a41101d0dfdbc0a271470adf1caa4209d31267c0e0a7"));
 
   private final Set<String> lines = new LinkedHashSet<>();
 
@@ -104,6 +108,7 @@ class CommandsTest {
               CommandAnswers.WITHOUT_NODES,
               Map.of("CONFIG", config.toString(), "MISSING", missing.toString())));
     }
+    lines.addAll(FailoverDocuments.reports());
     LIST.check(lines);
   }
 

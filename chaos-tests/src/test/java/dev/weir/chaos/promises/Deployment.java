@@ -36,10 +36,6 @@ public final class Deployment implements AutoCloseable {
     shared = settings.apply(List.of(host(0), host(1)));
   }
 
-  static Deployment start(Path directory) {
-    return start(directory, _ -> Map.of());
-  }
-
   /** Starts both nodes with more settings, which may depend on their hosts. */
   public static Deployment start(
       Path directory, Function<List<String>, Map<String, String>> settings) {

@@ -45,6 +45,9 @@ final class HttpAnswers implements AutoCloseable {
       GET /regions
       POST /regions/us/evacuate?expires_s=600
       POST /regions/eu/restore
+      POST /regions/eu/restore?repaired=1
+      POST /regions/eu/forget?node=dead
+      POST /regions/eu/forget?node=dead&sure
       POST /regions/us/declare-lost
       POST /regions/us/declare-lost?sure
       POST /regions/us/declare-back

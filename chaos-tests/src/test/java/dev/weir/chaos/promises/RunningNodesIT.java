@@ -73,7 +73,11 @@ class RunningNodesIT {
           new Seal(
               "2026-12-27, shares",
               499,
-              "41f9d34e56fb0190aa2079b9e11f67b525e181ad65098fe92a4b4d33be706553"));
+              "41f9d34e56fb0190aa2079b9e11f67b525e181ad65098fe92a4b4d33be706553"),
+          new Seal(
+              "2026-12-28, decision",
+              561,
+              "554c583f155db61eb4e75453fd6a683d26904fc58fcaa60fded10a35579de924"));
   private static final ReleasedList ROUTES =
       ReleasedList.named(
           "http.txt",
@@ -114,7 +118,11 @@ class RunningNodesIT {
           new Seal(
               "2026-12-27, shares",
               413,
-              "90895725111f34abe382e85758ac049d7add43d510a2f8e88023634fd6c12b0a"));
+              "90895725111f34abe382e85758ac049d7add43d510a2f8e88023634fd6c12b0a"),
+          new Seal(
+              "2026-12-28, decision",
+              509,
+              "248a481258f73ccb0c2b3479831fbe72971876bbf93067eb3eef76e4be8865b0"));
   private static final ReleasedList METRICS =
       ReleasedList.named(
           "metrics.txt",
@@ -170,8 +178,7 @@ class RunningNodesIT {
 
   /** These nodes never export the matching metrics, so their declarations count instead. */
   private static final Pattern NEEDS_FAILOVER_LOAD_OR_TLS =
-      Pattern.compile(
-          "^weir_(failover_(hedges|transitions|stance|behind|blocked)|hot_channel_|tls_certificate_)");
+      Pattern.compile("^weir_(failover_(hedges|transitions)|hot_channel_|tls_certificate_)");
 
   private static final Duration SOON = Duration.ofSeconds(40);
   private static final Duration SETTLED = Duration.ofSeconds(15);
@@ -187,12 +194,12 @@ class RunningNodesIT {
 
   @BeforeAll
   static void start() throws Exception {
-    deployment = Deployment.start(directory.resolve("data"));
+    deployment = Deployment.start(directory.resolve("data"), _ -> Map.of("cql.failover", "region"));
     client = WeirClient.connect(ClientConfig.of(deployment.contact(0)));
     remoteClient = WeirClient.connect(ClientConfig.of(deployment.contact(1)));
     eu = new HttpAnswers(deployment.admin(0));
     metricsAtStart = MetricFamilies.of(eu.get("/metrics"));
-    readThroughTheEndpoint();
+    useTheEndpoint();
     var _ =
         reader.scheduleWithFixedDelay(
             () -> {
@@ -210,8 +217,8 @@ class RunningNodesIT {
         });
   }
 
-  /** Gives the CQL report a partition and a caller. */
-  private static void readThroughTheEndpoint() {
+  /** Gives the CQL report a partition and a caller, and the region a dead node's claim. */
+  private static void useTheEndpoint() {
     DriverConfigLoader patient =
         DriverConfigLoader.programmaticBuilder()
             .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, SOON)
@@ -226,6 +233,10 @@ class RunningNodesIT {
             .build()) {
       session.execute(
           session.prepare("SELECT name FROM weir.channel_names WHERE channel_id = ?").bind(42L));
+      // Its timestamp is above that of a retired claim, so each test can forget the node again.
+      session.execute(
+          "INSERT INTO weir.region_claims (region, holder, node, version, stance, conditions)"
+              + " VALUES ('eu', 1, 'dead', 1, 'waiting', 'nowhere')");
     }
   }
 
@@ -244,6 +255,7 @@ class RunningNodesIT {
       Set<String> present = eu.of(HttpAnswers.REQUESTS);
       present.addAll(duringAFinding(() -> eu.of("GET /advice")));
       present.addAll(CopyDocuments.fields());
+      present.addAll(FailoverDocuments.decisionsIn(present));
       ROUTES.check(present);
     });
   }
@@ -282,6 +294,7 @@ class RunningNodesIT {
       present.add(CORRECTED);
       JsonShape.of(JsonMapper.shared().readTree(deployment.readyLine(0)))
           .forEach(field -> present.add("weir node: " + field));
+      present.addAll(FailoverDocuments.decisionsIn(present));
       COMMANDS.check(present);
     });
   }

@@ -184,9 +184,17 @@ public final class SampleRecordings {
     history.add(
         new CqlCall(
             CqlCall.Kind.COUNT, 0, value, new TimeSpan(FAULT, FAULT), Outcome.OK, false, ""));
+    history.add(
+        new CqlCall(
+            CqlCall.Kind.LOCK, 0, 1, new TimeSpan(FAULT, FAULT), Outcome.FAILED, false, "refused"));
     var times = new PhaseTimes(FAULT - 1, FAULT, FAULT + 1, FAULT + 1, FAULT + 2);
     cql = Optional.of(CqlFindings.of("eu", history, times, true, true));
     return this;
+  }
+
+  /** Returns the JSON of a report with a CQL violation. */
+  public static String jsonWithCql() {
+    return ReportFiles.json(recoveringAfter(0).readingCql(1).report());
   }
 
   public DrillRecording recording() {
