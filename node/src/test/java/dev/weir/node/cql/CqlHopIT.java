@@ -51,8 +51,7 @@ class CqlHopIT {
 
   @BeforeAll
   static void createTables() throws IOException {
-    direct(TestEndpoint.schema("hop"));
-    direct("CREATE TABLE hop.c (k int PRIMARY KEY, n counter)");
+    TestEndpoint.createWithCounters("hop");
   }
 
   private static ByteBuffer key(int value) {
@@ -64,7 +63,7 @@ class CqlHopIT {
       throws IOException {
     owner = new TestEndpoint(ofOwner);
     entry = new TestEndpoint(ofEntry);
-    link = new DatabaseRelay(new InetSocketAddress(owner.address.host(), owner.address.port()));
+    link = new DatabaseRelay(owner.socket());
     entry.peers.add(PeerPools.node(TestEndpoint.OWNER, host, link.address()));
     driver = entry.open(sockets);
     driver.call(new Startup(Map.of("CQL_VERSION", "3.0.0", "APPLICATION_NAME", "shop")));
@@ -346,18 +345,8 @@ class CqlHopIT {
   private SocketFactory startSecured(String ownersHost) throws IOException {
     var nodes = new TestCertificateAuthority(directory, "nodes");
     var drivers = new TestCertificateAuthority(directory, "drivers");
-    var ofNode = nodes.issue("node", true);
     var ofDriver = drivers.issue("driver", true);
-    var settings =
-        Map.of(
-            "server.tls.certificate",
-            ofNode.certificate().toString(),
-            "server.tls.key",
-            ofNode.key().toString(),
-            "server.tls.authorities",
-            nodes.certificate().toString(),
-            "cql.tls.authorities",
-            drivers.certificate().toString());
+    var settings = TestEndpoint.secured(nodes, drivers);
     Tls tls =
         Tls.trusting(nodes.certificate()).withCertificate(ofDriver.certificate(), ofDriver.key());
     tls.refresh();

@@ -49,8 +49,7 @@ class OtherRegionIT {
 
   @BeforeAll
   static void createTables() throws IOException {
-    direct(TestEndpoint.schema("abroad"));
-    direct("CREATE TABLE abroad.c (k int PRIMARY KEY, n counter)");
+    TestEndpoint.createWithCounters("abroad");
   }
 
   private void start(Map<String, String> ofBoth) throws IOException {
@@ -59,12 +58,8 @@ class OtherRegionIT {
     settings.put("cql.request-timeout", "1h");
     near = new TestEndpoint(settings);
     far = new TestEndpoint(ofBoth);
-    link = new DatabaseRelay(socketOf(far));
+    link = new DatabaseRelay(far.socket());
     list(near, "eu", link.address());
-  }
-
-  private static InetSocketAddress socketOf(TestEndpoint endpoint) {
-    return new InetSocketAddress(endpoint.address.host(), endpoint.address.port());
   }
 
   private static void list(TestEndpoint at, String datacenter, InetSocketAddress address) {
@@ -108,7 +103,7 @@ class OtherRegionIT {
     start(Map.of());
     String count = "SELECT n FROM abroad.c WHERE k = 1";
     query(count).join();
-    try (var second = new DatabaseRelay(socketOf(far))) {
+    try (var second = new DatabaseRelay(far.socket())) {
       // Its handshake stays unfinished, so the write takes the first link.
       second.hold();
       list(near, "eu", second.address());
@@ -238,7 +233,7 @@ class OtherRegionIT {
   @Test
   void twoRegionsWithoutDatabases_refuseADriver() throws IOException {
     start(Map.of());
-    list(far, "near", socketOf(near));
+    list(far, "near", near.socket());
     near.relay.close();
     far.relay.close();
     RawDriver driver = near.open();
@@ -256,17 +251,7 @@ class OtherRegionIT {
   @Test
   void nodesCertificate_opensTheWay(@TempDir Path directory) throws IOException {
     var nodes = new TestCertificateAuthority(directory, "nodes");
-    var ofNode = nodes.issue("node", true);
-    start(
-        Map.of(
-            "server.tls.certificate",
-            ofNode.certificate().toString(),
-            "server.tls.key",
-            ofNode.key().toString(),
-            "server.tls.authorities",
-            nodes.certificate().toString(),
-            "cql.tls.authorities",
-            new TestCertificateAuthority(directory, "drivers").certificate().toString()));
+    start(TestEndpoint.secured(nodes, new TestCertificateAuthority(directory, "drivers")));
 
     assertThat(query(READ).join()).hasSize(1);
   }

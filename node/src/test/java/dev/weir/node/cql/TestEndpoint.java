@@ -16,6 +16,7 @@ import dev.weir.node.cql.upstream.Database;
 import dev.weir.node.cql.upstream.OtherRegions;
 import dev.weir.node.embedded.SharedCassandra;
 import dev.weir.node.failover.RegionalWork;
+import dev.weir.node.foundation.auth.TestCertificateAuthority;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.foundation.requests.RequestObservers;
@@ -81,6 +82,9 @@ final class TestEndpoint implements AutoCloseable {
   /** Sends each statement that may leave to {@link #FAR}. */
   volatile boolean away;
 
+  /** The latest statement that has passed the routing. */
+  volatile Work<?> latest;
+
   private final EventLoops loops = EventLoops.start("cql-test", 2);
   private final MeterRegistry registry = new SimpleMeterRegistry();
   private final List<Database.Node> nodes = new CopyOnWriteArrayList<>();
@@ -138,6 +142,7 @@ final class TestEndpoint implements AutoCloseable {
   }
 
   private <T> void serve(Work<T> work, Consumer<Reply<T>> rest, Reply<T> reply) {
+    latest = work;
     if (away && work instanceof RegionalWork<T> regional) {
       regional.sendTo(
           FAR,
@@ -192,6 +197,23 @@ final class TestEndpoint implements AutoCloseable {
         .toArray(String[]::new);
   }
 
+  /** Creates the {@link #schema}, and table {@code c} with the counter {@code n}. */
+  static void createWithCounters(String keyspace) throws IOException {
+    direct(schema(keyspace));
+    direct("CREATE TABLE " + keyspace + ".c (k int PRIMARY KEY, n counter)");
+  }
+
+  /** The settings of a node whose peers and drivers have separate authorities. */
+  static Map<String, String> secured(
+      TestCertificateAuthority nodes, TestCertificateAuthority drivers) throws IOException {
+    var ofNode = nodes.issue("node", true);
+    return Map.of(
+        "server.tls.certificate", ofNode.certificate().toString(),
+        "server.tls.key", ofNode.key().toString(),
+        "server.tls.authorities", nodes.certificate().toString(),
+        "cql.tls.authorities", drivers.certificate().toString());
+  }
+
   static void eventually(Callable<Boolean> condition) {
     await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(10)).until(condition);
   }
@@ -209,6 +231,10 @@ final class TestEndpoint implements AutoCloseable {
     eventually(() -> metric("database.nodes.left") == 1);
     nodes.set(1, new Database.Node(new UUID(0, 2), spare.address(), "eu", "far", true));
     eventually(() -> metric("database.nodes.left") == 0);
+  }
+
+  InetSocketAddress socket() {
+    return new InetSocketAddress(address.host(), address.port());
   }
 
   void pass(Duration time) {

@@ -64,7 +64,7 @@ final class SimClaimReplicas {
 
       @Override
       public CompletionStage<?> write(Claim claim) {
-        return put(List.of(withRepaired(claim, 0)));
+        return put(List.of(claim.withRepaired(0)));
       }
 
       @Override
@@ -151,25 +151,12 @@ final class SimClaimReplicas {
           row.holder(),
           row,
           (old, next) ->
-              withRepaired(
-                  next.version() > old.version() ? next : old,
-                  Math.max(old.repaired(), next.repaired())));
+              (next.version() > old.version() ? next : old)
+                  .withRepaired(Math.max(old.repaired(), next.repaired())));
     }
   }
 
   private static Claim blank(long holder, long version, long repaired) {
     return new Claim(holder, "", version, Stance.WAITING, Conditions.NOWHERE, 0, 0, repaired);
-  }
-
-  private static Claim withRepaired(Claim row, long repaired) {
-    return new Claim(
-        row.holder(),
-        row.node(),
-        row.version(),
-        row.stance(),
-        row.conditions(),
-        row.absence(),
-        row.moved(),
-        repaired);
   }
 }

@@ -38,6 +38,11 @@ public record Claim(
         repaired);
   }
 
+  /** Returns this row with the one cell that operators write. */
+  public Claim withRepaired(long repairedAbsence) {
+    return new Claim(holder, node, version, stance, conditions, absence, moved, repairedAbsence);
+  }
+
   boolean isRetired() {
     return version >= RETIRED;
   }

@@ -22,16 +22,7 @@ public final class InMemoryClaimTable implements ClaimTable {
     return call(() ->
         new Claims(
             rows.values().stream()
-                .map(row ->
-                    new Claim(
-                        row.holder(),
-                        row.node(),
-                        row.version(),
-                        row.stance(),
-                        row.conditions(),
-                        row.absence(),
-                        row.moved(),
-                        repaired.getOrDefault(row.holder(), 0L)))
+                .map(row -> row.withRepaired(repaired.getOrDefault(row.holder(), 0L)))
                 .toList()));
   }
 
