@@ -369,6 +369,24 @@ class FailoverStatementTest {
     assertThat(read.routes).containsExactly("eu", "eu");
   }
 
+  @Test
+  void conditionAtHome_warnsWhileTheRegionIsBehind() {
+    node.term = new Term(Stance.BOTH, Conditions.HOME, true);
+    Statement read = new Statement(Reach.CONDITION, Kind.READ);
+    read.answer();
+
+    assertThat(read.outcome).isCompletedWithValue("rows of eu");
+  }
+
+  @Test
+  void refusedCounterBatch_isNotSentAgain() {
+    Statement batch = new Statement(Reach.ANY_COORDINATOR, Kind.COUNTER);
+    batch.fail(ErrorCode.OUTCOME_UNKNOWN);
+
+    assertThat(batch.routes).containsExactly("eu");
+    assertThat(failureOf(batch.outcome)).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
+  }
+
   private List<Statement> many(Reach reach) {
     return Stream.generate(() -> new Statement(reach, Kind.READ)).limit(100).toList();
   }

@@ -133,6 +133,15 @@ class RegionDecisionTest {
     assertThat(old.isRevoked()).isFalse();
   }
 
+  @Test
+  void nodeThatCrashesWhileAway_leavesTheRegionBehind() {
+    stancesWithout(first, second);
+    second.enter().leave();
+    start("eu-2");
+    assertThat(stancesWithout()).containsOnly(BOTH);
+    assertThat(operator.view().outage()).isPresent();
+  }
+
   private int outage() {
     assertThat(stancesWithout(first, second)).containsOnly(AWAY);
     first.enter().leave();

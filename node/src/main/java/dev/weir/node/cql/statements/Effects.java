@@ -8,7 +8,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * What failover has to know about the statements of a request.
+ * What failover has to know about the statements of a request. Unlike a copy, it judges them
+ * without the table's schema, which a node may lack while its database is down.
  *
  * @param keyspaces empty if a text is not understood
  * @param conditional also true if a text is not understood

@@ -72,4 +72,18 @@ class EffectsTest {
     assertThat(batch.conditional()).isTrue();
     assertThat(batch.single()).isFalse();
   }
+
+  @Test
+  void timeThatTheCoordinatorReads_isNotIdempotent() {
+    assertThat(of("INSERT INTO t (k, at) VALUES (1, 'now')").idempotent()).isFalse();
+    assertThat(of("DELETE FROM t WHERE k = '2020-01-01 10:00'").idempotent()).isFalse();
+    assertThat(of("DELETE FROM t WHERE k = '2020-01-01 10:00Z'").idempotent()).isTrue();
+  }
+
+  @Test
+  void severalPartitions_areNotSingle() {
+    assertThat(of("DELETE FROM t WHERE k = 1").single()).isTrue();
+    assertThat(of("DELETE FROM t WHERE k IN (1, 2)").single()).isFalse();
+    assertThat(of("DELETE FROM t WHERE k IN ?").single()).isFalse();
+  }
 }

@@ -1,0 +1,115 @@
+package dev.weir.node.cql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.datastax.oss.driver.api.core.DefaultConsistencyLevel;
+import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
+import com.datastax.oss.protocol.internal.request.Query;
+import com.datastax.oss.protocol.internal.request.query.QueryOptions;
+import com.datastax.oss.protocol.internal.response.error.Unavailable;
+import dev.weir.node.admission.Work;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.RequestStatements;
+import dev.weir.node.failover.RegionalWork.Failure;
+import dev.weir.node.failover.RegionalWork.Reach;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What an endpoint tells the failover stage about a driver's write. The table need not exist. */
+@Tag("long")
+class RegionalStatementIT {
+
+  private static TestEndpoint safe;
+  private static TestEndpoint region;
+
+  @BeforeAll
+  static void start() throws IOException {
+    safe = new TestEndpoint(Map.of());
+    region =
+        new TestEndpoint(
+            Map.of(
+                "cql.failover", "region",
+                "region", "eu",
+                "ids.region", "0",
+                "regions.peers", "far/1 = 127.0.0.2:7400",
+                "bridge.listen", "127.0.0.1:7900",
+                "bridge.members", "eu = 127.0.0.1:7900; far = 127.0.0.2:7900"));
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    safe.close();
+    region.close();
+  }
+
+  private static Work<?> delete(
+      TestEndpoint at, String where, DefaultConsistencyLevel level, DefaultConsistencyLevel serial)
+      throws IOException {
+    var options =
+        new QueryOptions(
+            level.getProtocolCode(),
+            List.of(),
+            Map.of(),
+            false,
+            -1,
+            null,
+            serial.getProtocolCode(),
+            1,
+            null,
+            QueryOptions.NO_NOW_IN_SECONDS);
+    at.connect().call(new Query("DELETE FROM regional.t WHERE " + where, options));
+    return at.latest;
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "k = 1, ONE, LOCAL_SERIAL, ANY_REPLICA, ONE, true",
+    "k = 1, QUORUM, SERIAL, ANY_COORDINATOR, QUORUM, true",
+    "k = 1, LOCAL_ONE, SERIAL, STANCE, EACH_QUORUM, false",
+    "k = 1, LOCAL_QUORUM, LOCAL_SERIAL, STANCE, EACH_QUORUM, false",
+    "k = 1 IF EXISTS, ONE, SERIAL, ANY_COORDINATOR, ONE, true",
+    "k = 1 IF EXISTS, QUORUM, LOCAL_SERIAL, CONDITION, EACH_QUORUM, false",
+    "k = 1 IF EXISTS, ALL, LOCAL_SERIAL, CONDITION, ALL, false"
+  })
+  void levels_decideHowAWriteLeaves(
+      String where,
+      DefaultConsistencyLevel level,
+      DefaultConsistencyLevel serial,
+      Reach reach,
+      DefaultConsistencyLevel spanning,
+      boolean isSafe)
+      throws IOException {
+    var write = (RegionalStatement) delete(region, where, level, serial);
+    write.aimAtHome(true);
+
+    assertThat(write.reach()).isEqualTo(reach);
+    assertThat(new RequestStatements(write.takeForHome().frame()).consistency())
+        .isEqualTo(spanning.getProtocolCode());
+    assertThat(delete(safe, where, level, serial) instanceof RegionalStatement).isEqualTo(isSafe);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "k = 1, NOT_RUN, true",
+    "'k IN (1, 2)', REFUSED, true",
+    "k = 1 IF EXISTS, REFUSED, false"
+  })
+  void missingReplicas_proveOnlyThatAPlainWriteHasNotRun(
+      String where, Failure verdict, boolean idempotent) throws IOException {
+    var write =
+        (RegionalStatement)
+            delete(safe, where, DefaultConsistencyLevel.ONE, DefaultConsistencyLevel.SERIAL);
+    Frame error = RawDriver.frame(new Unavailable("", ConsistencyLevel.ONE, 1, 0));
+    var failure =
+        new CqlWork.ErrorAnswer(CqlFailures.of(error.errorCode(), write.request.kind()), error);
+
+    assertThat(write.judge(failure)).isEqualTo(verdict);
+    assertThat(write.isIdempotent()).isEqualTo(idempotent);
+  }
+}
