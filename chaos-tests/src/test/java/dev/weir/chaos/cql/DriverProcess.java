@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.awaitility.core.ConditionTimeoutException;
 
 /** A program that uses a CQL driver in a process of its own. Closing kills the process. */
 final class DriverProcess implements AutoCloseable {
@@ -28,6 +29,7 @@ final class DriverProcess implements AutoCloseable {
   private static final String PYTHON = "/usr/bin/python3";
 
   private static final Duration WAIT_LIMIT = Duration.ofMinutes(5);
+  private static final int SHOWN_CHARACTERS = 500;
 
   /** Where Debian's golang-github-gocql-gocql-dev puts the driver's sources. */
   private static final String GO_PATH = "/usr/share/gocode";
@@ -38,8 +40,15 @@ final class DriverProcess implements AutoCloseable {
   private final Path output = Files.createTempFile("weir-driver", ".out");
   private final Path errors = Files.createTempFile("weir-driver", ".err");
   private final Process process;
+  private final Duration limit;
 
   DriverProcess(ProcessBuilder command) throws IOException {
+    this(command, WAIT_LIMIT);
+  }
+
+  /** Each wait for the program fails after {@code limit}. */
+  DriverProcess(ProcessBuilder command, Duration limit) throws IOException {
+    this.limit = limit;
     process = command.redirectOutput(output.toFile()).redirectError(errors.toFile()).start();
   }
 
@@ -119,9 +128,13 @@ final class DriverProcess implements AutoCloseable {
 
   /** Waits for the first line of output with this prefix, and returns the rest of the line. */
   String awaitLine(String prefix) throws IOException {
-    await().atMost(WAIT_LIMIT).until(() -> !process.isAlive() || line(prefix).isPresent());
+    try {
+      await().atMost(limit).until(() -> !process.isAlive() || line(prefix).isPresent());
+    } catch (ConditionTimeoutException _) {
+      // The assertion below fails with the program's output.
+    }
     Optional<String> line = line(prefix);
-    assertThat(line).as("a line '%s'; errors:%n%s", prefix, Files.readString(errors)).isPresent();
+    assertThat(line).as("a line '%s'; %s", prefix, describe()).isPresent();
     return line.orElseThrow().substring(prefix.length());
   }
 
@@ -145,15 +158,28 @@ final class DriverProcess implements AutoCloseable {
   List<String> finish() throws IOException, InterruptedException {
     process.getOutputStream().close();
     String outcome =
-        process.waitFor(WAIT_LIMIT) ? "status " + process.exitValue() : "still running";
-    assertThat(outcome).as("errors:%n%s", Files.readString(errors)).isEqualTo("status 0");
+        process.waitFor(limit)
+            ? "status " + process.exitValue()
+            : "still running %d s after its input ended".formatted(limit.toSeconds());
+    assertThat(outcome).as("%s", describe()).isEqualTo("status 0");
     return Files.readAllLines(output);
+  }
+
+  private String describe() throws IOException {
+    String text = Files.readString(output);
+    return "the output ends at %s with:%n%s%nerrors:%n%s"
+        .formatted(
+            Files.getLastModifiedTime(output),
+            text.substring(Math.max(0, text.length() - SHOWN_CHARACTERS)),
+            Files.readString(errors));
   }
 
   @Override
   public void close() throws IOException {
     process.descendants().forEach(ProcessHandle::destroyForcibly);
-    process.destroyForcibly().onExit().join();
+    assertThat(process.destroyForcibly().onExit())
+        .as("the end of the killed process %d", process.pid())
+        .succeedsWithin(limit);
     Files.delete(output);
     Files.delete(errors);
   }

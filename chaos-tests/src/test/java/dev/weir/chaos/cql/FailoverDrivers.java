@@ -1,5 +1,6 @@
 package dev.weir.chaos.cql;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.weir.chaos.checker.CqlCheck;
@@ -54,10 +55,16 @@ final class FailoverDrivers implements AutoCloseable {
                 DriverProcess.resource("failover.js"),
                 contact.host(),
                 "" + contact.port(),
-                "" + run));
-    process.awaitLine("GET");
-    load.start(THINK);
-    awaitCalls(100, CqlCall::isRead);
+                "" + run),
+            FailoverRegions.LIMIT);
+    try {
+      process.awaitLine("GET");
+      load.start(THINK);
+      awaitCalls(100, CqlCall::isRead);
+    } catch (RuntimeException | AssertionError e) {
+      close();
+      throw e;
+    }
   }
 
   static CqlLoad newLoad(CqlApplication application, CqlHistory history) {
@@ -82,7 +89,18 @@ final class FailoverDrivers implements AutoCloseable {
     await(count + " calls")
         .atMost(FailoverRegions.LIMIT.plusMillis(3L * count))
         .pollInterval(Duration.ofMillis(250))
-        .until(() -> history.calls().stream().skip(known).filter(which).count() >= count);
+        .untilAsserted(() ->
+            assertThat(history.calls().stream().skip(known).filter(which).count())
+                .as(() -> lastFailure(history))
+                .isGreaterThanOrEqualTo(count));
+  }
+
+  private static String lastFailure(CqlHistory history) {
+    return history.calls().reversed().stream()
+        .filter(call -> !call.isOk())
+        .findFirst()
+        .map(call -> "the last failure: " + call)
+        .orElse("no call has failed");
   }
 
   /** Waits for acknowledged writes, which takes two seconds for each hundred. */
@@ -104,7 +122,14 @@ final class FailoverDrivers implements AutoCloseable {
   List<InvariantBreach> finish() throws IOException, InterruptedException {
     load.close();
     process.finish().stream().map(FailoverDrivers::parse).forEach(nodeJs::add);
-    await().atMost(FailoverRegions.LIMIT).until(load::sweep);
+    await("a read of every row")
+        .atMost(FailoverRegions.LIMIT)
+        .untilAsserted(() -> assertThat(load.sweep()).as(() -> lastFailure(java)).isTrue());
+    for (CqlHistory history : histories()) {
+      assertThat(history.stats(CqlCall::isWrite).answered())
+          .as("acknowledged writes; %s", lastFailure(history))
+          .isPositive();
+    }
     return histories().stream()
         .flatMap(history -> CqlCheck.of(history).breaches().stream())
         .toList();
@@ -160,10 +185,12 @@ final class FailoverDrivers implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    load.close();
-    application.close();
-    process.close();
-    print("Java", java);
-    print("Node.js", nodeJs);
+    try (process;
+        application) {
+      load.close();
+    } finally {
+      print("Java", java);
+      print("Node.js", nodeJs);
+    }
   }
 }

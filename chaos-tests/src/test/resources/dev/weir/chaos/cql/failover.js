@@ -14,6 +14,7 @@ const STATEMENTS = {
 
 const [host, port, run] = process.argv.slice(2);
 const client = new Client({ contactPoints: [host], protocolOptions: { port: Number(port) }, localDataCenter: 'eu' });
+const pause = (millis) => new Promise((resolve) => setTimeout(resolve, millis));
 const upTo = (last) => Math.floor(Math.random() * (last + 1));
 const isRefusal = (error) =>
   error instanceof errors.NoHostAvailableError
@@ -43,7 +44,7 @@ async function call(kind, key, value = 0) {
 async function repeat(millis, step) {
   for (let round = 1; !process.stdin.readableEnded; round++) {
     await step(round);
-    await new Promise((resolve) => setTimeout(resolve, millis));
+    await pause(millis);
   }
 }
 
@@ -60,9 +61,13 @@ async function main() {
     repeat(5 * THINK_MILLIS, (round) => call('LOCK', upTo(round), round)),
   ]);
   for (let key = 0; key <= newest; key++) {
-    await Promise.all([call('GET', key), call('COUNT', key)]);
+    while (!((await call('GET', key)) && (await call('COUNT', key)))) {
+      await pause(THINK_MILLIS);
+    }
   }
   await client.shutdown();
+  // After losing all its connections, the driver replaces a host and leaves that host's timer running.
+  process.exit();
 }
 
 main();

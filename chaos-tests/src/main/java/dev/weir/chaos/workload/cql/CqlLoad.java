@@ -2,12 +2,15 @@ package dev.weir.chaos.workload.cql;
 
 import dev.weir.chaos.checker.history.CqlCall;
 import dev.weir.chaos.checker.history.CqlCall.Kind;
+import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Ticker;
+import dev.weir.messages.WeirException;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -27,6 +30,7 @@ public final class CqlLoad implements AutoCloseable {
   private static final int RECENT_KEYS = 4;
   private static final int ATTEMPTS_PER_LOCK = 3;
   private static final int LOCKERS = 2;
+  private static final Duration STOP_LIMIT = Duration.ofMinutes(1);
 
   private final CqlCalls calls;
   private final Consumer<CqlCall> recorder;
@@ -139,10 +143,18 @@ public final class CqlLoad implements AutoCloseable {
     return sweptKeys == keys.get();
   }
 
-  /** Stops the callers, and waits for their last calls. */
+  /** Stops the callers, and waits up to a minute for their last calls. */
   @Override
   public void close() {
     stopped = true;
-    callers.forEach(CompletableFuture::join);
+    CompletableFuture.allOf(callers.toArray(CompletableFuture<?>[]::new))
+        .completeOnTimeout(null, STOP_LIMIT.toSeconds(), TimeUnit.SECONDS)
+        .join();
+    if (!callers.stream().allMatch(CompletableFuture::isDone)) {
+      throw new WeirException(
+          ErrorCode.DEADLINE_EXCEEDED,
+          "a CQL call has no outcome after %d s; lower the driver's basic.request.timeout"
+              .formatted(STOP_LIMIT.toSeconds()));
+    }
   }
 }
