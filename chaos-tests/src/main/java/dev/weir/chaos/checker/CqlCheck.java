@@ -47,6 +47,9 @@ public final class CqlCheck {
     var check = new CqlCheck(calls, history.restoredNanos());
     List<CqlCall> answers = calls.stream().filter(call -> call.isOk() && !call.isWrite()).toList();
     answers.stream().filter(CqlCall::isLock).forEach(check::checkLock);
+    calls.stream()
+        .filter(call -> call.isLock() && call.outcome() == Outcome.FAILED)
+        .forEach(check::checkRefusedLock);
     answers.stream().filter(CqlCall::isRead).forEach(check::checkRead);
     return new CqlVerdict(answers.size(), check.violated, check.excused, check.breaches);
   }
@@ -95,6 +98,13 @@ public final class CqlCheck {
     CqlCall first = holders.putIfAbsent(call.key(), call);
     if (first != null && first.value() != call.value()) {
       violate(Invariant.CQL_LOCK.number(), "a CQL lock is granted twice", call, List.of(first));
+    }
+  }
+
+  private void checkRefusedLock(CqlCall refused) {
+    CqlCall holder = holders.get(refused.key());
+    if (holder != null && holder.value() == refused.value()) {
+      violate("I27", "a CQL lock is taken although it was refused", holder, List.of(refused));
     }
   }
 

@@ -31,6 +31,7 @@ final class DrillCql implements AutoCloseable {
   private @Nullable CqlApplication application;
   private @Nullable CqlLoad load;
   private boolean failsOver;
+  private boolean stuck;
 
   DrillCql(DrillContext context, DrillLog log, Ticker ticker) {
     this.context = context;
@@ -104,6 +105,7 @@ final class DrillCql implements AutoCloseable {
                 .formatted(context.affected().name()));
       }
     } catch (WeirException e) {
+      stuck = spec.targetsDemo();
       log.add("cql", String.valueOf(e.getMessage()));
     }
   }
@@ -131,7 +133,8 @@ final class DrillCql implements AutoCloseable {
       return Optional.empty();
     }
     boolean swept = Eventually.holdsWithin(patience, load::sweep, ticker);
-    return Optional.of(CqlFindings.of(context.affected().name(), history, times, failsOver, swept));
+    return Optional.of(
+        CqlFindings.of(context.affected().name(), history, times, failsOver, swept, stuck));
   }
 
   @Override

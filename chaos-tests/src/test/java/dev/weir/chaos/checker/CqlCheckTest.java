@@ -86,6 +86,14 @@ class CqlCheckTest {
     assertThat(violations()).containsExactly("I25");
   }
 
+  @ParameterizedTest
+  @CsvSource({"FAILED, 1, 1", "FAILED, 2, 0", "UNKNOWN, 1, 0"})
+  void refusedLock_isNotHeld(Outcome outcome, long holder, int violated) {
+    call(Kind.LOCK, 1, outcome);
+    call(Kind.LOCK, holder, Outcome.OK);
+    assertThat(violations()).hasSize(violated).allMatch("I27"::equals);
+  }
+
   private void call(Kind kind, long value, Outcome outcome) {
     history.add(new CqlCall(kind, 0, value, new TimeSpan(now++, now++), outcome, false, ""));
   }

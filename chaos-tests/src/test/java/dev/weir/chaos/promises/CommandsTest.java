@@ -85,8 +85,8 @@ class CommandsTest {
               "e71f49d0a7f332682e037b952677e25543b9d6a31c3340f67c762ff05df21224"),
           new Seal(
               "2026-12-28, decision",
-              1157,
-              "269f3763cc4c46b79f38a41101d0dfdbc0a271470adf1caa4209d31267c0e0a7"));
+              1158,
+              "3038b4bc192dc0b2459a66c4fb245dde28a39329e4fcd1c1e4efbebf1f414201"));
 
   private final Set<String> lines = new LinkedHashSet<>();
 

@@ -63,6 +63,20 @@ final class ChaosCql implements AutoCloseable {
     } catch (WeirException e) {
       breaches.add(new InvariantBreach("I12", e.getMessage()));
     }
+    // Without a write and a lock, every read passes the check.
+    var healed = new Period(faults.toNanos(), Long.MAX_VALUE);
+    if (!Eventually.holdsWithin(
+        LIMIT,
+        () ->
+            stats(healed, CqlCall::isWrite).answered() > 0
+                && stats(healed, CqlCall::isLock).answered() > 0,
+        ticker)) {
+      breaches.add(
+          new InvariantBreach(
+              "I12",
+              "CQL has not recovered: writes %s; locks %s"
+                  .formatted(stats(healed, CqlCall::isWrite), stats(healed, CqlCall::isLock))));
+    }
     if (!Eventually.holdsWithin(LIMIT, load::sweep, ticker)) {
       breaches.add(
           new InvariantBreach("I12", "CQL reads still fail: " + history.calls().getLast()));

@@ -4,6 +4,7 @@ import dev.weir.chaos.checker.CqlCheck;
 import dev.weir.chaos.checker.CqlVerdict;
 import dev.weir.chaos.checker.history.CqlCall;
 import dev.weir.chaos.checker.history.CqlHistory;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ import java.util.function.Predicate;
  * @param failsOver whether the region has {@code cql.failover: region}
  * @param callers the phases of {@code reads}, {@code writes} and {@code locks}
  * @param swept whether every register and counter was read in the end
+ * @param stuck whether the drill tried to bring the traffic home, and failed
  * @param failures the driver's first error for each key of {@code callers}
  */
 public record CqlFindings(
@@ -23,6 +25,7 @@ public record CqlFindings(
     Map<String, List<CallerStats>> callers,
     CqlVerdict verdict,
     boolean swept,
+    boolean stuck,
     Map<String, String> failures) {
   private static final String READS = "reads";
   private static final List<Map.Entry<String, Predicate<CqlCall>>> JOBS =
@@ -33,7 +36,12 @@ public record CqlFindings(
 
   /** Checks and summarises a complete history. */
   public static CqlFindings of(
-      String region, CqlHistory history, PhaseTimes times, boolean failsOver, boolean swept) {
+      String region,
+      CqlHistory history,
+      PhaseTimes times,
+      boolean failsOver,
+      boolean swept,
+      boolean stuck) {
     Map<String, List<CallerStats>> callers = new LinkedHashMap<>();
     Map<String, String> failures = new LinkedHashMap<>();
     for (var job : JOBS) {
@@ -55,7 +63,22 @@ public record CqlFindings(
           .findFirst()
           .ifPresent(call -> failures.put(job.getKey(), call.detail()));
     }
-    return new CqlFindings(failsOver, callers, CqlCheck.of(history), swept, failures);
+    return new CqlFindings(failsOver, callers, CqlCheck.of(history), swept, stuck, failures);
+  }
+
+  /** Returns the reasons why a verdict without violations proves nothing. */
+  List<String> inconclusive() {
+    List<String> reasons = new ArrayList<>();
+    callers.forEach((job, phases) -> {
+      if (phases.stream().allMatch(phase -> phase.answered() == 0)) {
+        reasons.add(
+            "no CQL %s succeeded: %s".formatted(job, failures.getOrDefault(job, "none ran")));
+      }
+    });
+    if (readsDuringFault().answered() + readsDuringFault().failed() == 0) {
+      reasons.add("no CQL read started during the fault");
+    }
+    return reasons;
   }
 
   CallerStats readsDuringFault() {

@@ -123,6 +123,9 @@ public final class DrillEvaluator {
   private void checkCql(CqlFindings cql) {
     none("CQL invariants violated", cql.verdict().violated());
     behaviour("CQL rows could be read in the end", cql.swept() ? "yes" : "no", "yes", cql.swept());
+    if (cql.stuck()) {
+      behaviour("CQL traffic came home", "no", "yes", false);
+    }
     // Other faults take the driver's endpoints away, or pass the database's errors on to it.
     if (spec.mode() == FaultMode.PRACTICE || (cql.failsOver() && losesDatabase())) {
       CallerStats reads = cql.readsDuringFault();
@@ -214,6 +217,9 @@ public final class DrillEvaluator {
       return DrillOutcome.ABORTED;
     }
     reasons.addAll(run.inconclusive());
+    if (!run.evidence().isEmpty()) {
+      run.cql().map(CqlFindings::inconclusive).ifPresent(reasons::addAll);
+    }
     // Wrong data counts even if the drill is otherwise inconclusive.
     if (run.violated() > 0
         || run.cql().filter(cql -> cql.verdict().violated() > 0).isPresent()

@@ -72,7 +72,7 @@ final class CqlCalls {
           info.getWarnings().stream().anyMatch(warning -> warning.startsWith(WARNING)),
           Objects.requireNonNull(info.getCoordinator()).getEndPoint().toString().intern());
     } catch (DriverException | IllegalStateException e) {
-      Outcome outcome = isRefusal(e) ? Outcome.FAILED : Outcome.UNKNOWN;
+      Outcome outcome = isRefusal(kind, e) ? Outcome.FAILED : Outcome.UNKNOWN;
       return new CqlCall(
           kind,
           key,
@@ -85,9 +85,15 @@ final class CqlCalls {
   }
 
   /** Whether the error promises that the statement did not run. */
-  private static boolean isRefusal(Throwable error) {
-    return error instanceof AllNodesFailedException all
-        ? all.getAllErrors().values().stream().flatMap(List::stream).allMatch(CqlCalls::isRefusal)
-        : error instanceof UnavailableException || error instanceof BootstrappingException;
+  private static boolean isRefusal(Kind kind, Throwable error) {
+    return switch (error) {
+      case AllNodesFailedException all ->
+          all.getAllErrors().values().stream()
+              .flatMap(List::stream)
+              .allMatch(each -> isRefusal(kind, each));
+      // Even without Weir, a lock can lose its local replicas between its proposal and its commit.
+      case UnavailableException few -> kind != Kind.LOCK || !few.getConsistencyLevel().isDcLocal();
+      default -> error instanceof BootstrappingException;
+    };
   }
 }

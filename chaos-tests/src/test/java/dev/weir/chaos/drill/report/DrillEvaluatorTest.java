@@ -2,6 +2,7 @@ package dev.weir.chaos.drill.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.chaos.checker.history.Outcome;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +46,19 @@ class DrillEvaluatorTest {
     DrillReport report = SampleRecordings.recoveringAfter(0).readingCql(1).report();
     assertThat(report.outcome()).isEqualTo(DrillOutcome.DEVIATED);
     assertThat(report.violations()).singleElement().asString().startsWith("I27 ");
+  }
+
+  @Test
+  void cqlApplicationThatCannotWrite_isInconclusive() {
+    DrillReport report =
+        SampleRecordings.recoveringAfter(0).withCql(0, Outcome.UNKNOWN, false).report();
+    assertThat(report.outcome()).isEqualTo(DrillOutcome.INCONCLUSIVE);
+  }
+
+  @Test
+  void cqlTrafficThatStaysAway_deviates() {
+    DrillReport report = SampleRecordings.recoveringAfter(0).withCql(0, Outcome.OK, true).report();
+    assertThat(report.outcome()).isEqualTo(DrillOutcome.DEVIATED);
   }
 
   @Test

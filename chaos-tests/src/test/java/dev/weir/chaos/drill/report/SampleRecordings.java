@@ -178,9 +178,16 @@ public final class SampleRecordings {
         metadata);
   }
 
-  /** Adds a CQL application that reads this value during the fault, although it wrote none. */
+  /** Adds a CQL application that reads this value during the fault, from an unwritten counter. */
   SampleRecordings readingCql(long value) {
+    return withCql(value, Outcome.OK, false);
+  }
+
+  SampleRecordings withCql(long value, Outcome writes, boolean stuck) {
     var history = new CqlHistory();
+    for (CqlCall.Kind kind : List.of(CqlCall.Kind.SET, CqlCall.Kind.LOCK)) {
+      history.add(new CqlCall(kind, 2, 1, new TimeSpan(FAULT, FAULT), writes, false, ""));
+    }
     history.add(
         new CqlCall(
             CqlCall.Kind.COUNT, 0, value, new TimeSpan(FAULT, FAULT), Outcome.OK, false, ""));
@@ -188,7 +195,7 @@ public final class SampleRecordings {
         new CqlCall(
             CqlCall.Kind.LOCK, 0, 1, new TimeSpan(FAULT, FAULT), Outcome.FAILED, false, "refused"));
     var times = new PhaseTimes(FAULT - 1, FAULT, FAULT + 1, FAULT + 1, FAULT + 2);
-    cql = Optional.of(CqlFindings.of("eu", history, times, true, true));
+    cql = Optional.of(CqlFindings.of("eu", history, times, true, true, stuck));
     return this;
   }
 
