@@ -229,6 +229,9 @@ final class FailoverStatement<T> {
       return giveUp(NO_ROUTE);
     }
     if (tryTake(route)) {
+            if (extra) {
+        context.events().retried(route.region().region());
+      }
       return start(new Attempt(route, null));
     }
     return extra ? giveUp(NO_ROUTE) : waitOrGiveUp(now);
@@ -258,9 +261,7 @@ final class FailoverStatement<T> {
   private Runnable start(Attempt attempt) {
     Route route = attempt.route;
     running = attempt;
-    if (failure != null || mayHaveRun) {
-      context.events().retried(route.region().region());
-    }
+    
     if (!route.isHome()) {
       return () -> work.sendTo(route.region().region(), route.spanning(), attempt);
     }

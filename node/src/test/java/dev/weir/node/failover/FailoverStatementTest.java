@@ -1,5 +1,7 @@
 package dev.weir.node.failover;
 
+import java.util.stream.IntStream;
+
 import static dev.weir.node.failover.FailoverFixture.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -338,8 +340,20 @@ class FailoverStatementTest {
     List<Statement> reads = many(Reach.ANY_REPLICA);
     reads.forEach(read -> read.fail(ErrorCode.NOT_CONNECTED));
 
-    assertThat(reads).allMatch(read -> read.routes.equals(List.of("eu", "us")));
+        assertThat(reads).allMatch(read -> read.routes.equals(List.of("eu", "us")));
     assertThat(node.budget.spent()).isZero();
+    assertThat(node.retried).isZero();
+  }
+
+  @Test
+  void statements_earnATenthOfARetry() {
+    IntStream.range(0, node.budget.left()).forEach(_ -> node.budget.tryWithdraw());
+
+    List<Statement> reads = many(Reach.ANY_REPLICA);
+    reads.forEach(read -> read.fail(ErrorCode.CONNECTION_LOST));
+
+    assertThat(reads).filteredOn(read -> read.routes.contains("us")).hasSize(10);
+    assertThat(node.retried).isEqualTo(10);
   }
 
   @ParameterizedTest
