@@ -46,7 +46,7 @@ class PlantedBugsDrillIT {
     return List.of(
         new Case(
             "fence-off",
-            "hot-channel-storm",
+            "gray-database",
             Map.of("load.channels", "1", "load.think", "20ms"),
             STALE),
         new Case("breaker-never-opens", "database-loss", Map.of(), "a breaker opened"),

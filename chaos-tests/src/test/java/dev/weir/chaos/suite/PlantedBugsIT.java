@@ -20,6 +20,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("longest")
 class PlantedBugsIT {
 
+  /** A missing fence shows only if a write overtakes a read, which not every run brings about. */
+  private static final int MAX_RUNS = 6;
+
   /** Each schedule passes without the planted bug. */
   @ParameterizedTest
   @CsvSource({
@@ -40,8 +43,13 @@ class PlantedBugsIT {
             ChaosIT.RECORDS.resolve(name),
             System::nanoTime,
             step -> {})) {
-      ChaosRunResult result = testbed.run(FaultSchedules.named(schedule).getFirst());
-      System.out.println(result.describe());
+      ChaosRunResult result;
+      int runs = 0;
+      do {
+        result = testbed.run(FaultSchedules.named(schedule).getFirst());
+        System.out.println(result.describe());
+      } while (result.breaches().isEmpty() && ++runs < MAX_RUNS);
+
       List<String> broken = result.breaches().stream().map(InvariantBreach::invariant).toList();
       assertThat(result.verdict()).isEqualTo(ChaosRunResult.Verdict.VIOLATED);
       assertThat(broken).containsAnyElementsOf(bug.expected());

@@ -229,7 +229,7 @@ final class FailoverStatement<T> {
       return giveUp(NO_ROUTE);
     }
     if (tryTake(route)) {
-            if (extra) {
+      if (extra) {
         context.events().retried(route.region().region());
       }
       return start(new Attempt(route, null));
@@ -261,7 +261,7 @@ final class FailoverStatement<T> {
   private Runnable start(Attempt attempt) {
     Route route = attempt.route;
     running = attempt;
-    
+
     if (!route.isHome()) {
       return () -> work.sendTo(route.region().region(), route.spanning(), attempt);
     }

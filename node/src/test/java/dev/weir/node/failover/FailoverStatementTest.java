@@ -1,7 +1,5 @@
 package dev.weir.node.failover;
 
-import java.util.stream.IntStream;
-
 import static dev.weir.node.failover.FailoverFixture.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,6 +16,7 @@ import dev.weir.topology.Region;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -340,7 +339,7 @@ class FailoverStatementTest {
     List<Statement> reads = many(Reach.ANY_REPLICA);
     reads.forEach(read -> read.fail(ErrorCode.NOT_CONNECTED));
 
-        assertThat(reads).allMatch(read -> read.routes.equals(List.of("eu", "us")));
+    assertThat(reads).allMatch(read -> read.routes.equals(List.of("eu", "us")));
     assertThat(node.budget.spent()).isZero();
     assertThat(node.retried).isZero();
   }
