@@ -55,7 +55,7 @@ public final class CounterSampler implements AutoCloseable {
 
   private void sample(NodePlan node) {
     NodeMetrics metrics = NodeMetrics.of(node, port);
-    if (metrics.sum("weir_") > 0) {
+    if (!metrics.isEmpty()) {
       listener.accept(next(node, metrics));
     }
   }

@@ -46,6 +46,10 @@ public final class NodeMetrics {
                     (one, other) -> one)));
   }
 
+  boolean isEmpty() {
+    return values.isEmpty();
+  }
+
   /** Returns a series' value; 0 if absent. */
   public double value(String series) {
     return values.getOrDefault(series, 0.0);

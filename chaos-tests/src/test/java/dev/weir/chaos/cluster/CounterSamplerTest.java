@@ -58,7 +58,11 @@ class CounterSamplerTest {
   }
 
   private static String page(int requests, int retries) {
-    return "weir_requests_seconds_count{type=\"read\"} %d\nweir_failover_retries_total %d\n"
+    return """
+    weir_requests_seconds_count{type="read"} %d
+    weir_failover_retries_total %d
+    weir_leases_free NaN
+    """
         .formatted(requests, retries);
   }
 
