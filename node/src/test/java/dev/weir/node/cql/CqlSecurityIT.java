@@ -113,7 +113,8 @@ class CqlSecurityIT {
       assertThat(as(weir, "guest").call(roles).errorCode()).isEqualTo(ErrorCode.UNAUTHORIZED);
       RawDriver admin = as(weir, "cassandra");
       link.cut();
-      assertThat(RawDriver.rows(admin.call(roles))).isNotEmpty();
+      // A read is repeated once, and both tries can take a connection that was just cut.
+      await().untilAsserted(() -> assertThat(RawDriver.rows(admin.call(roles))).isNotEmpty());
     }
   }
 
