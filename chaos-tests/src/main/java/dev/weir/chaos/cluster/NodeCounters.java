@@ -11,7 +11,6 @@ public final class NodeCounters {
   /** The sampled counters, with their series prefixes. */
   public enum Counter {
     REQUESTS("weir_requests_seconds_count{"),
-    CLIENT_READS("weir_reads_total{at=\"clients\""),
     DATABASE_READS("weir_reads_total{at=\"database\""),
     FLIGHT_READS("weir_flight_reads_total{"),
     LEADING_READS("weir_flight_reads_total{role=\"led\""),

@@ -54,12 +54,18 @@ final class MetricsObserver implements AutoCloseable {
     totals.reads.add(
         ticker.nanos(),
         new ReadCounts(
-            counters.get(Counter.CLIENT_READS),
+                        servedReads(counters),
             counters.get(Counter.LEADING_READS, Counter.UNCOALESCED_READS) + retries(counters),
             counters.get(Counter.DATABASE_READS)));
     MAXIMA
         .keySet()
         .forEach(series -> totals.highest.merge(series, sample.metrics().value(series), Math::max));
+  }
+
+    /** The reads that had a query or joined one. A shed read would look like a shared one. */
+  private static long servedReads(NodeCounters counters) {
+    return counters.get(Counter.DATABASE_READS, Counter.FLIGHT_READS)
+        - counters.get(Counter.LEADING_READS, Counter.UNCOALESCED_READS);
   }
 
   private static long retries(NodeCounters counters) {
