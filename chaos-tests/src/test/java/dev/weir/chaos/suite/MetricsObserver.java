@@ -54,7 +54,7 @@ final class MetricsObserver implements AutoCloseable {
     totals.reads.add(
         ticker.nanos(),
         new ReadCounts(
-                        servedReads(counters),
+            servedReads(counters),
             counters.get(Counter.LEADING_READS, Counter.UNCOALESCED_READS) + retries(counters),
             counters.get(Counter.DATABASE_READS)));
     MAXIMA
@@ -62,7 +62,7 @@ final class MetricsObserver implements AutoCloseable {
         .forEach(series -> totals.highest.merge(series, sample.metrics().value(series), Math::max));
   }
 
-    /** The reads that had a query or joined one. A shed read would look like a shared one. */
+  /** The reads that had a query or joined one. A shed read would look like a shared one. */
   private static long servedReads(NodeCounters counters) {
     return counters.get(Counter.DATABASE_READS, Counter.FLIGHT_READS)
         - counters.get(Counter.LEADING_READS, Counter.UNCOALESCED_READS);
