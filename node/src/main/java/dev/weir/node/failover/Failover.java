@@ -53,7 +53,7 @@ public final class Failover implements RequestHandler, SharedStage {
    * Creates the stage.
    *
    * @param awayShare the percentage of channels evacuated to remote regions; read for every request
-   * @param budget pays for retries and hedges; every request deposits into it
+   * @param budget pays for retries and hedges; every caller's request deposits into it
    */
   public Failover(
       FailoverTargets targets,
@@ -100,16 +100,17 @@ public final class Failover implements RequestHandler, SharedStage {
 
   @Override
   public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
-    context.budget().deposit();
+    boolean isProbe = call.regional() && HealthProbe.NOTHING.equals(request);
+    if (!isProbe) {
+      context.budget().deposit();
+    }
     RequestTraits traits =
         RequestTraits.of(request, call, targets.number(), context.settings().durability());
     FailoverRequest<A> pending =
         new FailoverRequest<>(begun.getAndIncrement(), request, call, traits, context);
     context.inFlight().add(pending);
     pending.begin();
-    return call.regional() && HealthProbe.NOTHING.equals(request)
-        ? pending.thenApply(this::withHealth)
-        : pending;
+    return isProbe ? pending.thenApply(this::withHealth) : pending;
   }
 
   private <A extends Answer> Served<A> withHealth(Served<A> probed) {

@@ -3,6 +3,7 @@ package dev.weir.node.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.messages.Call;
+import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
 import dev.weir.node.failover.FailoverFixture.Asked;
 import dev.weir.node.failover.FailoverFixture.ProbeBehaviour;
@@ -67,6 +68,15 @@ class SlowTogetherTest {
       stall(both, millis);
       assertThat(sentAway(25)).containsExactly(0, 0);
     }
+  }
+
+  @Test
+  void probeOfAnotherNode_earnsNoRetry() {
+    var node = new FailoverFixture("us");
+
+    var _ = node.send(HealthProbe.NOTHING, Call.by(new Deadline(Long.MAX_VALUE)).stay());
+
+    assertThat(node.budget.firstTries()).isZero();
   }
 
   @Test
