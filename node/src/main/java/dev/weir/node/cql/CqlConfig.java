@@ -1,5 +1,6 @@
 package dev.weir.node.cql;
 
+import dev.weir.node.cql.rules.Share;
 import dev.weir.node.cql.statements.CqlTokenizer;
 import dev.weir.node.cql.statements.Statement;
 import dev.weir.node.foundation.config.ConfigKey;
@@ -34,13 +35,6 @@ public record CqlConfig(
   private static final int MEBIBYTE = 1 << 20;
   private static final int HEAP_PARTS = 8;
   private static final Pattern TABLE = Pattern.compile("(\\w+|\"\\w+\")\\.(\\w+|\"\\w+\")");
-
-  /** What the endpoint does with identical reads. */
-  public enum Share {
-    OFF,
-    MEASURE,
-    ON
-  }
 
   /** What the endpoint does with a load that would slow other partitions. */
   public enum Protect {

@@ -9,7 +9,11 @@ import dev.weir.node.cql.discovery.CqlMember;
 import dev.weir.node.cql.discovery.CqlTopology;
 import dev.weir.node.cql.discovery.OtherDataCenters;
 import dev.weir.node.cql.mirror.Mirror;
+import dev.weir.node.cql.rules.Rules;
+import dev.weir.node.cql.rules.Share;
 import dev.weir.node.cql.statements.PreparedStatements;
+import dev.weir.node.cql.statistics.StatementReport;
+import dev.weir.node.cql.statistics.StatementStatistics;
 import dev.weir.node.cql.upstream.Database;
 import dev.weir.node.cql.upstream.DatabasePools;
 import dev.weir.node.cql.upstream.OtherRegions;
@@ -144,8 +148,10 @@ public final class CqlEndpoint implements AutoCloseable {
             () -> topology.orElseThrow(),
             prepared,
             new Mirror(prepared, loops, ticker),
-            new SharedReads(config.share(), metrics, instruments.slowdown(), ticker),
+            new SharedReads(config, metrics, instruments.slowdown(), ticker),
             new HotPartitions(),
+            new StatementStatistics(ticker),
+            new Rules(database.ring(), wall, ticker, config.requestTimeout().dividedBy(2)),
             buffers,
             metrics,
             instruments.observers(),
@@ -239,6 +245,7 @@ public final class CqlEndpoint implements AutoCloseable {
             state,
             database.rack().orElse(""));
     List<CqlMember> others = region.others().get();
+    tick(others);
     List<CqlMember> elsewhere =
         otherDataCenters.list(
             self, others, region.remote().get(), databaseNodes(address), context.ticker().nanos());
@@ -249,6 +256,19 @@ public final class CqlEndpoint implements AutoCloseable {
       List<Message> events = now.eventsSince(before);
       forEachConnection(connection -> events.forEach(connection::announce));
     }
+  }
+
+  private void tick(List<CqlMember> others) {
+    List<String> serving =
+        others.stream()
+            .filter(each -> each.state() == CqlMember.State.SERVING)
+            .map(CqlMember::name)
+            .toList();
+    int rank =
+        (int) serving.stream().filter(name -> name.compareTo(region.self().name()) < 0).count();
+    context.rules().tick(rank, serving.size() + 1);
+    context.statistics().tick();
+    context.sharedReads().tick();
   }
 
   /**
@@ -274,9 +294,21 @@ public final class CqlEndpoint implements AutoCloseable {
     return context.mirror();
   }
 
+  /** Returns the rules in force here. Any thread may call, also before the start. */
+  public Rules rules() {
+    return context.rules();
+  }
+
+  /**
+   * Returns up to {@code limit} recent statements, and the sum of the others. Any thread may call.
+   */
+  public StatementReport statements(int limit) {
+    return context.statistics().report(limit);
+  }
+
   /** Whether every read gets its own query, so that {@link #saved} is an estimate. */
   public boolean isMeasuring() {
-    return context.config().share() == CqlConfig.Share.MEASURE;
+    return context.config().share() == Share.MEASURE;
   }
 
   /** Returns the number of reads so far that needed no query of their own. Any thread may call. */

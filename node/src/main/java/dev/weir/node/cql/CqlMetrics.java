@@ -1,5 +1,6 @@
 package dev.weir.node.cql;
 
+import dev.weir.node.cql.rules.Share;
 import dev.weir.node.foundation.metrics.Metric;
 import dev.weir.node.foundation.metrics.MetricGroup;
 import io.micrometer.core.instrument.Counter;
@@ -19,7 +20,8 @@ public final class CqlMetrics {
     NO_DATABASE,
     UNAUTHENTICATED,
     MALFORMED,
-    REJECTED
+    REJECTED,
+    RULE
   }
 
   public static final MetricGroup METRICS = new MetricGroup("CQL endpoint");
@@ -37,6 +39,10 @@ public final class CqlMetrics {
           .help(
               "Reads answered by another read's query. With cql.share: measure, reads that would"
                   + " have been.");
+  private static final Metric REUSED =
+      METRICS
+          .counter("weir.cql.reads.reused")
+          .help("Joined reads whose query started before they arrived, under a rule with max-age.");
   public static final Metric MEASURING =
       METRICS
           .gauge("weir.cql.measuring")
@@ -71,23 +77,25 @@ public final class CqlMetrics {
   final Counter reads;
   final Counter shareable;
   final Counter joined;
+  final Counter reused;
   final Counter retries;
   final Counter reconnects;
   private final Function<Refusal, Counter> refused;
 
   CqlMetrics(
       MeterRegistry registry,
-      CqlConfig.Share share,
+      Share share,
       DoubleSupplier connections,
       DoubleSupplier bufferedBytes) {
     requests = REQUESTS.counter(registry);
     reads = READS.counter(registry);
     shareable = SHAREABLE.counter(registry);
     joined = JOINED.counter(registry);
+    reused = REUSED.counter(registry);
     retries = RETRIES.counter(registry);
     reconnects = RECONNECTS.counter(registry);
     refused = REFUSED.counters(registry, Refusal.class);
-    MEASURING.observe(registry, () -> share == CqlConfig.Share.MEASURE ? 1 : 0);
+    MEASURING.observe(registry, () -> share == Share.MEASURE ? 1 : 0);
     CONNECTIONS.observe(registry, connections);
     BUFFERED.observe(registry, bufferedBytes);
   }

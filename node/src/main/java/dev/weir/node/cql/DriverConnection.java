@@ -290,6 +290,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     }
     Optional<String> denial = admitted ? Optional.empty() : checkAccess();
     report(answered, answer.errorCode(), denial.isPresent());
+    answered.count(answer, context.statistics());
     if (ErrorFrames.isOutcomeUnknown(answer) && !session.driver().takesServerErrorAsLoss()) {
       onLostWrite(answer.errorText());
     } else {

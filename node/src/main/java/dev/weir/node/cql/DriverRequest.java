@@ -6,9 +6,11 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.cql.protocol.DecodedRequest;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.RequestKind;
+import dev.weir.node.cql.rules.Ruling;
 import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.statements.PreparedStatements;
-import dev.weir.node.cql.statements.Statement;
+import dev.weir.node.cql.statistics.Source;
+import dev.weir.node.cql.statistics.StatementStatistics;
 import dev.weir.node.foundation.requests.AnsweredRequest;
 import dev.weir.node.foundation.requests.CallerIdentity;
 import dev.weir.node.foundation.requests.CqlOperation;
@@ -44,6 +46,8 @@ final class DriverRequest extends RequestProgress implements AnsweredRequest {
   private boolean queued;
 
   private @Nullable WeirException failure;
+  private Ruling ruling = Ruling.NONE;
+  private Source source = Source.OWN_QUERY;
 
   DriverRequest(DecodedRequest decoded, DriverSession session, long nowNanos) {
     super(nowNanos);
@@ -51,6 +55,34 @@ final class DriverRequest extends RequestProgress implements AnsweredRequest {
     this.caller = session.identity();
     this.session = session;
     this.fromApplication = frame().hasStatements() || frame().opcode() == Opcode.PREPARE;
+  }
+
+  /** Returns the driver's request behind an inspected one, also while that leads a shared query. */
+  static DriverRequest of(CqlRequest request) {
+    return request.progress() instanceof SharedQuery query
+        ? query.leader()
+        : (DriverRequest) request.progress();
+  }
+
+  Ruling ruling() {
+    return ruling;
+  }
+
+  void onJudged(Ruling found) {
+    ruling = found;
+  }
+
+  void onServedFrom(Source served) {
+    source = served;
+  }
+
+  /** Counts it under its statement. Call this after {@link #end}. */
+  void count(Frame answer, StatementStatistics statistics) {
+    if (inspected != null && operation != CqlOperation.OTHER && !redirected && !fromNode()) {
+      statistics.countCall(
+          inspected,
+          new StatementStatistics.Outcome(answer, nanos(), source, session.caller(), ruling));
+    }
   }
 
   Frame frame() {
@@ -84,7 +116,7 @@ final class DriverRequest extends RequestProgress implements AnsweredRequest {
     if (request.kind() == RequestKind.WRITE) {
       operation = CqlOperation.WRITE;
     } else if (request.kind() == RequestKind.READ && request.parameters().isPresent()) {
-      fromApplication = !Statement.isSystemTable(request.statement().table());
+      fromApplication = request.isOnData();
       operation = fromApplication ? CqlOperation.READ : CqlOperation.OTHER;
     }
   }

@@ -4,7 +4,9 @@ import dev.weir.messages.Ticker;
 import dev.weir.node.admission.SharedStage;
 import dev.weir.node.cql.discovery.CqlTopology;
 import dev.weir.node.cql.mirror.Mirror;
+import dev.weir.node.cql.rules.Rules;
 import dev.weir.node.cql.statements.PreparedStatements;
+import dev.weir.node.cql.statistics.StatementStatistics;
 import dev.weir.node.cql.upstream.Database;
 import dev.weir.node.cql.upstream.DatabasePools;
 import dev.weir.node.cql.upstream.OtherRegions;
@@ -27,6 +29,8 @@ record EndpointContext(
     Mirror mirror,
     SharedReads sharedReads,
     HotPartitions hotPartitions,
+    StatementStatistics statistics,
+    Rules rules,
     BufferBudget buffers,
     CqlMetrics metrics,
     RequestObservers observers,

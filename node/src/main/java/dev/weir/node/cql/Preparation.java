@@ -9,6 +9,8 @@ import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.statements.CqlHandler;
 import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.statements.PreparedStatements;
+import dev.weir.node.cql.statements.Shape;
+import dev.weir.node.cql.statements.Statement;
 import dev.weir.node.cql.upstream.Upstream;
 import java.nio.ByteBuffer;
 import java.util.Collections;
@@ -38,12 +40,23 @@ final class Preparation {
   }
 
   /** Returns the id of a batch's statement whose text this node has yet to learn. */
-  Optional<ByteBuffer> unknownIn(Frame batch) {
-    return new RequestStatements(batch)
-        .parts().stream()
-            .flatMap(part -> part.id().stream())
-            .filter(id -> prepared.find(id).isEmpty())
-            .findFirst();
+  Optional<ByteBuffer> unknownIn(RequestStatements batch) {
+    return batch.parts().stream()
+        .flatMap(part -> part.id().stream())
+        .filter(id -> prepared.find(id).isEmpty())
+        .findFirst();
+  }
+
+  Shape shapeOf(RequestStatements batch, String keyspace) {
+    return Shape.ofBatch(
+        batch.parts().stream()
+            .map(part ->
+                part.id()
+                    .flatMap(prepared::find)
+                    .map(PreparedStatements.Entry::statement)
+                    .orElseGet(() -> Statement.of(part.text(), keyspace))
+                    .shape())
+            .toList());
   }
 
   /** Runs a driver's PREPARE, and records the answer. */

@@ -1,10 +1,15 @@
 package dev.weir.node.cql;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.weir.messages.Ticker;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.rules.Action;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -26,6 +31,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>A query that waits in admission control has not started. It gets no successor, and takes all
  * waiting reads along when it starts.
  *
+ * <p>The one exception is a read with {@code max-age}, which names the earliest start that it
+ * accepts. It takes the key's last answer or its running query, if that started in time. It never
+ * takes such a query's error.
+ *
  * <p>Thread-safe. Each key has its own lock.
  *
  * @param <R> a read
@@ -38,6 +47,11 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
   /** A new duration makes up an eighth of the moving average. */
   private static final int SMOOTHING = 8;
 
+  /** The memory of a kept answer, beside its body and its key's. */
+  private static final int KEPT_BYTES = 512;
+
+  private record Kept(Frame answer, long startedNanos, int bytes) {}
+
   /** What the coalescer needs from a read. Any thread may call. */
   interface Read<R> {
 
@@ -46,9 +60,15 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
 
     /** Runs a task later. Must not run it within this call. */
     void schedule(Runnable task, long delayNanos);
+
+    /** Empty without {@code max-age}. */
+    OptionalLong earliestStartNanos();
+
+    /** Takes a kept answer, within {@link ReadCoalescer#submit}. */
+    void reuse(Frame answer);
   }
 
-  /** A running query. No read is added after its start. */
+  /** A running query. Only reads with {@code max-age} are added after its start. */
   static final class Flight<R> {
     private final Group<R> group;
     private final R leader;
@@ -56,6 +76,7 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
     private long startedNanos;
     private boolean queued;
     private List<R> reads;
+    private final List<R> lateReads = new ArrayList<>(0);
 
     private Flight(Group<R> group, R leader, long startedNanos) {
       this.group = group;
@@ -63,6 +84,12 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
       this.startedNanos = startedNanos;
       this.reads = group.waiting;
       this.firstReads = reads.size();
+    }
+
+    long startedNanos() {
+      synchronized (group) {
+        return startedNanos;
+      }
     }
 
     int firstReads() {
@@ -117,12 +144,27 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
   /** The average over all keys, with which a new group starts. */
   private final AtomicLong usualNanos = new AtomicLong(FIRST_USUAL_NANOS);
 
-  ReadCoalescer(Ticker ticker) {
+  private final Cache<Object, Kept> lastAnswers;
+
+  ReadCoalescer(Ticker ticker, long keptBytes) {
     this.ticker = ticker;
+    this.lastAnswers =
+        Caffeine.newBuilder()
+            .executor(Runnable::run)
+            .ticker(ticker::nanos)
+            .expireAfterWrite(Action.MaxAge.MOST)
+            .maximumWeight(keptBytes)
+            .weigher((Object _, Kept kept) -> kept.bytes())
+            .build();
   }
 
   /** Starts a query for the read, or lets it wait for the next one. */
   void submit(Object key, R read) {
+    Kept last = read.earliestStartNanos().isPresent() ? lastAnswers.getIfPresent(key) : null;
+    if (last != null && accepts(read, last.startedNanos())) {
+      read.reuse(last.answer());
+      return;
+    }
     Group<R> group;
     do {
       group = groups.computeIfAbsent(key, _ -> new Group<>(key, usualNanos.get()));
@@ -132,8 +174,37 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
 
   private boolean enqueue(Group<R> group, R read) {
     synchronized (group) {
+      Flight<R> last = group.running.isEmpty() ? null : group.running.getLast();
+      if (last != null
+          && !last.queued
+          && !last.reads.isEmpty()
+          && accepts(read, last.startedNanos)) {
+        return last.lateReads.add(read);
+      }
       return !group.removed && group.waiting.add(read);
     }
+  }
+
+  private boolean accepts(R read, long startedNanos) {
+    OptionalLong earliest = read.earliestStartNanos();
+    return earliest.isPresent() && startedNanos - earliest.getAsLong() >= 0;
+  }
+
+  /** Keeps a query's rows for reads with {@code max-age}. Call it before {@link #complete}. */
+  void keep(Flight<R> flight, Frame answer, int keyBytes) {
+    var kept =
+        new Kept(answer, flight.startedNanos(), KEPT_BYTES + keyBytes + answer.body().length);
+    lastAnswers
+        .asMap()
+        .merge(
+            flight.group.key,
+            kept,
+            (before, _) -> kept.startedNanos() - before.startedNanos() < 0 ? before : kept);
+  }
+
+  /** Frees the answers that are too old for any read. */
+  void tick() {
+    lastAnswers.cleanUp();
   }
 
   /** Ends a query and starts the next one. Returns the reads that the query's outcome is for. */
@@ -142,10 +213,15 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
     List<R> served;
     synchronized (group) {
       served = flight.reads;
+      if (!flight.lateReads.isEmpty()) {
+        (succeeded ? served : group.waiting).addAll(flight.lateReads);
+      }
       if (succeeded) {
         for (Flight<R> earlier : group.running.subList(0, group.running.indexOf(flight))) {
           served.addAll(earlier.reads);
+          served.addAll(earlier.lateReads);
           earlier.reads = new ArrayList<>();
+          earlier.lateReads.clear();
         }
         long took = ticker.nanos() - flight.startedNanos;
         group.usualNanos = average(group.usualNanos, took);

@@ -1,7 +1,9 @@
 package dev.weir.node.cql;
 
 import dev.weir.node.cql.protocol.StatementFrame;
+import dev.weir.node.cql.rules.ActiveRule;
 import java.util.Arrays;
+import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -14,8 +16,10 @@ final class ReadKey {
    * @param keyspace empty before the first USE
    * @param forwarded whether the query serves a peer, and so takes no hop and no copy's target
    * @param regional whether it serves another region, and so never fails over
+   * @param rules those that hold its query back or keep its answer
    */
-  record Scope(String login, String keyspace, boolean forwarded, boolean regional) {}
+  record Scope(
+      String login, String keyspace, boolean forwarded, boolean regional, List<ActiveRule> rules) {}
 
   private final Scope scope;
   private final int version;

@@ -11,12 +11,14 @@ import java.util.Optional;
 /** The times and the span of a query that reads share. Other threads read it only after its end. */
 final class SharedQuery extends RequestProgress {
   private final ReadCoalescer.Flight<?> flight;
+  private final DriverRequest leader;
   private int waiters;
   private boolean joinedAtOwner;
 
-  SharedQuery(RequestProgress leader, ReadCoalescer.Flight<?> flight, long nowNanos) {
+  SharedQuery(DriverRequest leader, ReadCoalescer.Flight<?> flight, long nowNanos) {
     super(nowNanos);
     this.flight = flight;
+    this.leader = leader;
     super.onStarted(nowNanos);
     RequestSpan parent = leader.span();
     if (parent != null) {
@@ -29,8 +31,16 @@ final class SharedQuery extends RequestProgress {
     return flight.servesOthers();
   }
 
+  DriverRequest leader() {
+    return leader;
+  }
+
   int firstReads() {
     return flight.firstReads();
+  }
+
+  boolean startedBefore(RequestProgress read) {
+    return flight.startedNanos() - read.arrivedNanos() < 0;
   }
 
   void onJoinedAtOwner() {

@@ -4,8 +4,12 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import dev.weir.messages.Ticker;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.HopFrames;
+import dev.weir.node.cql.rules.Share;
 import dev.weir.node.cql.statements.CqlHandler;
 import dev.weir.node.cql.statements.CqlRequest;
+import dev.weir.node.cql.statements.Partition;
+import dev.weir.node.cql.statements.Shape;
+import dev.weir.node.cql.statistics.Source;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
@@ -13,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +43,11 @@ final class SharedReads {
       CqlHandler next,
       Consumer<Frame> respond) {}
 
-  private final boolean measuring;
+  /** Kept answers take at most this part of {@code cql.buffer}, on top of it. */
+  private static final int KEPT_PARTS = 2;
+
+  private final Share setting;
+  private final RecentWrites writes;
   private final CqlMetrics metrics;
   private final Optional<SlowdownEstimate> slowdown;
   private final Ticker ticker;
@@ -47,23 +56,21 @@ final class SharedReads {
   private final SharingEstimate estimate = new SharingEstimate();
 
   SharedReads(
-      CqlConfig.Share share,
-      CqlMetrics metrics,
-      Optional<SlowdownEstimate> slowdown,
-      Ticker ticker) {
-    this.measuring = share == CqlConfig.Share.MEASURE;
+      CqlConfig config, CqlMetrics metrics, Optional<SlowdownEstimate> slowdown, Ticker ticker) {
+    this.setting = config.share();
+    this.writes = new RecentWrites(ticker);
     this.metrics = metrics;
     this.slowdown = slowdown;
     this.ticker = ticker;
     this.forwarded = new ForwardedReads(ticker);
-    this.coalescer = new ReadCoalescer<>(ticker);
+    this.coalescer = new ReadCoalescer<>(ticker, config.bufferBytes() / KEPT_PARTS);
   }
 
   /** Call this on the request's loop. */
   void share(Request request) {
     metrics.shareable.increment();
     Waiter waiter = new Waiter(request);
-    if (measuring) {
+    if (isMeasured(request)) {
       waiter.measure();
     } else {
       coalescer.submit(request.key(), waiter);
@@ -72,7 +79,7 @@ final class SharedReads {
 
   /** Like {@link #share}, for a peer's read. */
   void shareForwarded(Request request) {
-    if (measuring) {
+    if (isMeasured(request)) {
       request.next().handle(request.read(), request.respond());
     } else {
       if (!request.key().isRegional()) {
@@ -80,6 +87,19 @@ final class SharedReads {
       }
       coalescer.submit(request.key(), new Waiter(request));
     }
+  }
+
+  private boolean isMeasured(Request request) {
+    return RuleSteps.rulingOf(request.read()).share().orElse(setting) == Share.MEASURE;
+  }
+
+  /** See {@link RecentWrites#add}. */
+  void onWritten(Shape write, List<Partition> partitions) {
+    writes.add(write, partitions);
+  }
+
+  void tick() {
+    coalescer.tick();
   }
 
   /** Whether a peer has lately sent the same read. */
@@ -91,11 +111,28 @@ final class SharedReads {
   private final class Waiter implements ReadCoalescer.Read<Waiter> {
     private final Request request;
     private final Optional<SlowdownEstimate.Arrivals> arrivals;
+    private final OptionalLong earliestStartNanos;
     private boolean led;
 
     Waiter(Request request) {
       this.request = request;
       this.arrivals = slowdown.map(some -> some.arrive(request.key()));
+      long maxAgeNanos = RuleSteps.rulingOf(request.read()).maxAgeNanos();
+      this.earliestStartNanos =
+          maxAgeNanos == 0
+              ? OptionalLong.empty()
+              : OptionalLong.of(writes.earliestStart(request.read(), maxAgeNanos));
+    }
+
+    @Override
+    public OptionalLong earliestStartNanos() {
+      return earliestStartNanos;
+    }
+
+    @Override
+    public void reuse(Frame answer) {
+      countJoined(Source.REUSED);
+      request.respond().accept(answer);
     }
 
     private void query(CqlRequest read, Consumer<Frame> callback) {
@@ -116,7 +153,7 @@ final class SharedReads {
 
     void measure() {
       if (estimate.start(request.key(), this)) {
-        countJoined();
+        countJoined(Source.MEASURED);
       }
       query(
           request.read(),
@@ -137,11 +174,14 @@ final class SharedReads {
           request.loop(),
           () -> {
             led = true;
-            var shared = new SharedQuery(request.read().progress(), flight, ticker.nanos());
+            var shared = new SharedQuery(DriverRequest.of(request.read()), flight, ticker.nanos());
             query(
                 request.read().leading(shared),
                 answer -> {
                   long endNanos = ticker.nanos();
+                  if (earliestStartNanos.isPresent() && answer.opcode() == Opcode.RESULT) {
+                    coalescer.keep(flight, answer, request.key().bytes());
+                  }
                   List<Waiter> served =
                       coalescer.complete(flight, answer.opcode() == Opcode.RESULT);
                   shared.end(answer.errorCode(), served.size(), endNanos);
@@ -166,14 +206,21 @@ final class SharedReads {
 
     private void deliver(SharedQuery shared, Frame answer) {
       if (!led || shared.hasJoinedAtOwner()) {
-        countJoined();
+        boolean late =
+            earliestStartNanos.isPresent() && shared.startedBefore(request.read().progress());
+        countJoined(late ? Source.REUSED : Source.SHARED);
       }
       shared.serve(request.read().progress(), led);
       request.respond().accept(led || request.counts() != null ? answer : HopFrames.joined(answer));
     }
 
-    private void countJoined() {
-      if (request.counts() != null) {
+    private void countJoined(Source source) {
+      DriverRequest.of(request.read()).onServedFrom(source);
+      if (source == Source.REUSED) {
+        metrics.reused.increment();
+      }
+      // A rule's estimate must not enter a saving that the node reports as real.
+      if (request.counts() != null && (source != Source.MEASURED || setting == Share.MEASURE)) {
         metrics.joined.increment();
         request.counts().countJoined();
       }

@@ -14,9 +14,12 @@ import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.protocol.StatementFrame;
 import dev.weir.node.cql.routing.PartitionKey;
+import dev.weir.node.cql.rules.Ruling;
+import dev.weir.node.cql.rules.Share;
 import dev.weir.node.cql.statements.CqlHandler;
 import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.statements.PreparedStatements;
+import dev.weir.node.cql.statements.Shape;
 import dev.weir.node.cql.statements.Statement;
 import dev.weir.node.cql.upstream.Upstream;
 import dev.weir.node.foundation.requests.RequestSpan;
@@ -49,6 +52,10 @@ final class StatementRouter {
             this::learnStatement,
             // Shows Weir's nodes in place of the database's. The answer depends on the driver.
             this::rewriteSystemTables,
+            // Finds the operator's rules, before sharing, because they may differ by caller.
+            judge(session::asCaller),
+            // Ends kept answers after a write, once both databases of a copy have answered.
+            rules::noteWrite,
             // Asks for columns that ALTER can change, before that flag enters a shared read's key.
             preparation::askForAlterableColumns,
             // Lets identical reads share a query, so the steps below run once for all of them.
@@ -59,6 +66,8 @@ final class StatementRouter {
             mirror::administer,
             // Dates a write without a timestamp, so both databases of a copy get the same one.
             clock::stamp,
+            // Waits for a place under a rule's limit. A write that waits keeps its date.
+            rules::limit,
             // Repeats a write on a copy's target, once the source has given its last answer.
             mirror::write,
             // Finds the partition once, for its share and for the choice of a replica.
@@ -77,8 +86,11 @@ final class StatementRouter {
     boolean forwarded = !session.isRegional();
     return link(
         List.of(
+            judge(() -> caller),
+            rules::noteWrite,
             preparation::askForAlterableColumns,
             shareForwardedRead(forwarded, caller.regional()),
+            rules::limit,
             this::findPartition,
             protect(() -> caller, forwarded)));
   }
@@ -118,6 +130,7 @@ final class StatementRouter {
   private final MirroredWrites mirror;
   private final TurnedReads turnedReads;
   private final WriteClock clock;
+  private final RuleSteps rules;
   private final CqlWork.Origin origin;
   private final CqlHandler steps;
   private boolean servesApplication;
@@ -134,6 +147,7 @@ final class StatementRouter {
     this.turnedReads = new TurnedReads(context.mirror(), loop, session::hasLogin);
     this.clock = new WriteClock(context.wall(), context.ticker());
     this.origin = new CqlWork.Origin(context, upstream, loop);
+    this.rules = new RuleSteps(context, session, upstream, loop);
     this.steps = buildSteps();
   }
 
@@ -162,11 +176,7 @@ final class StatementRouter {
             .map(entry -> statement(request, frame, entry.statement(), Optional.of(entry)))
             .orElseGet(() -> unprepared(request, id));
       }
-      case Opcode.BATCH ->
-          preparation
-              .unknownIn(frame)
-              .map(id -> unprepared(request, id))
-              .orElseGet(() -> other(request, frame, RequestKind.WRITE));
+      case Opcode.BATCH -> batch(request, new RequestStatements(frame));
       case Opcode.PREPARE -> {
         var _ = frame.message().readLongString(); // Refuses a truncated text.
         yield other(request, frame, RequestKind.READ);
@@ -194,10 +204,21 @@ final class StatementRouter {
       Statement statement,
       Optional<PreparedStatements.Entry> prepared) {
     var parameters = Optional.of(new StatementFrame(frame));
-    servesApplication |= !Statement.isSystemTable(statement.table());
+    servesApplication = servesApplication || !Statement.isSystemTable(statement.table());
     return new Route(
         new CqlRequest(frame, statement, keyspaceOf(request), parameters, prepared, request),
         steps);
+  }
+
+  private Route batch(DriverRequest request, RequestStatements batch) {
+    Optional<ByteBuffer> unknown = preparation.unknownIn(batch);
+    if (unknown.isPresent()) {
+      return unprepared(request, unknown.get());
+    }
+    String keyspace = keyspaceOf(request);
+    Shape shape = preparation.shapeOf(batch, keyspace);
+    return new Route(
+        CqlRequest.other(batch.frame(), RequestKind.WRITE, shape, keyspace, request), steps);
   }
 
   private Route other(DriverRequest request, Frame frame, RequestKind kind) {
@@ -269,9 +290,13 @@ final class StatementRouter {
     respondDecoded(request, rewritten, respond);
   }
 
+  private Step judge(Supplier<HopFrames.Caller> caller) {
+    return (request, next, respond) -> rules.judge(request, caller.get().name(), next, respond);
+  }
+
   private void shareRead(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
     Statement statement = request.statement();
-    if (request.kind() == RequestKind.READ && !Statement.isSystemTable(statement.table())) {
+    if (request.kind() == RequestKind.READ && request.isOnData()) {
       context.metrics().reads.increment();
     }
     if (!mayShare(request)) {
@@ -285,14 +310,17 @@ final class StatementRouter {
     HotPartitions.Counts counts = context.hotPartitions().countRead(partition, session.caller());
     ReadKey key = keyOf(request, false, false);
     CqlHandler query = next;
-    if (context.sharedReads().isForwardedToo(key) && context.mirror().turnedPercent() == 0) {
+    Ruling ruling = RuleSteps.rulingOf(request);
+    if (ruling.scope().isEmpty()
+        && context.sharedReads().isForwardedToo(key)
+        && context.mirror().turnedPercent() == 0) {
       // The read joins those of the peers, so that the region has one query.
       key = keyOf(request, true, false);
       query = link(List.of(this::findPartition, protect(session::asCaller, true)));
     }
-    context
-        .sharedReads()
-        .share(new SharedReads.Request(request, key, counts, loop, query, respond));
+    CqlRequest read =
+        ruling.maxAgeNanos() > 0 ? context.pools().partitions().locate(request) : request;
+    context.sharedReads().share(new SharedReads.Request(read, key, counts, loop, query, respond));
   }
 
   private Step shareForwardedRead(boolean forwarded, boolean regional) {
@@ -310,22 +338,27 @@ final class StatementRouter {
 
   private ReadKey keyOf(CqlRequest read, boolean forwarded, boolean regional) {
     return new ReadKey(
-        new ReadKey.Scope(upstream.loginKey(), read.keyspace(), forwarded, regional),
+        new ReadKey.Scope(
+            upstream.loginKey(),
+            read.keyspace(),
+            forwarded,
+            regional,
+            RuleSteps.rulingOf(read).scope()),
         read.parameters().orElseThrow());
   }
 
   private boolean mayShare(CqlRequest request) {
+    Share ruled = RuleSteps.rulingOf(request).share().orElse(null);
     return request.isShareable()
         && request.frame().body().length <= MAX_SHARED_BYTES
-        && context.config().shares(request.statement().table());
+        && (ruled == null
+            ? context.config().shares(request.statement().table())
+            : ruled != Share.OFF);
   }
 
   private void findPartition(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
     next.handle(
-        request.isOnData()
-            ? request.withPartition(context.pools().partitions().of(request))
-            : request,
-        respond);
+        request.isOnData() ? context.pools().partitions().locate(request) : request, respond);
   }
 
   private Step protect(Supplier<HopFrames.Caller> caller, boolean forwarded) {
@@ -346,7 +379,17 @@ final class StatementRouter {
 
   private void send(CqlRequest request, Consumer<Frame> respond) {
     RequestSpan parent = request.progress().span();
-    upstream.send(request, parent == null ? respond : traced(parent, request, respond));
+    Consumer<Frame> counted = request.isOnData() ? counted(request, respond) : respond;
+    upstream.send(request, parent == null ? counted : traced(parent, request, counted));
+  }
+
+  /** Returns the callback that counts the database's time. */
+  private Consumer<Frame> counted(CqlRequest request, Consumer<Frame> respond) {
+    long sentNanos = context.ticker().nanos();
+    return answer -> {
+      context.statistics().countQuery(request, answer, context.ticker().nanos() - sentNanos);
+      respond.accept(answer);
+    };
   }
 
   /** Starts the statement's span, and returns the callback that ends it. */

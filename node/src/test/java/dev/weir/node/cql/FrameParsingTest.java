@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Test;
 
 class FrameParsingTest {
   private static final ByteBuffer VALUE = ByteBuffer.wrap(new byte[] {1, 2, 3});
-  private static final ReadKey.Scope SCOPE = new ReadKey.Scope("login", "chat", false, false);
+  private static final ReadKey.Scope SCOPE =
+      new ReadKey.Scope("login", "chat", false, false, List.of());
 
   private static Frame execute(int consistency, long timestamp) {
     return RawDriver.frame(

@@ -2,10 +2,12 @@ package dev.weir.node.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.node.cql.protocol.Frame;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -13,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ReadCoalescerTest {
   private long now;
   private int step;
-  private final ReadCoalescer<FakeRead> coalescer = new ReadCoalescer<>(() -> now);
+  private final ReadCoalescer<FakeRead> coalescer = new ReadCoalescer<>(() -> now, 100_000);
   private final List<Started> running = new ArrayList<>();
   private final List<Runnable> timers = new ArrayList<>();
 
@@ -21,10 +23,22 @@ class ReadCoalescerTest {
 
   private final class FakeRead implements ReadCoalescer.Read<FakeRead> {
     private final int arrived = step++;
+    private OptionalLong earliest = OptionalLong.empty();
+    private boolean reused;
 
     @Override
     public void lead(ReadCoalescer.Flight<FakeRead> flight) {
       running.add(new Started(this, flight, step++));
+    }
+
+    @Override
+    public OptionalLong earliestStartNanos() {
+      return earliest;
+    }
+
+    @Override
+    public void reuse(Frame answer) {
+      reused = true;
     }
 
     @Override

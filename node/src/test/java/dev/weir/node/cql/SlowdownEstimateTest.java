@@ -78,6 +78,7 @@ class SlowdownEstimateTest {
 
   private static ReadKey key(int number) {
     var read = RawDriver.frame(new Query("SELECT v FROM a.t WHERE k = " + number));
-    return new ReadKey(new ReadKey.Scope("", "", false, false), new StatementFrame(read));
+    return new ReadKey(
+        new ReadKey.Scope("", "", false, false, List.of()), new StatementFrame(read));
   }
 }

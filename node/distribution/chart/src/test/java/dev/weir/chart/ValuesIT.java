@@ -7,6 +7,7 @@ import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.LintResult;
 import dev.weir.node.NodeConfig;
 import dev.weir.node.cql.CqlConfig;
+import dev.weir.node.cql.rules.Share;
 import dev.weir.node.failover.RemoteRegionConfig;
 import dev.weir.node.foundation.auth.AccessConfig;
 import dev.weir.node.foundation.config.ConfigKey;
@@ -97,7 +98,7 @@ class ValuesIT {
   void cqlEndpoint_advertisesThePodsAddress() throws IOException {
     CqlConfig cql = kubelet.load(Release.of("cql")).cql().orElseThrow();
     assertThat(cql.advertise()).hasValue(new NodeAddress(FakeKubelet.POD_IP, cql.listen().port()));
-    assertThat(cql.share()).isEqualTo(CqlConfig.Share.OFF);
+    assertThat(cql.share()).isEqualTo(Share.OFF);
     assertThat(cql.tables()).containsOnly("chat.messages", "chat.users");
   }
 

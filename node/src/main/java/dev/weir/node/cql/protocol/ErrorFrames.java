@@ -81,6 +81,20 @@ public final class ErrorFrames {
     return answer.errorCode() == ErrorCode.CONFIG_ERROR && answer.errorText().startsWith(SHED);
   }
 
+  /** Whether the database has parsed and validated the statement behind an answer. */
+  public static boolean provesParsed(Frame answer) {
+    return switch (answer.errorCode()) {
+      case Frame.NONE -> true;
+      case ErrorCode.READ_TIMEOUT,
+          ErrorCode.WRITE_TIMEOUT,
+          ErrorCode.READ_FAILURE,
+          ErrorCode.WRITE_FAILURE,
+          ErrorCode.UNAVAILABLE ->
+          !answer.errorText().startsWith(PREFIX);
+      default -> false;
+    };
+  }
+
   /** Restores the mark of {@link #outcomeUnknown} on another node's answer. */
   static Frame received(Frame answer) {
     return answer.errorCode() == ErrorCode.SERVER_ERROR && answer.errorText().startsWith(PREFIX)

@@ -53,6 +53,23 @@ public record Frame(int versionByte, int flags, int stream, int opcode, byte[] b
     return (reader.readInt() & HAS_MORE_PAGES) == 0;
   }
 
+  /** The rows of a result; 0 for any other or a malformed frame. */
+  public int rowCount() {
+    try {
+      return opcode == Opcode.RESULT ? Version5Answer.rowCount(this) : 0;
+    } catch (MalformedFrameException _) {
+      return 0;
+    }
+  }
+
+  /** Whether one of a response's warnings contains a word. */
+  public boolean warnsOf(String word) {
+    return (flags & WARNINGS) != 0
+        && new BodyReader(body)
+            .at((flags & TRACING) == 0 ? 0 : TRACING_ID_BYTES).readStrings().stream()
+                .anyMatch(warning -> warning.contains(word));
+  }
+
   /** Whether this is a QUERY, EXECUTE or BATCH. */
   public boolean hasStatements() {
     return opcode == Opcode.QUERY || opcode == Opcode.EXECUTE || opcode == Opcode.BATCH;

@@ -74,6 +74,22 @@ final class Version5Answer {
     return answer.edited();
   }
 
+  /** See {@link Frame#rowCount}, which needs the same walk over the columns. */
+  static int rowCount(Frame result) {
+    var answer = new Version5Answer(result);
+    BodyReader reader = answer.reader;
+    if (reader.readInt() != ResultKind.ROWS) {
+      return 0;
+    }
+    int flags = reader.readInt();
+    int count = reader.readInt();
+    if ((flags & RowsFlag.HAS_MORE_PAGES) != 0) {
+      reader.readValue();
+    }
+    answer.readColumns(flags, count);
+    return reader.readInt();
+  }
+
   private void rows(Optional<KnownColumns> known) {
     int flagsAt = reader.position();
     int flags = reader.readInt();

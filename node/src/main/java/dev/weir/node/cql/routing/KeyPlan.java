@@ -87,8 +87,11 @@ record KeyPlan(
   }
 
   Optional<Long> token(List<Value> values) {
-    return key(values)
-        .map(RoutingKey::compose)
+    return key(values).flatMap(KeyPlan::tokenOf);
+  }
+
+  static Optional<Long> tokenOf(ByteBuffer[] parts) {
+    return Optional.of(RoutingKey.compose(parts))
         .filter(ByteBuffer::hasRemaining)
         .map(key -> ((Murmur3Token) MURMUR3.hash(key)).getValue());
   }

@@ -1,6 +1,9 @@
 package dev.weir.node.cql.routing;
 
+import com.datastax.oss.driver.api.core.metadata.schema.ColumnMetadata;
+import com.datastax.oss.driver.api.core.type.DataTypes;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.weir.node.cql.protocol.Frame;
@@ -12,8 +15,12 @@ import dev.weir.node.cql.statements.CqlTokenizer;
 import dev.weir.node.cql.statements.Effects;
 import dev.weir.node.cql.statements.Partition;
 import dev.weir.node.cql.statements.PreparedStatements;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Finds the partition of a request. A statement's text is parsed once, into a {@link KeyPlan}. */
 public final class Partitions {
@@ -24,6 +31,13 @@ public final class Partitions {
   private static final int BYTES_PER_CHARACTER = 4;
 
   private record Simple(String keyspace, String text) {}
+
+  /**
+   * The partitions of a request.
+   *
+   * @param complete false if it may reach others too
+   */
+  public record Found(List<Partition> known, boolean complete) {}
 
   private final Ring ring;
   private final PreparedStatements prepared;
@@ -66,6 +80,65 @@ public final class Partitions {
                         plan.conditional()
                             || isSerial(statements)
                             || hasLaterCondition(statements, request))));
+  }
+
+  /** Returns the request with its {@link #of partition}. */
+  public CqlRequest locate(CqlRequest request) {
+    return request.partition().isPresent() ? request : request.withPartition(of(request));
+  }
+
+  /** Like {@link #of}, for each statement of a BATCH frame. */
+  public Found allOf(CqlRequest request) {
+    if (request.frame().opcode() != Opcode.BATCH) {
+      Optional<Partition> first = request.partition().or(() -> of(request));
+      return new Found(
+          first.map(List::of).orElse(List.of()),
+          first.isPresent() && request.statement().shape().parts().isEmpty());
+    }
+    List<Part> parts = statementsOf(request).map(RequestStatements::parts).orElse(List.of());
+    List<Partition> known = new ArrayList<>();
+    for (Part part : parts) {
+      planOf(part, request)
+          .flatMap(plan ->
+              plan.token(part.values())
+                  .map(token ->
+                      new Partition(plan.keyspace(), plan.table(), token, plan.conditional())))
+          .ifPresent(known::add);
+    }
+    return new Found(known, known.size() == parts.size());
+  }
+
+  /**
+   * Returns the token of a key as {@link PartitionKey} describes it; empty if it does not fit the
+   * table.
+   */
+  public static Optional<Long> tokenOf(List<String> literals, String table, Ring ring) {
+    List<ColumnMetadata> columns = keyOf(table, ring);
+    if (!columns.isEmpty() && columns.size() != literals.size()) {
+      return Optional.empty();
+    }
+    List<ByteBuffer> parts = new ArrayList<>();
+    for (int i = 0; i < literals.size(); i++) {
+      // Reports show a value of a rare or unknown type as its bytes.
+      boolean raw = columns.isEmpty() || literals.get(i).startsWith("0x");
+      Literals.serialize(raw ? DataTypes.BLOB : columns.get(i).getType(), literals.get(i))
+          .ifPresent(parts::add);
+    }
+    return parts.size() == literals.size()
+        ? KeyPlan.tokenOf(parts.toArray(ByteBuffer[]::new))
+        : Optional.empty();
+  }
+
+  /** Lists a table's key columns with their types; empty if the table is unknown. */
+  public static String describeKey(String table, Ring ring) {
+    return keyOf(table, ring).stream()
+        .map(column -> column.getName().asCql(true) + " " + column.getType().asCql(false, true))
+        .collect(Collectors.joining(", "));
+  }
+
+  private static List<ColumnMetadata> keyOf(String table, Ring ring) {
+    int dot = table.indexOf('.');
+    return ring.partitionKey(table.substring(0, dot), table.substring(dot + 1));
   }
 
   /** Empty unless the request has a readable statement. */

@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
 /**
  * A driver's request, with what the endpoint knows about it.
  *
- * @param statement that of a QUERY or EXECUTE; for any other frame, only its kind is set
+ * @param statement that of a QUERY or EXECUTE; for any other frame, only its kind and a batch's
+ *     shape are set
  * @param keyspace the connection's keyspace; may be empty
  * @param parameters present for a QUERY or EXECUTE
  * @param prepared present for an EXECUTE
@@ -58,7 +59,13 @@ public record CqlRequest(
   /** Returns a request that is neither a QUERY nor an EXECUTE. */
   public static CqlRequest other(
       Frame frame, RequestKind kind, String keyspace, RequestProgress progress) {
-    var statement = new Statement("", kind, "", false, false);
+    return other(frame, kind, Shape.NONE, keyspace, progress);
+  }
+
+  /** Like the other method, for a BATCH. */
+  public static CqlRequest other(
+      Frame frame, RequestKind kind, Shape shape, String keyspace, RequestProgress progress) {
+    var statement = new Statement("", kind, "", false, false, shape);
     return new CqlRequest(frame, statement, keyspace, Optional.empty(), Optional.empty(), progress);
   }
 
@@ -97,6 +104,7 @@ public record CqlRequest(
   /** Whether it reads or writes the users' tables. */
   public boolean isOnData() {
     return kind() == RequestKind.WRITE
+        || statement.shareable()
         || (kind() == RequestKind.READ
             && frame.hasStatements()
             && !Statement.isSystemTable(statement.table()));

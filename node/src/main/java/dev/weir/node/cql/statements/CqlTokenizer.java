@@ -33,6 +33,14 @@ public final class CqlTokenizer {
     return token.startsWith("\"") ? token.substring(1) : token;
   }
 
+  /** Returns a token as CQL text. */
+  public static String text(String token) {
+    String quote = token.substring(0, 1);
+    return quote.equals("'") || quote.equals("\"")
+        ? quote + token.substring(1).replace(quote, quote + quote) + quote
+        : token;
+  }
+
   static boolean isName(String token) {
     return token.startsWith("\"") || isWordPart(token.charAt(0));
   }

@@ -119,6 +119,7 @@ public final class PreparedStatements {
   private static int weightOf(Entry entry) {
     return ENTRY_BYTES
         + entry.text().length()
+        + entry.statement().shape().text().length()
         + COLUMN_BYTES * (entry.variables().size() + entry.columns().size());
   }
 }

@@ -284,14 +284,7 @@ final class RowAccessParser {
       return COMPUTED;
     }
     // The column's type decides whether this is a literal.
-    return new Term.Literal(term.stream().map(RowAccessParser::text).collect(Collectors.joining()));
-  }
-
-  private static String text(String token) {
-    String quote = token.substring(0, 1);
-    return quote.equals("'") || quote.equals("\"")
-        ? quote + token.substring(1).replace(quote, quote + quote) + quote
-        : token;
+    return new Term.Literal(term.stream().map(CqlTokenizer::text).collect(Collectors.joining()));
   }
 
   private static boolean isPure(List<String> tokens) {

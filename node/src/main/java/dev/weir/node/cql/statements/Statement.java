@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * @param wildcard whether it is a {@code SELECT *}, whose columns change with the table's
  */
 public record Statement(
-    String text, RequestKind kind, String table, boolean shareable, boolean wildcard) {
+    String text, RequestKind kind, String table, boolean shareable, boolean wildcard, Shape shape) {
   static final int MAX_TEXT = 65_536;
 
   private static final Set<String> SYSTEM_KEYSPACES =
@@ -49,7 +49,7 @@ public record Statement(
   /** The functions that read the clock. They count even without parentheses. */
   private static final Pattern CLOCK = Pattern.compile("current_?(date|time|timestamp|timeuuid)");
 
-  private static Set<String> words(String text) {
+  static Set<String> words(String text) {
     return Set.of(text.strip().split("\\s+"));
   }
 
@@ -60,13 +60,16 @@ public record Statement(
    */
   public static Statement of(String text, String keyspace) {
     RequestKind kind = kindOf(String.join("", CqlTokenizer.tokens(text, 1)));
+    boolean onRows = kind == RequestKind.READ || kind == RequestKind.WRITE;
+    List<String> tokens = onRows ? CqlTokenizer.tokens(text, MAX_TEXT) : List.of();
+    Shape shape =
+        onRows ? ShapeParser.parse(tokens, keyspace, tokens.size() < MAX_TEXT) : Shape.NONE;
     if (text.length() > MAX_TEXT) {
-      return new Statement("", kind, "", false, kind == RequestKind.READ);
+      return new Statement("", kind, "", false, kind == RequestKind.READ, shape);
     }
     if (kind != RequestKind.READ) {
-      return new Statement(text, kind, "", false, false);
+      return new Statement(text, kind, "", false, false, shape);
     }
-    List<String> tokens = CqlTokenizer.tokens(text, MAX_TEXT);
     int from = tokens.indexOf("from");
     String table = from < 0 ? "" : tableOf(tokens.subList(from + 1, tokens.size()), keyspace);
 
@@ -76,7 +79,8 @@ public record Statement(
         kind,
         table,
         replicated && isPure(tokens),
-        from > 0 && tokens.get(from - 1).equals("*"));
+        from > 0 && tokens.get(from - 1).equals("*"),
+        shape);
   }
 
   /** Whether a table is one of the database's own, which differ between its nodes. */

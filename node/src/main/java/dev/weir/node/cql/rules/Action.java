@@ -1,0 +1,63 @@
+package dev.weir.node.cql.rules;
+
+import dev.weir.messages.WeirException;
+import java.time.Duration;
+import java.util.Locale;
+
+/**
+ * What a rule does with its statements. A constructor throws {@code INVALID_ARGUMENT} for a value
+ * out of bounds.
+ */
+public sealed interface Action {
+
+  /** Its option, without the dashes. */
+  default String kind() {
+    return switch (this) {
+      case Block _ -> "block";
+      case Limit _ -> "limit";
+      case Sharing _ -> "share";
+      case MaxAge _ -> "max-age";
+    };
+  }
+
+  /** Its option's value; empty for a block. */
+  default String value() {
+    return switch (this) {
+      case Block _ -> "";
+      case Limit(int statements) -> Integer.toString(statements);
+      case Sharing(Share share) -> share.name().toLowerCase(Locale.ROOT);
+      case MaxAge(Duration age) -> age.toMillis() + "ms";
+    };
+  }
+
+  /** Refuses them. */
+  record Block() implements Action {}
+
+  /** Lets the region run at most so many at once. */
+  record Limit(int statements) implements Action {
+    private static final int MOST = 100_000;
+
+    public Limit {
+      if (statements < 1 || statements > MOST) {
+        throw WeirException.invalid("a limit must be 1 to %d; got %d".formatted(MOST, statements));
+      }
+    }
+  }
+
+  /** Overrides {@code cql.share} and {@code cql.tables}. */
+  record Sharing(Share share) implements Action {}
+
+  /**
+   * Lets a read have the answer of a query that started at most so long before the read arrived.
+   */
+  record MaxAge(Duration age) implements Action {
+    public static final Duration MOST = Duration.ofSeconds(5);
+
+    public MaxAge {
+      if (age.toMillis() < 1 || age.compareTo(MOST) > 0) {
+        throw WeirException.invalid(
+            "max-age must be 1ms to %ds; got %dms".formatted(MOST.toSeconds(), age.toMillis()));
+      }
+    }
+  }
+}

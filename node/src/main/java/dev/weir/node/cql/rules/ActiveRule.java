@@ -1,0 +1,45 @@
+package dev.weir.node.cql.rules;
+
+import dev.weir.node.cql.routing.Ring;
+import dev.weir.node.foundation.text.ControlCharacters;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * A rule in force at this node. It keeps its counts and its places when a rule with the same id
+ * replaces it.
+ */
+public final class ActiveRule {
+
+  final LongAdder matched = new LongAdder();
+  final Places places;
+  volatile Rule rule;
+
+  private final String id;
+  private final LongAdder refused = new LongAdder();
+
+  ActiveRule(Rule rule, Places places) {
+    this.rule = rule;
+    this.id = rule.id();
+    this.places = places;
+  }
+
+  public String id() {
+    return id;
+  }
+
+  /** Counts a refusal, and returns the words that name the rule to the caller. */
+  public String refuse() {
+    refused.increment();
+    String reason = ControlCharacters.escape(rule.reason());
+    return "rule " + id + (reason.isEmpty() ? "" : " (" + reason + ")");
+  }
+
+  /** Only a limit uses them. */
+  public Places places() {
+    return places;
+  }
+
+  RuleCounts counts(Ring ring) {
+    return new RuleCounts(rule, matched.sum(), refused.sum(), rule.target().problem(ring));
+  }
+}

@@ -1,0 +1,47 @@
+package dev.weir.node.cql.rules;
+
+import dev.weir.messages.WeirException;
+import dev.weir.node.cql.statements.Shape;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * One thing to do with some statements. The constructor throws {@code INVALID_ARGUMENT}.
+ *
+ * @param dryRun whether it only counts its statements
+ * @param reason the operator's words, which a refused caller reads; may be empty
+ * @param until empty if it lasts until its removal
+ */
+public record Rule(
+    Target target, Action action, boolean dryRun, String reason, Optional<Instant> until) {
+
+  private static final int MAX_REASON = 200;
+
+  public Rule {
+    if (reason.length() > MAX_REASON) {
+      throw WeirException.invalid(
+          "a reason has at most %d characters; got %d".formatted(MAX_REASON, reason.length()));
+    }
+  }
+
+  /**
+   * A rule with the same target and kind of action has the same id, and so replaces this one. A dry
+   * run has its own.
+   */
+  public String id() {
+    String identity =
+        String.join(
+            "\0",
+            target.table(),
+            target.statement(),
+            target.partition(),
+            target.caller(),
+            action.kind(),
+            Boolean.toString(dryRun));
+    return "r" + Shape.format(Shape.idOf(identity));
+  }
+
+  public boolean hasEnded(Instant now) {
+    return until.filter(end -> !now.isBefore(end)).isPresent();
+  }
+}

@@ -1,0 +1,71 @@
+package dev.weir.node.cql.rules;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What all rules of one request add up to. The strictest of each kind wins, and every limit holds.
+ *
+ * @param rules sorted by id, without dry runs
+ * @param limits in that order, so that no two statements wait for each other's places
+ * @param share empty if the settings decide
+ * @param maxAgeNanos 0 without that rule
+ */
+public record Ruling(
+    List<ActiveRule> rules,
+    Optional<ActiveRule> block,
+    List<ActiveRule> limits,
+    Optional<Share> share,
+    long maxAgeNanos) {
+
+  public static final Ruling NONE =
+      new Ruling(List.of(), Optional.empty(), List.of(), Optional.empty(), 0);
+
+  static Ruling of(List<ActiveRule> rules) {
+    if (rules.isEmpty()) {
+      return NONE;
+    }
+    rules.sort(Comparator.comparing(ActiveRule::id));
+    ActiveRule block = null;
+    List<ActiveRule> limits = new ArrayList<>(0);
+    Share share = null;
+    long ageNanos = 0;
+    for (ActiveRule each : rules) {
+      switch (each.rule.action()) {
+        case Action.Block _ -> block = each;
+        case Action.Limit _ -> limits.add(each);
+        case Action.Sharing(Share asked) ->
+            share = share == null || asked.compareTo(share) < 0 ? asked : share;
+        case Action.MaxAge(Duration age) ->
+            ageNanos = ageNanos == 0 ? age.toNanos() : Math.min(ageNanos, age.toNanos());
+      }
+    }
+    if (share == null && ageNanos > 0) {
+      share = Share.ON;
+    }
+    return new Ruling(
+        rules,
+        Optional.ofNullable(block),
+        limits,
+        Optional.ofNullable(share),
+        share == Share.ON ? ageNanos : 0);
+  }
+
+  /** For another node's read, whose own bound on the age would add to this one. */
+  public Ruling withoutMaxAge() {
+    return maxAgeNanos == 0 ? this : new Ruling(rules, block, limits, share, 0);
+  }
+
+  /** For a statement that has passed the same rules at a node of this region. */
+  public Ruling onlySharing() {
+    return share.isEmpty() ? NONE : new Ruling(List.of(), Optional.empty(), List.of(), share, 0);
+  }
+
+  /** The rules that two reads must have in common to share a query. */
+  public List<ActiveRule> scope() {
+    return maxAgeNanos > 0 ? rules : limits;
+  }
+}

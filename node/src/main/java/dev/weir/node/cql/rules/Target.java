@@ -1,0 +1,89 @@
+package dev.weir.node.cql.rules;
+
+import dev.weir.messages.WeirException;
+import dev.weir.node.cql.routing.Partitions;
+import dev.weir.node.cql.routing.Ring;
+import dev.weir.node.cql.statements.CqlTokenizer;
+import dev.weir.node.cql.statements.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The statements of a rule: those that fit each part that is not empty. The constructor throws
+ * {@code INVALID_ARGUMENT}.
+ *
+ * @param table {@code keyspace.table} as reports show it, without quotes
+ * @param statement the id of a {@link Shape}
+ * @param partition the key as reports show it, such as {@code ('shop', 42)}
+ * @param caller a driver's address, its application's name, or both as reports show them
+ */
+public record Target(String table, String statement, String partition, String caller) {
+
+  private static final int MAX_LENGTH = 512;
+
+  public Target {
+    require(
+        !(table + statement + partition + caller).isEmpty(),
+        "a rule needs a table, a statement, a partition or a caller");
+    require(
+        Stream.of(table, statement, partition, caller)
+            .allMatch(each -> each.length() <= MAX_LENGTH),
+        "a rule's table, partition and caller have at most %d characters each"
+            .formatted(MAX_LENGTH));
+    require(table.matches("(\\w+\\.\\w+)?"), "'%s' is not KEYSPACE.TABLE".formatted(table));
+    require(
+        !Statement.isSystemTable(table),
+        "no rule applies to the system table %s, because drivers need it to connect"
+            .formatted(table));
+    require(
+        statement.matches("([0-9a-f]{12})?"),
+        "'%s' is not a statement's id; weir cql statements lists them".formatted(statement));
+    require(partition.isEmpty() || !table.isEmpty(), "a partition also needs its table");
+    partition = partition.isEmpty() ? "" : "(" + String.join(", ", literalsOf(partition)) + ")";
+  }
+
+  private static void require(boolean condition, String problem) {
+    if (!condition) {
+      throw WeirException.invalid(problem);
+    }
+  }
+
+  private static List<String> literalsOf(String key) {
+    List<String> tokens = CqlTokenizer.tokens(key, key.length());
+    boolean enclosed =
+        tokens.size() > 1 && tokens.getFirst().equals("(") && tokens.getLast().equals(")");
+    List<String> literals = new ArrayList<>(List.of(""));
+    for (String token : enclosed ? tokens.subList(1, tokens.size() - 1) : tokens) {
+      literals.add(token.equals(",") ? "" : literals.removeLast() + CqlTokenizer.text(token));
+    }
+    require(
+        !literals.contains(""),
+        "'%s' is not a partition key such as 42 or ('shop', 42)".formatted(key));
+    return literals;
+  }
+
+  /** Empty without a partition, and if its values do not fit the table's key. */
+  Optional<Long> token(Ring ring) {
+    return partition.isEmpty()
+        ? Optional.empty()
+        : Partitions.tokenOf(literalsOf(partition), table, ring);
+  }
+
+  /** Says why it fits no statement under the present schema. */
+  Optional<String> problem(Ring ring) {
+    if (table.isEmpty()) {
+      return Optional.empty();
+    }
+    String key = Partitions.describeKey(table, ring);
+    if (key.isEmpty()) {
+      return Optional.of("this node knows no table " + table);
+    }
+    return partition.isEmpty() || token(ring).isPresent()
+        ? Optional.empty()
+        : Optional.of(
+            "%s does not fit the partition key (%s) of %s; put text in single quotes"
+                .formatted(partition, key, table));
+  }
+}

@@ -1,0 +1,75 @@
+package dev.weir.node.cql.statements;
+
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * A statement without its values, comments and spacing. Statistics and rules go by it.
+ *
+ * @param id the same on all nodes and in all builds, because stored rules name it
+ * @param text at most {@value #MAX_TEXT} characters. It may hold a value until the database has
+ *     parsed the statement, because a misplaced quote turns values into words.
+ * @param tables each as {@code keyspace.table}
+ * @param parts the distinct statements of a batch
+ * @param complete false if the statement was too long to read, so that it may have further tables
+ */
+public record Shape(
+    long id, String text, List<String> tables, List<Shape> parts, boolean complete) {
+
+  /** Of a request that neither reads nor writes rows. */
+  public static final Shape NONE = new Shape(0, "", List.of(), List.of(), false);
+
+  static final int MAX_TEXT = 1_000;
+
+  private static final int ID_DIGITS = 12;
+  private static final long FNV_BASIS = 0xcbf29ce484222325L;
+  private static final long FNV_PRIME = 0x100000001b3L;
+
+  static Shape of(CharSequence text, List<String> tables, List<Shape> parts, boolean complete) {
+    String shown =
+        text.length() > MAX_TEXT ? text.subSequence(0, MAX_TEXT - 1) + "…" : text.toString();
+    return new Shape(idOf(text), shown, tables, parts, complete);
+  }
+
+  /** Batches of the same statements have one shape, whatever their order and number. */
+  public static Shape ofBatch(List<Shape> statements) {
+    List<Shape> parts =
+        statements.stream().distinct().sorted(Comparator.comparing(Shape::text)).toList();
+    return of(
+        parts.stream().map(Shape::text).collect(Collectors.joining("; ", "BATCH ", "")),
+        parts.stream().flatMap(part -> part.tables.stream()).distinct().toList(),
+        parts,
+        parts.stream().allMatch(Shape::complete));
+  }
+
+  /** Hashes a text to 48 bits, with FNV-1a. */
+  public static long idOf(CharSequence text) {
+    long hash = FNV_BASIS;
+    for (int i = 0; i < text.length(); i++) {
+      hash = (hash ^ text.charAt(i)) * FNV_PRIME;
+    }
+    return (hash ^ (hash << Integer.SIZE)) >>> Short.SIZE;
+  }
+
+  /** Returns an id as operators read and type it. */
+  public static String format(long id) {
+    return HexFormat.of().toHexDigits(id, ID_DIGITS);
+  }
+
+  /** Whether it is this statement, or a batch with it. */
+  public boolean has(long statement) {
+    return id == statement || parts.stream().anyMatch(part -> part.id == statement);
+  }
+
+  /** Whether it reaches only the database's own tables. */
+  public boolean isOnSystemTables() {
+    for (String table : tables) {
+      if (!Statement.isSystemTable(table)) {
+        return false;
+      }
+    }
+    return !tables.isEmpty();
+  }
+}

@@ -1,0 +1,39 @@
+package dev.weir.node.cql.statistics;
+
+import dev.weir.node.foundation.metrics.LatencyHistogram;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * One statement's recent requests at one node. A request counts where its driver sends it, and a
+ * query where it leaves for the database.
+ *
+ * @param id empty for the sum of all statements that are not listed
+ * @param text empty until the database has accepted the statement, and so are its {@code tables}
+ * @param databaseNanos the sum of its queries' round trips
+ * @param latency of the calls, from arrival to answer
+ * @param bytes of the answers
+ * @param coalesced the calls without a query of their own, including the {@code reused}
+ * @param wouldCoalesce an estimate for the calls that are only measured
+ * @param callers the calls of the busiest callers, as lower bounds
+ * @param rules the ids of the rules that have applied to any call
+ * @param maxAgeMillis the greatest {@code max-age} of any call; 0 without one
+ */
+public record StatementCounts(
+    String id,
+    String text,
+    List<String> tables,
+    long calls,
+    long queries,
+    long databaseNanos,
+    LatencyHistogram latency,
+    long errors,
+    long rows,
+    long bytes,
+    long coalesced,
+    long wouldCoalesce,
+    long reused,
+    long tombstoneWarnings,
+    Map<String, Long> callers,
+    List<String> rules,
+    long maxAgeMillis) {}

@@ -1,0 +1,159 @@
+package dev.weir.node.cql.statistics;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import dev.weir.node.cql.protocol.ErrorFrames;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.statements.CqlRequest;
+import dev.weir.node.foundation.metrics.LatencyHistogram;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+
+/** The running counts behind {@link StatementCounts}. Each method takes this object's lock. */
+final class Tally {
+
+  private static final int MAX_CALLERS = 8;
+  private static final int MAX_RULES = 8;
+
+  /** Its {@code rank} includes the calls of the callers that it has replaced. */
+  private static final class CallerCount {
+    long calls;
+    long rank;
+  }
+
+  private final int[] latencies = new int[LatencyHistogram.BUCKETS];
+  private final Map<String, CallerCount> callers = new HashMap<>(2);
+  private final Set<String> rules = new TreeSet<>();
+  private String text = "";
+  private List<String> tables = List.of();
+  private long calls;
+  private long queries;
+  private long databaseNanos;
+  private long errors;
+  private long rows;
+  private long bytes;
+  private long coalesced;
+  private long wouldCoalesce;
+  private long reused;
+  private long tombstoneWarnings;
+  private long maxAgeNanos;
+
+  synchronized void countCall(CqlRequest request, StatementStatistics.Outcome outcome) {
+    Frame answer = outcome.answer();
+    learnText(request, answer);
+    calls++;
+    latencies[LatencyHistogram.bucket(outcome.nanos())]++;
+    errors += answer.opcode() == Opcode.ERROR ? 1 : 0;
+    rows += answer.rowCount();
+    bytes += answer.body().length;
+    Source source = outcome.source();
+    coalesced += source == Source.SHARED || source == Source.REUSED ? 1 : 0;
+    reused += source == Source.REUSED ? 1 : 0;
+    wouldCoalesce += source == Source.MEASURED ? 1 : 0;
+    countCaller(outcome.caller(), 1);
+    if (!outcome.ruling().rules().isEmpty()) {
+      outcome.ruling().rules().forEach(rule -> addRule(rule.id()));
+      maxAgeNanos =
+          Math.max(maxAgeNanos, request.isShareable() ? outcome.ruling().maxAgeNanos() : 0);
+    }
+  }
+
+  synchronized void countQuery(CqlRequest request, Frame answer, long nanos) {
+    learnText(request, answer);
+    queries++;
+    databaseNanos += nanos;
+    tombstoneWarnings += answer.warnsOf("tombstone") ? 1 : 0;
+  }
+
+  private void learnText(CqlRequest request, Frame answer) {
+    if (text.isEmpty() && (request.prepared().isPresent() || ErrorFrames.provesParsed(answer))) {
+      text = request.statement().shape().text();
+      tables = request.statement().shape().tables();
+    }
+  }
+
+  /** Space-Saving: a new caller replaces the lowest-ranked one and inherits its rank. */
+  private void countCaller(String name, long more) {
+    CallerCount count = callers.get(name);
+    if (count == null) {
+      count = new CallerCount();
+      if (callers.size() == MAX_CALLERS) {
+        CallerCount lowest =
+            Collections.min(callers.values(), Comparator.comparingLong(each -> each.rank));
+        callers.values().remove(lowest);
+        count.rank = lowest.rank;
+      }
+      callers.put(name, count);
+    }
+    count.calls += more;
+    count.rank += more;
+  }
+
+  private void addRule(String id) {
+    if (rules.size() < MAX_RULES) {
+      rules.add(id);
+    }
+  }
+
+  /** Takes the sum's lock inside its own, so a sum is never added to one of its parts. */
+  synchronized void addTo(Tally sum) {
+    synchronized (sum) {
+      if (sum.text.isEmpty()) {
+        sum.text = text;
+        sum.tables = tables;
+      }
+      Arrays.setAll(sum.latencies, bucket -> sum.latencies[bucket] + latencies[bucket]);
+      callers.forEach((name, count) -> sum.countCaller(name, count.calls));
+      rules.forEach(sum::addRule);
+      sum.calls += calls;
+      sum.queries += queries;
+      sum.databaseNanos += databaseNanos;
+      sum.errors += errors;
+      sum.rows += rows;
+      sum.bytes += bytes;
+      sum.coalesced += coalesced;
+      sum.wouldCoalesce += wouldCoalesce;
+      sum.reused += reused;
+      sum.tombstoneWarnings += tombstoneWarnings;
+      sum.maxAgeNanos = Math.max(sum.maxAgeNanos, maxAgeNanos);
+    }
+  }
+
+  /**
+   * Its database time. A call adds a microsecond, so that a blocked or forwarded statement ranks
+   * too.
+   */
+  synchronized long weight() {
+    return databaseNanos + TimeUnit.MICROSECONDS.toNanos(calls);
+  }
+
+  synchronized StatementCounts report(String id) {
+    Map<String, Long> byCaller = new TreeMap<>();
+    callers.forEach((name, count) -> byCaller.put(name, count.calls));
+    return new StatementCounts(
+        id,
+        id.isEmpty() ? "" : text,
+        id.isEmpty() ? List.of() : tables,
+        calls,
+        queries,
+        databaseNanos,
+        new LatencyHistogram(Arrays.stream(latencies).asLongStream().boxed().toList()),
+        errors,
+        rows,
+        bytes,
+        coalesced,
+        wouldCoalesce,
+        reused,
+        tombstoneWarnings,
+        byCaller,
+        List.copyOf(rules),
+        TimeUnit.NANOSECONDS.toMillis(maxAgeNanos));
+  }
+}
