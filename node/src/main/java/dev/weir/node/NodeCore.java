@@ -138,8 +138,7 @@ public final class NodeCore implements AutoCloseable {
   /** During an outage, other nodes' probes would pass for failed requests of clients. */
   private static boolean isProbe(AnsweredRequest answered) {
     return answered instanceof NativeRequest own
-        && own.regional()
-        && HealthProbe.NOTHING.equals(own.request());
+        && HealthProbe.isProbe(own.request(), own.regional());
   }
 
   private Optional<DecisionOperations> newDecision() {

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PlantedBugsIT {
 
   /** A missing fence shows only if a write overtakes a read, which not every run brings about. */
-  private static final int MAX_RUNS = 6;
+  private static final int MAX_FENCE_RUNS = 6;
 
   /** Each schedule passes without the planted bug. */
   @ParameterizedTest
@@ -48,7 +48,7 @@ class PlantedBugsIT {
       do {
         result = testbed.run(FaultSchedules.named(schedule).getFirst());
         System.out.println(result.describe());
-      } while (result.breaches().isEmpty() && ++runs < MAX_RUNS);
+      } while (result.breaches().isEmpty() && name.equals("fence-off") && ++runs < MAX_FENCE_RUNS);
 
       List<String> broken = result.breaches().stream().map(InvariantBreach::invariant).toList();
       assertThat(result.verdict()).isEqualTo(ChaosRunResult.Verdict.VIOLATED);

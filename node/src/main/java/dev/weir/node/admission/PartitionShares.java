@@ -129,7 +129,6 @@ final class PartitionShares {
   }
 
   private PartitionShare shareOf(QueuedRequest<?> request) {
-    // Most requests find no share, and computeIfAbsent would cost them more than a spare one does.
     var fresh = new PartitionShare(PartitionShare.Key.of(request));
     return Objects.requireNonNullElse(shares.putIfAbsent(fresh.key, fresh), fresh);
   }

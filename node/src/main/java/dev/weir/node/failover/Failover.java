@@ -100,7 +100,7 @@ public final class Failover implements RequestHandler, SharedStage {
 
   @Override
   public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
-    boolean isProbe = call.regional() && HealthProbe.NOTHING.equals(request);
+    boolean isProbe = HealthProbe.isProbe(request, call.regional());
     if (!isProbe) {
       context.budget().deposit();
     }

@@ -58,7 +58,9 @@ public final class FailoverMetrics implements FailoverEvents {
           .label("region")
           .help("Hedges that the region answered first.");
   public static final Metric RETRIES =
-      METRICS.counter("weir.failover.retries").help("Requests sent again after a failed attempt.");
+      METRICS
+          .counter("weir.failover.retries")
+          .help("Requests sent again after a failed attempt, at the budget's expense.");
   private static final Metric BUDGET =
       METRICS.gauge("weir.failover.budget").help("Retries and hedges left in the budget.");
   private static final Metric REFUSALS =

@@ -6,6 +6,7 @@ import dev.weir.messages.Degraded;
 import dev.weir.messages.Get;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Receipt;
+import dev.weir.messages.Request;
 import dev.weir.messages.Served;
 import dev.weir.topology.ChannelId;
 import java.util.Optional;
@@ -36,4 +37,9 @@ public interface HealthProbe {
 
   /** Does not block. The result fails if the database has not answered by {@code deadline}. */
   CompletionStage<?> probe(Deadline deadline);
+
+  /** Whether a request is another node's probe. */
+  static boolean isProbe(Request<?> request, boolean regional) {
+    return regional && NOTHING.equals(request);
+  }
 }

@@ -3,7 +3,7 @@ package dev.weir.chaos.checker.evidence;
 /**
  * Read counters of nodes (I17).
  *
- * @param asked reads received from clients
+ * @param asked reads received from clients; in chaos runs, only those that were served
  * @param flights reads that needed their own query: flight leaders, uncoalesced reads and retries
  * @param database reads sent to the database
  */
