@@ -151,7 +151,7 @@ public final class CqlEndpoint implements AutoCloseable {
             new SharedReads(config, metrics, instruments.slowdown(), ticker),
             new HotPartitions(),
             new StatementStatistics(ticker),
-            new Rules(database.ring(), wall, ticker, config.requestTimeout().dividedBy(2)),
+            new Rules(database.ring(), wall, ticker),
             buffers,
             metrics,
             instruments.observers(),

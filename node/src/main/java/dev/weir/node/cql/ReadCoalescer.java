@@ -47,6 +47,9 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
   /** A new duration makes up an eighth of the moving average. */
   private static final int SMOOTHING = 8;
 
+  /** Under {@code max-age}, a slow query gets no successor before this age. */
+  private static final long STUCK_NANOS = Duration.ofMillis(100).toNanos();
+
   /** The memory of a kept answer, beside its body and its key's. */
   private static final int KEPT_BYTES = 512;
 
@@ -178,7 +181,8 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
       if (last != null
           && !last.queued
           && !last.reads.isEmpty()
-          && accepts(read, last.startedNanos)) {
+          && accepts(read, last.startedNanos)
+          && ticker.nanos() - last.startedNanos < Math.max(STUCK_NANOS, 2 * group.usualNanos)) {
         return last.lateReads.add(read);
       }
       return !group.removed && group.waiting.add(read);

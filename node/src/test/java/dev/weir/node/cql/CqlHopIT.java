@@ -15,6 +15,8 @@ import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.protocol.MessageCodec;
+import dev.weir.node.cql.rules.Action;
+import dev.weir.node.cql.rules.Target;
 import dev.weir.node.cql.upstream.PeerPools;
 import dev.weir.node.foundation.auth.TestCertificateAuthority;
 import dev.weir.node.ownership.route.OwnerRouting.RouteOutcome;
@@ -95,6 +97,31 @@ class CqlHopIT {
     link.close();
     entry.close();
     owner.close();
+  }
+
+  @Test
+  void owner_reusesNoAnswerForAPeer_andEndsItsOwnAtAPeersWrite() throws IOException {
+    startLinked(Map.of());
+    owner
+        .endpoint
+        .rules()
+        .set(
+            List.of(
+                CqlRulesIT.rule(
+                    new Target("hop.t", "", "", ""), new Action.MaxAge(Duration.ofSeconds(5)))));
+    RawDriver local = owner.connect();
+    Execute row = driver.prepare(READ, key(70));
+    TestEndpoint.direct("INSERT INTO hop.t (k, v) VALUES (70, 'kept') USING TIMESTAMP 1");
+    local.call(row);
+    driver.call(row);
+    TestEndpoint.direct("INSERT INTO hop.t (k, v) VALUES (70, 'past') USING TIMESTAMP 2");
+
+    assertThat(cell(local.call(row))).isEqualTo("kept");
+    assertThat(cell(driver.call(row))).isEqualTo("past");
+    driver.call(
+        driver.prepare(
+            "INSERT INTO hop.t (k, v) VALUES (?, 'through') USING TIMESTAMP 3", key(70)));
+    assertThat(cell(local.call(row))).isEqualTo("through");
   }
 
   @Test

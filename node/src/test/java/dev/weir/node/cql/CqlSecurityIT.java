@@ -12,6 +12,8 @@ import com.datastax.oss.protocol.internal.request.Query;
 import com.datastax.oss.protocol.internal.request.Startup;
 import dev.weir.client.tls.Tls;
 import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.rules.Action;
+import dev.weir.node.cql.rules.Target;
 import dev.weir.node.cql.upstream.PeerPools;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
@@ -114,7 +116,27 @@ class CqlSecurityIT {
       RawDriver admin = as(weir, "cassandra");
       link.cut();
       // A read is repeated once, and both tries can take a connection that was just cut.
-      await().untilAsserted(() -> assertThat(RawDriver.rows(admin.call(roles))).isNotEmpty());
+      Frame first = admin.call(roles);
+      Frame answer = first.errorCode() == ErrorCode.IS_BOOTSTRAPPING ? admin.call(roles) : first;
+      assertThat(RawDriver.rows(answer)).isNotEmpty();
+    }
+  }
+
+  @Test
+  void keptAnswer_staysWithinItsLogin() throws IOException {
+    try (var weir = secured(Map.of())) {
+      weir.endpoint
+          .rules()
+          .set(
+              List.of(
+                  CqlRulesIT.rule(
+                      new Target("secret.t", "", "", ""),
+                      new Action.MaxAge(Duration.ofSeconds(5)))));
+
+      assertThat(cell(as(weir, "cassandra").call(READ))).isEqualTo("secret");
+      assertThat(as(weir, "guest").call(READ).errorCode()).isEqualTo(ErrorCode.UNAUTHORIZED);
+      assertThat(cell(as(weir, "cassandra").call(READ))).isEqualTo("secret");
+      assertThat(weir.metric("reads.reused")).isOne();
     }
   }
 

@@ -116,6 +116,60 @@ class ReadCoalescerTest {
     assertThat(coalescer.keys()).isZero();
   }
 
+  @Test
+  void maxAge_takesARunningQuerysRows_butNotItsError() {
+    FakeRead first = readSince(0);
+    FakeRead second = readSince(0);
+
+    assertThat(complete(0, false)).containsExactly(first);
+    FakeRead third = readSince(0);
+    FakeRead afterAWrite = readSince(1);
+
+    assertThat(complete(0, true)).containsExactly(second, third);
+    assertThat(complete(0, true)).containsExactly(afterAWrite);
+  }
+
+  @Test
+  void stuckQuery_getsASuccessor_underMaxAgeToo() {
+    List<FakeRead> early = List.of(readSince(0), readSince(0));
+    pass(100);
+    readSince(0);
+
+    assertThat(complete(1, true)).hasSize(3).containsAll(early);
+    assertThat(complete(0, true)).isEmpty();
+  }
+
+  @Test
+  void keptAnswer_isAsOldAsItsQuerysStart() {
+    readSince(0);
+    pass(10);
+    keep(0);
+
+    assertThat(List.of(readSince(0), readSince(1), read()))
+        .extracting(read -> read.reused)
+        .containsExactly(true, false, false);
+  }
+
+  @Test
+  void answerBeyondTheMemory_isNotKept() {
+    readSince(0);
+    keep(100_000);
+
+    assertThat(readSince(0).reused).isFalse();
+  }
+
+  private void keep(int bytes) {
+    coalescer.keep(running.getFirst().flight(), new Frame(4, 0, 0, 0, new byte[bytes]), 0);
+    complete(0, true);
+  }
+
+  private FakeRead readSince(long nanos) {
+    FakeRead read = new FakeRead();
+    read.earliest = OptionalLong.of(nanos);
+    coalescer.submit("key", read);
+    return read;
+  }
+
   /** Lets a query wait in admission control. */
   private void holdBack(int index, Runnable meanwhile) {
     Started held = running.get(index);

@@ -5,6 +5,7 @@ import com.datastax.oss.driver.api.core.type.DataType;
 import com.datastax.oss.driver.api.core.type.DataTypes;
 import com.datastax.oss.driver.api.core.type.codec.TypeCodec;
 import com.datastax.oss.driver.api.core.type.codec.registry.CodecRegistry;
+import com.datastax.oss.driver.internal.core.type.PrimitiveType;
 import dev.weir.node.cql.statements.Term;
 import dev.weir.node.cql.statements.TimeLiteral;
 import java.net.InetAddress;
@@ -23,6 +24,17 @@ public final class Literals {
   /** Whether a type's literals are strings. */
   public static boolean isQuoted(DataType type) {
     return TEXTS.contains(type) || OTHER_QUOTED.contains(type);
+  }
+
+  /** Whether bytes are a value of a type. */
+  static boolean fits(DataType type, ByteBuffer bytes) {
+    try {
+      // Decoding a collection would trust the sizes in it.
+      return !(type instanceof PrimitiveType)
+          || CodecRegistry.DEFAULT.codecFor(type).decode(bytes, ProtocolVersion.V4) != null;
+    } catch (RuntimeException _) {
+      return false;
+    }
   }
 
   /** Returns a CQL literal's bytes; empty if they are uncertain, and for any other term. */

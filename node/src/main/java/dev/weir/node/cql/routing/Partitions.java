@@ -1,6 +1,7 @@
 package dev.weir.node.cql.routing;
 
 import com.datastax.oss.driver.api.core.metadata.schema.ColumnMetadata;
+import com.datastax.oss.driver.api.core.type.DataType;
 import com.datastax.oss.driver.api.core.type.DataTypes;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
@@ -120,8 +121,9 @@ public final class Partitions {
     List<ByteBuffer> parts = new ArrayList<>();
     for (int i = 0; i < literals.size(); i++) {
       // Reports show a value of a rare or unknown type as its bytes.
-      boolean raw = columns.isEmpty() || literals.get(i).startsWith("0x");
-      Literals.serialize(raw ? DataTypes.BLOB : columns.get(i).getType(), literals.get(i))
+      DataType type = columns.isEmpty() ? DataTypes.BLOB : columns.get(i).getType();
+      Literals.serialize(literals.get(i).startsWith("0x") ? DataTypes.BLOB : type, literals.get(i))
+          .filter(bytes -> Literals.fits(type, bytes))
           .ifPresent(parts::add);
     }
     return parts.size() == literals.size()

@@ -1,7 +1,6 @@
 package dev.weir.node.cql.rules;
 
 import dev.weir.messages.Ticker;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
@@ -11,10 +10,8 @@ public final class Places {
 
   static final int MAX_WAITING = 1_024;
 
-  /**
-   * The longest wait once the queue has outlasted a burst. Drivers give up after about twice this.
-   */
-  private static final long OVERLOADED_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+  /** A driver gives up after about twice this, and closes a connection with many such requests. */
+  private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** A statement that waits. Any thread may call, and the call must not block. */
   @FunctionalInterface
@@ -26,15 +23,13 @@ public final class Places {
   private record Waiting(Waiter waiter, long sinceNanos) {}
 
   private final Ticker ticker;
-  private final long burstNanos;
+
   private final Queue<Waiting> queue = new ArrayDeque<>(0);
   private int size = Integer.MAX_VALUE;
   private int taken;
-  private long emptyNanos;
 
-  Places(Ticker ticker, Duration burst) {
+  Places(Ticker ticker) {
     this.ticker = ticker;
-    this.burstNanos = burst.toNanos();
   }
 
   public synchronized boolean tryTake() {
@@ -53,9 +48,7 @@ public final class Places {
   }
 
   private synchronized boolean tryQueue(Waiter waiter) {
-    long now = ticker.nanos();
-    emptyNanos = queue.isEmpty() ? now : emptyNanos;
-    return queue.size() < MAX_WAITING && queue.add(new Waiting(waiter, now));
+    return queue.size() < MAX_WAITING && queue.add(new Waiting(waiter, ticker.nanos()));
   }
 
   public void release() {
@@ -82,10 +75,7 @@ public final class Places {
         if (first == null) {
           return;
         }
-        long now = ticker.nanos();
-        late =
-            now - emptyNanos > burstNanos
-                && now - first.sinceNanos() > Math.min(burstNanos, OVERLOADED_WAIT_NANOS);
+        late = ticker.nanos() - first.sinceNanos() > MAX_WAIT_NANOS;
         if (!late && taken >= size) {
           return;
         }

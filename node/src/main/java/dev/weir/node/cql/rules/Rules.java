@@ -4,7 +4,6 @@ import dev.weir.messages.Ticker;
 import dev.weir.node.cql.routing.Ring;
 import dev.weir.node.cql.statements.Partition;
 import dev.weir.node.cql.statements.Shape;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -20,7 +19,6 @@ public final class Rules {
   private final Ring ring;
   private final InstantSource wall;
   private final Ticker ticker;
-  private final Duration longestWait;
   private final Map<String, ActiveRule> active = new TreeMap<>();
   private volatile RuleIndex index = new RuleIndex(List.of());
   private volatile boolean reusing;
@@ -28,16 +26,10 @@ public final class Rules {
   private int rank;
   private int endpoints = 1;
 
-  /**
-   * Starts without rules.
-   *
-   * @param longestWait for a place of a limit
-   */
-  public Rules(Ring ring, InstantSource wall, Ticker ticker, Duration longestWait) {
+  public Rules(Ring ring, InstantSource wall, Ticker ticker) {
     this.ring = ring;
     this.wall = wall;
     this.ticker = ticker;
-    this.longestWait = longestWait;
   }
 
   /** Replaces all rules. Of those with one id, the last that has not ended counts. */
@@ -49,9 +41,7 @@ public final class Rules {
         active.values().stream().filter(each -> !wanted.containsKey(each.id())).toList();
     active.keySet().retainAll(wanted.keySet());
     wanted.forEach((id, rule) ->
-        active.computeIfAbsent(id, _ -> new ActiveRule(rule, new Places(ticker, longestWait)))
-                .rule =
-            rule);
+        active.computeIfAbsent(id, _ -> new ActiveRule(rule, new Places(ticker))).rule = rule);
     resize();
     // Writes are noted from before the first read with max-age until after the last.
     boolean ages =

@@ -10,7 +10,8 @@ import java.util.Optional;
  * What all rules of one request add up to. The strictest of each kind wins, and every limit holds.
  *
  * @param rules sorted by id, without dry runs
- * @param limits in that order, so that no two statements wait for each other's places
+ * @param limits the smallest first, so that a statement that waits there holds no place of a wider
+ *     one
  * @param share empty if the settings decide
  * @param maxAgeNanos 0 without that rule
  */
@@ -43,6 +44,7 @@ public record Ruling(
             ageNanos = ageNanos == 0 ? age.toNanos() : Math.min(ageNanos, age.toNanos());
       }
     }
+    limits.sort(Comparator.comparingInt(each -> ((Action.Limit) each.rule.action()).statements()));
     if (share == null && ageNanos > 0) {
       share = Share.ON;
     }

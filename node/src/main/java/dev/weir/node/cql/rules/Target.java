@@ -8,6 +8,7 @@ import dev.weir.node.cql.statements.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -22,11 +23,15 @@ import java.util.stream.Stream;
 public record Target(String table, String statement, String partition, String caller) {
 
   private static final int MAX_LENGTH = 512;
+  private static final Pattern GAP = Pattern.compile("'|\\w\\s+\\w");
 
   public Target {
     require(
         !(table + statement + partition + caller).isEmpty(),
         "a rule needs a table, a statement, a partition or a caller");
+    if (!partition.isEmpty() && partition.length() <= MAX_LENGTH) {
+      partition = "(" + String.join(", ", literalsOf(partition)) + ")";
+    }
     require(
         Stream.of(table, statement, partition, caller)
             .allMatch(each -> each.length() <= MAX_LENGTH),
@@ -41,7 +46,6 @@ public record Target(String table, String statement, String partition, String ca
         statement.matches("([0-9a-f]{12})?"),
         "'%s' is not a statement's id; weir cql statements lists them".formatted(statement));
     require(partition.isEmpty() || !table.isEmpty(), "a partition also needs its table");
-    partition = partition.isEmpty() ? "" : "(" + String.join(", ", literalsOf(partition)) + ")";
   }
 
   private static void require(boolean condition, String problem) {
@@ -58,8 +62,10 @@ public record Target(String table, String statement, String partition, String ca
     for (String token : enclosed ? tokens.subList(1, tokens.size() - 1) : tokens) {
       literals.add(token.equals(",") ? "" : literals.removeLast() + CqlTokenizer.text(token));
     }
+    // The tokenizer would join two values, and close an open string.
+    boolean guessed = GAP.matcher(key.replaceAll("'[^']*'", "s")).find();
     require(
-        !literals.contains(""),
+        !literals.contains("") && !guessed,
         "'%s' is not a partition key such as 42 or ('shop', 42)".formatted(key));
     return literals;
   }

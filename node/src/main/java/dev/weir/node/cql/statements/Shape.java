@@ -27,21 +27,23 @@ public record Shape(
   private static final long FNV_BASIS = 0xcbf29ce484222325L;
   private static final long FNV_PRIME = 0x100000001b3L;
 
-  static Shape of(CharSequence text, List<String> tables, List<Shape> parts, boolean complete) {
-    String shown =
-        text.length() > MAX_TEXT ? text.subSequence(0, MAX_TEXT - 1) + "…" : text.toString();
-    return new Shape(idOf(text), shown, tables, parts, complete);
+  public Shape {
+    text = text.length() > MAX_TEXT ? text.substring(0, MAX_TEXT - 1) + "…" : text;
   }
 
   /** Batches of the same statements have one shape, whatever their order and number. */
   public static Shape ofBatch(List<Shape> statements) {
     List<Shape> parts =
-        statements.stream().distinct().sorted(Comparator.comparing(Shape::text)).toList();
-    return of(
+        statements.stream()
+            .distinct()
+            .sorted(Comparator.comparing(Shape::text).thenComparingLong(Shape::id))
+            .toList();
+    return new Shape(
+        idOf(parts.stream().map(part -> format(part.id)).collect(Collectors.joining())),
         parts.stream().map(Shape::text).collect(Collectors.joining("; ", "BATCH ", "")),
         parts.stream().flatMap(part -> part.tables.stream()).distinct().toList(),
         parts,
-        parts.stream().allMatch(Shape::complete));
+        !parts.isEmpty() && parts.stream().allMatch(Shape::complete));
   }
 
   /** Hashes a text to 48 bits, with FNV-1a. */

@@ -40,7 +40,12 @@ final class ShapeParser {
     this.keyspace = keyspace;
   }
 
-  static Shape parse(List<String> tokens, String keyspace, boolean complete) {
+  static Shape parse(List<String> read, String keyspace, boolean complete) {
+    // The rest of a cut text could be a part of a UUID.
+    List<String> tokens =
+        complete
+            ? read
+            : read.subList(0, Math.max(1, Math.max(read.lastIndexOf(","), read.lastIndexOf("="))));
     if (!tokens.getFirst().equals("begin")) {
       return new ShapeParser(tokens, keyspace).parse(complete);
     }
@@ -52,7 +57,9 @@ final class ShapeParser {
         end = i;
       }
     }
-    return Shape.ofBatch(statements);
+    // The first is the statement that was cut.
+    return Shape.ofBatch(
+        complete || statements.size() < 2 ? statements : statements.subList(1, statements.size()));
   }
 
   private Shape parse(boolean complete) {
@@ -63,7 +70,12 @@ final class ShapeParser {
         append(next());
       }
     }
-    return Shape.of(text, table.isEmpty() ? List.of() : List.of(table), List.of(), complete);
+    return new Shape(
+        Shape.idOf(text),
+        text.toString(),
+        table.isEmpty() ? List.of() : List.of(table),
+        List.of(),
+        complete);
   }
 
   private String next() {
@@ -111,6 +123,7 @@ final class ShapeParser {
     while (isJoint(peek(0)) && (lengthOfValue(1) > 0 || EXPONENT.matcher(peek(1)).matches())) {
       position += 1 + Math.max(1, lengthOfValue(1));
     }
+    position += peek(0).equals(".") ? 1 : 0;
     return true;
   }
 

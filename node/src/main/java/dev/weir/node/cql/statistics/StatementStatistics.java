@@ -76,7 +76,13 @@ public final class StatementStatistics {
       return known;
     }
     slice.trim(MAX_STATEMENTS, MAX_STATEMENTS / 2);
-    return slice.statements().computeIfAbsent(id, _ -> new Tally());
+    Tally fresh =
+        slices.stream()
+            .flatMap(each -> Stream.ofNullable(each.statements().get(id)))
+            .findFirst()
+            .map(Tally::successor)
+            .orElseGet(Tally::new);
+    return slice.statements().computeIfAbsent(id, _ -> fresh);
   }
 
   /** Moves the window. Call it several times a second, from one thread at a time. */

@@ -1,5 +1,6 @@
 package dev.weir.node.cql.statistics;
 
+import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
@@ -73,10 +74,27 @@ final class Tally {
   }
 
   private void learnText(CqlRequest request, Frame answer) {
-    if (text.isEmpty() && (request.prepared().isPresent() || ErrorFrames.provesParsed(answer))) {
+    if (text.isEmpty()
+        && (request.prepared().isPresent()
+            || ErrorFrames.provesParsed(answer)
+            || isSlowAndUnquoted(request, answer))) {
       text = request.statement().shape().text();
       tables = request.statement().shape().tables();
     }
+  }
+
+  /** The slowest statements end in the endpoint's own timeout, which proves nothing. */
+  private static boolean isSlowAndUnquoted(CqlRequest request, Frame answer) {
+    return answer.errorCode() == ErrorCode.READ_TIMEOUT
+        && request.statement().text().matches("[^'\"$]+");
+  }
+
+  /** Returns an empty tally that knows the text, which a blocked statement could not learn. */
+  synchronized Tally successor() {
+    Tally next = new Tally();
+    next.text = text;
+    next.tables = tables;
+    return next;
   }
 
   /** Space-Saving: a new caller replaces the lowest-ranked one and inherits its rank. */

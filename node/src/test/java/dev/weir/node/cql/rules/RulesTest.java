@@ -1,0 +1,146 @@
+package dev.weir.node.cql.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.weir.node.cql.routing.Ring;
+import dev.weir.node.cql.statements.Statement;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RulesTest {
+
+  private static final Target TABLE = new Target("ks.t", "", "", "");
+  private static final Target CALLER = new Target("", "", "", "shop");
+
+  private long nanos;
+  private final Rules rules =
+      new Rules(Ring.UNKNOWN, () -> Instant.EPOCH.plusNanos(nanos), () -> nanos);
+  private final List<Boolean> turns = new ArrayList<>();
+
+  private static Rule rule(Target target, Action action) {
+    return new Rule(target, action, false, "", Optional.empty());
+  }
+
+  private Ruling judge() {
+    return rules.judge(
+        Statement.of("SELECT v FROM t", "ks").shape(), List.of(), List.of("shop"), true);
+  }
+
+  private Places limit(int statements) {
+    rules.set(List.of(rule(TABLE, new Action.Limit(statements))));
+    return judge().limits().getFirst().places();
+  }
+
+  private void pass(int millis) {
+    nanos += TimeUnit.MILLISECONDS.toNanos(millis);
+    rules.tick(0, 1);
+  }
+
+  @Test
+  void strictestRule_wins() {
+    Rule second = rule(TABLE, new Action.MaxAge(Duration.ofSeconds(1)));
+    rules.set(List.of(second, rule(CALLER, new Action.MaxAge(Duration.ofMillis(1)))));
+    assertThat(judge().maxAgeNanos()).isEqualTo(1_000_000);
+
+    rules.set(
+        List.of(
+            second,
+            rule(TABLE, new Action.Sharing(Share.ON)),
+            rule(CALLER, new Action.Sharing(Share.OFF))));
+    assertThat(judge().share()).contains(Share.OFF);
+    assertThat(judge().maxAgeNanos()).isZero();
+  }
+
+  @Test
+  void target_needsAllItsParts() {
+    rules.set(
+        List.of(
+            rule(new Target("ks.u", "", "", "shop"), new Action.Block()),
+            rule(new Target("ks.t", "", "", "mail"), new Action.Block())));
+
+    assertThat(judge()).isEqualTo(Ruling.NONE);
+  }
+
+  @Test
+  void dryRun_onlyCounts_untilItsEnd() {
+    rules.set(
+        List.of(
+            new Rule(TABLE, new Action.Block(), true, "", Optional.of(Instant.ofEpochSecond(1)))));
+    pass(999);
+
+    assertThat(judge()).isEqualTo(Ruling.NONE);
+    assertThat(rules.report()).extracting(RuleCounts::matched).containsExactly(1L);
+    pass(1);
+    assertThat(rules.report()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"7, 0, 3", "7, 1, 2", "7, 2, 2", "1, 2, 1"})
+  void threeEndpoints_divideALimit(int limit, int rank, int expected) {
+    rules.tick(rank, 3);
+    Places places = limit(limit);
+
+    assertThat(Stream.generate(places::tryTake).limit(10).filter(taken -> taken)).hasSize(expected);
+  }
+
+  @Test
+  void changedLimit_countsRunningStatements_andRemovalFreesTheWaiting() {
+    limit(2).await(turns::add);
+    limit(1).await(turns::add);
+    assertThat(turns).containsExactly(true);
+
+    rules.set(List.of());
+    assertThat(turns).containsExactly(true, true);
+  }
+
+  @Test
+  void wait_endsAfterASecond() {
+    Places places = limit(1);
+    places.await(turns::add);
+    places.await(turns::add);
+    pass(1_000);
+    places.await(turns::add);
+    assertThat(turns).containsExactly(true);
+
+    pass(1);
+    assertThat(turns).containsExactly(true, false);
+    pass(1_000);
+    assertThat(turns).containsExactly(true, false, false);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 100", "100, 1"})
+  void smallestLimit_isTakenFirst(int ofTable, int ofCaller) {
+    rules.set(
+        List.of(rule(TABLE, new Action.Limit(ofTable)), rule(CALLER, new Action.Limit(ofCaller))));
+
+    assertThat(judge().limits().getFirst().rule.action()).isEqualTo(new Action.Limit(1));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"4 2", "()", "1,", "'open", "/* */"})
+  void malformedPartition_isRefused(String key) {
+    assertThatThrownBy(() -> new Target("ks.t", "", key, ""))
+        .hasMessageContaining("is not a partition key");
+  }
+
+  @Test
+  void fullQueue_refusesAtOnce() {
+    Places places = limit(1);
+    for (int i = 0; i < Places.MAX_WAITING + 2; i++) {
+      places.await(turns::add);
+    }
+
+    assertThat(turns).containsExactly(true, false);
+  }
+}
