@@ -1,6 +1,7 @@
 package dev.weir.node;
 
 import dev.weir.client.Ground;
+import dev.weir.messages.WeirException;
 import dev.weir.node.admin.CqlView;
 import dev.weir.node.admin.HeldView;
 import dev.weir.node.admin.RecentRequests;
@@ -10,6 +11,7 @@ import dev.weir.node.admission.AdmissionControl;
 import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.cql.SlowdownEstimate;
 import dev.weir.node.cql.routing.DriverRing;
+import dev.weir.node.cql.rules.Rule;
 import dev.weir.node.cql.upstream.OtherRegions;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
@@ -104,12 +106,25 @@ public final class CqlTrial implements AutoCloseable {
       requests =
           new RecentRequests(metrics, Optional.of(CqlViewMapper.saving(endpoint)), ground.ticker());
       started.add(PeriodicTask.start("weir-holds", HOLDS_INTERVAL, HOLDS_INTERVAL, this::held));
+      setRules(config.rules());
       address = endpoint.start();
       started.add(() -> endpoint.drain(config.drainTimeout()));
     } catch (RuntimeException e) {
       started.close();
       throw e;
     }
+  }
+
+  private void setRules(List<Rule> rules) {
+    for (Rule rule : rules) {
+      endpoint
+          .rules()
+          .problemOf(rule.target())
+          .ifPresent(problem -> {
+            throw WeirException.invalid("cql.rules: " + problem);
+          });
+    }
+    endpoint.rules().set(rules);
   }
 
   /** Returns the address that drivers connect to. */

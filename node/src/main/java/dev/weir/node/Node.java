@@ -1,6 +1,7 @@
 package dev.weir.node;
 
 import dev.weir.client.Ground;
+import dev.weir.messages.Deadline;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.AdminServer;
 import dev.weir.node.admin.CqlView;
@@ -18,6 +19,7 @@ import dev.weir.node.operations.FailoverViewMapper;
 import dev.weir.node.operations.NodeStatusSampler;
 import dev.weir.node.operations.RegionOperations;
 import dev.weir.node.operations.StorageOperations;
+import dev.weir.node.operations.rules.RuleOperations;
 import dev.weir.node.operations.telemetry.DeploymentSnapshot;
 import dev.weir.node.operations.telemetry.Telemetry;
 import dev.weir.node.ownership.SharedMap;
@@ -49,7 +51,8 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *   start:  admin port ─► embedded database, if any ─► event loops ─► store ─► join region
- *           ─► core ─► worker lease ─► server ─► bridge ─► warm-up ─► copy ─► CQL ─► announce
+ *           ─► core ─► worker lease ─► server ─► bridge ─► warm-up ─► rules ─► copy ─► CQL
+ *           ─► announce
  *   stop:   announce restart ─► move CQL drivers ─► copy ─► refuse and finish requests
  *           ─► worker lease ─► leave region ─► store ─► event loops ─► database ─► admin port
  * </pre>
@@ -64,6 +67,7 @@ public final class Node implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Node.class);
   private static final Duration RESTART_ANNOUNCE_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration CLAIM_RETIRE_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration RULES_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration LEASE_RETURN_TIMEOUT = Duration.ofMillis(500);
 
   /** How long a node without its database waits for another region. Covers joining the bridge. */
@@ -163,6 +167,7 @@ public final class Node implements AutoCloseable {
     new WarmUp(core.handler(), loops, ground.ticker()).read(config.warmUp());
     var copy = new NodeCopy(config, new NodeCopy.Parts(core, wait, bridge), cql, registry, ground);
     cql.filter(_ -> bridge.isPresent() && store.opened().isEmpty()).ifPresent(this::awaitStandIn);
+    startRules(admin, cql, platform.map(), store, cancelled);
     cql.ifPresent(endpoint -> startCql(endpoint, copy, core));
     copy.serve(admin);
 
@@ -195,6 +200,8 @@ public final class Node implements AutoCloseable {
         started.add(
             AdminServer.start(
                 config.adminListen(), config.security().tls(), registry, ground.wall()));
+    config.adminHosts().forEach(admin::allowHost);
+    config.advertise().map(NodeAddress::host).ifPresent(admin::allowHost);
     adminAddress = new NodeAddress(config.adminListen().host(), admin.port());
     return admin;
   }
@@ -228,6 +235,28 @@ public final class Node implements AutoCloseable {
         () -> Optional.of(FailoverViewMapper.of(core.failover())),
         core.decision(),
         ground.wall());
+  }
+
+  /** The rules are in force before the endpoint takes its first driver. */
+  private void startRules(
+      AdminServer admin,
+      Optional<CqlEndpoint> cql,
+      SharedMap map,
+      PendingStore store,
+      BooleanSupplier cancelled) {
+    admin.starting("reading the statement rules");
+    var rules =
+        started.add(
+            new RuleOperations(
+                config.identity().node().name(),
+                config.rules(),
+                cql,
+                map.rules(),
+                () -> store.opened().map(open -> open.rules(config.identity().region())),
+                ground.wall()));
+    Deadline deadline = Deadline.in(RULES_TIMEOUT, ground.ticker());
+    rules.load(() -> cancelled.getAsBoolean() || deadline.hasPassed(ground.ticker()));
+    rules.serve(admin);
   }
 
   private void startCql(CqlEndpoint endpoint, NodeCopy copy, NodeCore core) {

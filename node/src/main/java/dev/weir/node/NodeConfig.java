@@ -6,6 +6,7 @@ import dev.weir.node.cluster.ClusterConfig;
 import dev.weir.node.coalesce.FlightSettings;
 import dev.weir.node.copy.CopyConfig;
 import dev.weir.node.cql.CqlConfig;
+import dev.weir.node.cql.rules.Rule;
 import dev.weir.node.failover.FailoverSettings;
 import dev.weir.node.failover.RemoteRegionConfig;
 import dev.weir.node.failover.bridge.BridgeConfig;
@@ -20,6 +21,7 @@ import dev.weir.node.operations.console.Banner;
 import dev.weir.node.operations.logging.LogFormat;
 import dev.weir.node.operations.logging.LogLevel;
 import dev.weir.node.operations.logging.LogSetup;
+import dev.weir.node.operations.rules.ConfiguredRules;
 import dev.weir.node.operations.tracing.TracingConfig;
 import dev.weir.node.ownership.OwnershipSettings;
 import dev.weir.node.ownership.route.HotChannelSettings;
@@ -52,8 +54,10 @@ public record NodeConfig(
     ServerConfig server,
     Optional<NodeAddress> advertise,
     NodeAddress adminListen,
+    List<String> adminHosts,
     Banner banner,
     Optional<CqlConfig> cql,
+    List<Rule> rules,
     CopyConfig copy,
     AdmissionLimits limits,
     StoreSettings store,
@@ -104,6 +108,13 @@ public record NodeConfig(
           .help(
               "The address of the admin port, with the console, /readyz and /metrics. It uses"
                   + " and needs the same TLS and authentication as listen.");
+  private static final ConfigKey<List<String>> ADMIN_HOSTS =
+      KEYS.parsed("admin.hosts", "", "host names without ports, or nothing", NodeConfig::parseHosts)
+          .help(
+              "Further names under which a browser may open an admin port without TLS and tokens."
+                  + " IP addresses, localhost and the hosts of admin.listen and advertise always"
+                  + " work.");
+
   private static final ConfigKey<Boolean> INSECURE =
       KEYS.flag("insecure", false)
           .help(
@@ -127,6 +138,7 @@ public record NodeConfig(
           ServerConfig.KEYS,
           AdmissionLimits.KEYS,
           CqlConfig.KEYS,
+          ConfiguredRules.KEYS,
           CopyConfig.KEYS,
           Banner.KEYS,
           LogSetup.KEYS,
@@ -188,8 +200,10 @@ public record NodeConfig(
             server,
             settings.get(ADVERTISE),
             settings.get(ADMIN_LISTEN),
+            settings.get(ADMIN_HOSTS),
             Banner.read(settings),
             CqlConfig.read(settings),
+            ConfiguredRules.read(settings),
             CopyConfig.read(settings),
             AdmissionLimits.read(settings),
             store,
@@ -218,6 +232,14 @@ public record NodeConfig(
     new NetworkConfigCheck(settings, config).run();
     settings.check();
     return config;
+  }
+
+  private static List<String> parseHosts(String text) {
+    List<String> hosts = ConfigSection.split(text, ",");
+    if (!hosts.stream().allMatch(host -> host.matches("[\\w.-]+"))) {
+      throw new IllegalArgumentException(text);
+    }
+    return hosts;
   }
 
   private static Optional<String> parseRack(String text) {

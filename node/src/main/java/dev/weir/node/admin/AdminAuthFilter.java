@@ -5,15 +5,13 @@ import dev.weir.messages.Payload;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.http.HttpCall;
 import dev.weir.node.foundation.auth.AuthenticatedClient;
-import dev.weir.node.foundation.auth.ChannelScope;
 import dev.weir.node.foundation.auth.ClientAuthenticator;
 import dev.weir.node.foundation.auth.Permissions;
 import dev.weir.node.foundation.auth.Role;
+import dev.weir.node.foundation.text.ControlCharacters;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,12 +23,10 @@ final class AdminAuthFilter {
 
   private static final Logger audit = LoggerFactory.getLogger("dev.weir.audit");
   private static final String BEARER = "Bearer ";
-  private static final Permissions OBSERVE_ONLY =
-      new Permissions(Set.of(Role.OBSERVE), ChannelScope.ALL);
+  private static final int MAX_SUBJECT = 128;
 
-  /** The {@code Host} headers that no web site can own: localhost and IP addresses. */
-  private static final Pattern OWN_HOST =
-      Pattern.compile("(localhost|[\\d.]+|\\[.*])(:\\d+)?", Pattern.CASE_INSENSITIVE);
+  /** An allowed request. {@code caller} names its address, and the subject of its credentials. */
+  record Access(String caller, AdminRoute.Permit permit) {}
 
   private final ClientAuthenticator authenticator;
 
@@ -39,15 +35,15 @@ final class AdminAuthFilter {
   }
 
   /**
-   * Returns a permit if the request is allowed.
+   * Checks that the request is allowed.
    *
    * @param changes whether the request changes the node
    * @throws WeirException {@code UNAUTHENTICATED}, {@code FORBIDDEN}
    */
-  AdminRoute.Permit authorize(HttpCall call, boolean changes) {
+  Access authorize(HttpCall call, boolean changes) {
+    String address = call.caller().getAddress().getHostAddress();
     if (authenticator.isOpen()) {
-      Permissions permissions = mayBeRebound(call) ? OBSERVE_ONLY : Permissions.ALL;
-      return () -> permissions;
+      return new Access(address, () -> Permissions.ALL);
     }
     try {
       AuthenticatedClient client = authenticator.authenticate(token(call), call.certificate());
@@ -61,17 +57,16 @@ final class AdminAuthFilter {
       if (changes) {
         audit.info("{} by '{}', {}", what(call), client.subject(), call.caller());
       }
-      return permit(call, client);
+      String subject = ControlCharacters.escape(client.subject(), MAX_SUBJECT);
+      return new Access("'%s' at %s".formatted(subject, address), permit(call, client));
     } catch (WeirException e) {
       audit.info("{} refused to {}: {}", what(call), call.caller(), e.getMessage());
       throw e;
     }
   }
 
-  /** A web site can point its own name at 127.0.0.1, and then its page reads this port. */
-  private static boolean mayBeRebound(HttpCall call) {
-    return call.caller().getAddress().isLoopbackAddress()
-        && call.header("Host").filter(host -> !OWN_HOST.matcher(host).matches()).isPresent();
+  boolean isOpen() {
+    return authenticator.isOpen();
   }
 
   private AdminRoute.Permit permit(HttpCall call, AuthenticatedClient client) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -50,15 +51,16 @@ public final class AdminServer implements AutoCloseable {
   private static final String METRICS = "text/plain; version=0.0.4; charset=utf-8";
   private static final String PATHS =
       "try / in a browser, /livez, /readyz?verbose, /metrics, /status, /ranges, /top?limit=20,"
-          + " /held, /cql, /regions, /advice, /storage, /copy,"
-          + " or POST to /drain, /drain?undo, /storage/upgrade|downgrade,"
+          + " /held, /cql, /cql/statements, /cql/rules, /regions, /advice, /storage, /copy,"
+          + " or POST to /drain, /drain?undo, /storage/upgrade|downgrade, /cql/rules/add|remove,"
           + " /copy/plan|start|pause|stop|compare|turn|finish,"
           + " /regions/REGION/evacuate|restore|declare-lost|declare-back|forget\n";
 
   private final PrometheusMeterRegistry registry;
+  private final WebPageFilter webPages;
   private final HttpListener http;
   private final Map<String, AdminRoute> routes = new ConcurrentHashMap<>();
-  private final Map<String, Function<HttpCall, ?>> changes = new ConcurrentHashMap<>();
+  private final Map<String, BiFunction<HttpCall, String, ?>> changes = new ConcurrentHashMap<>();
   private final Map<String, HttpAnswer> files = new ConcurrentHashMap<>();
 
   /** The current start-up step. */
@@ -74,6 +76,8 @@ public final class AdminServer implements AutoCloseable {
       NodeAddress listen, Optional<Tls> tls, PrometheusMeterRegistry registry, InstantSource wall)
       throws IOException {
     this.registry = registry;
+    this.webPages = new WebPageFilter(tls.isPresent());
+    webPages.allow(listen.host());
     this.http = HttpListener.open(listen, tls, HttpListener.Limits.DEFAULT, wall, this::answer);
   }
 
@@ -116,12 +120,22 @@ public final class AdminServer implements AutoCloseable {
    * @param change takes the query string, and returns a JSON document
    */
   public void addChange(String path, Function<Optional<String>, ?> change) {
-    changes.put(path, call -> change.apply(Optional.ofNullable(call.uri().getQuery())));
+    changes.put(path, (call, _) -> change.apply(Optional.ofNullable(call.uri().getQuery())));
   }
 
   /** Like {@link #addChange}, for a change that takes the request's body. */
   public void addUpload(String path, Function<String, ?> change) {
-    changes.put(path, call -> change.apply(call.body()));
+    addUpload(path, (body, _) -> change.apply(body));
+  }
+
+  /** Like {@link #addChange}, for a change that takes the body and the caller's verified name. */
+  public void addUpload(String path, BiFunction<String, String, ?> change) {
+    changes.put(path, (call, caller) -> change.apply(call.body(), caller));
+  }
+
+  /** Lets browsers use a further host name on a port without TLS and credentials. */
+  public void allowHost(String name) {
+    webPages.allow(name);
   }
 
   /** Adds a file that needs no credentials, so it must say nothing about the deployment. */
@@ -179,6 +193,11 @@ public final class AdminServer implements AutoCloseable {
   }
 
   private HttpAnswer answerOrRefusal(HttpCall call) {
+    Optional<String> refused =
+        webPages.refusal(call, startedNode.map(node -> node.gate().isOpen()).orElse(true));
+    if (refused.isPresent()) {
+      return HttpAnswer.text(FORBIDDEN, refused.get() + "\n");
+    }
     try {
       return startedNode.map(open -> answer(call, open)).orElseGet(() -> answerEarly(call));
     } catch (WeirException e) {
@@ -210,15 +229,16 @@ public final class AdminServer implements AutoCloseable {
     }
     AdminRoute added = routes.get(path);
     if (added != null) {
-      return added.answer(open.gate().authorize(call, false));
+      return added.answer(open.gate().authorize(call, false).permit());
+    }
+    BiFunction<HttpCall, String, ?> change = changes.get(path);
+    if (change != null) {
+      return json(change.apply(call, open.gate().authorize(call, true).caller()));
     }
     if (!path.equals("/livez") && !path.equals("/readyz")) {
       open.gate().authorize(call, method.equals("POST"));
     }
-    Function<HttpCall, ?> change = changes.get(path);
-    if (change != null) {
-      return isFromWebPage(call) ? notFromWebPages() : json(change.apply(call));
-    }
+
     return switch (path) {
       case "/livez" -> alive(call);
       case "/readyz" -> readiness(call, operations.checks());
@@ -287,9 +307,7 @@ public final class AdminServer implements AutoCloseable {
   }
 
   private static HttpAnswer override(HttpCall call, AdminOperations operations) {
-    if (isFromWebPage(call)) {
-      return notFromWebPages();
-    }
+
     RegionCommandParser.ParsedCommand parsed = RegionCommandParser.read(call.uri());
     String by =
         "%s at %s"
@@ -320,19 +338,7 @@ public final class AdminServer implements AutoCloseable {
     return status == UNAUTHORIZED ? answer.with("WWW-Authenticate", "Bearer") : answer;
   }
 
-  /** Browsers send {@code Origin} with a POST. Rejecting it prevents cross-site request forgery. */
-  private static boolean isFromWebPage(HttpCall call) {
-    return call.header("Origin").isPresent();
-  }
-
-  private static HttpAnswer notFromWebPages() {
-    return HttpAnswer.text(FORBIDDEN, "requests from web pages are not allowed\n");
-  }
-
   private static HttpAnswer drain(HttpCall call, AdminOperations operations) {
-    if (isFromWebPage(call)) {
-      return notFromWebPages();
-    }
     String query = call.uri().getQuery();
     if (query != null && !query.equals("undo")) {
       return HttpAnswer.text(BAD_REQUEST, "POST to /drain or to /drain?undo\n");

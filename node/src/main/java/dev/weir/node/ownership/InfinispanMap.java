@@ -13,8 +13,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -28,6 +30,7 @@ import org.infinispan.configuration.global.ShutdownHookBehavior;
 import org.infinispan.configuration.parsing.ConfigurationBuilderHolder;
 import org.infinispan.conflict.MergePolicy;
 import org.infinispan.container.entries.InternalCacheEntry;
+import org.infinispan.context.Flag;
 import org.infinispan.manager.DefaultCacheManager;
 import org.infinispan.notifications.Listener;
 import org.infinispan.notifications.cachemanagerlistener.annotation.Merged;
@@ -53,6 +56,7 @@ final class InfinispanMap implements SharedMap {
 
   private static final String CACHE = "ownership";
   private static final String TABLE = "table";
+  private static final String RULES = "cql-rules";
   private static final String RECORD_PREFIX = "node/";
   private static final int PUT_SECONDS = 15;
   private static final int TRANSFER_SECONDS = 30;
@@ -268,6 +272,23 @@ final class InfinispanMap implements SharedMap {
   @Override
   public Optional<PeerChannel> peerChannel() {
     return Optional.of(peers);
+  }
+
+  @Override
+  public Optional<SharedValue> rules() {
+    Cache<String, byte[]> local = cache.getAdvancedCache().withFlags(Flag.CACHE_MODE_LOCAL);
+    return Optional.of(
+        new SharedValue() {
+          @Override
+          public byte[] get() {
+            return Objects.requireNonNullElse(local.get(RULES), new byte[0]);
+          }
+
+          @Override
+          public Future<?> put(byte[] value) {
+            return cache.putAsync(RULES, value);
+          }
+        });
   }
 
   @Override

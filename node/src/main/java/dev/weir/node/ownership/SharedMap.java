@@ -59,6 +59,14 @@ public interface SharedMap extends AutoCloseable {
     return Optional.empty();
   }
 
+  /**
+   * Returns the entry for the region's statement rules; empty without a cluster. Older nodes only
+   * replicate it.
+   */
+  default Optional<SharedValue> rules() {
+    return Optional.empty();
+  }
+
   @Override
   void close();
 }

@@ -49,6 +49,7 @@ import dev.weir.node.store.format.FormatGate;
 import dev.weir.node.store.format.FormatKeyspace;
 import dev.weir.node.store.format.FormatRow;
 import dev.weir.node.store.layout.StorageFormat;
+import dev.weir.topology.Region;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -292,6 +293,11 @@ public final class CqlStore implements Store, AutoCloseable {
   /** Prepares the statements of {@code weir copy --into weir}. Blocks. */
   public CopiedMessages copiedMessages() {
     return new CopiedMessages(tables, gate);
+  }
+
+  /** Returns the stored statement rules of a region. */
+  public RuleStore rules(Region region) {
+    return new RuleTable(database, region, ticker);
   }
 
   /** Opens the table of region overrides. Blocks. */

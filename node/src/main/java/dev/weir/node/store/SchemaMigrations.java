@@ -57,7 +57,8 @@ final class SchemaMigrations {
           "008-storage-format-2.cql",
           FORMAT_STEP,
           "010-late-writes.cql",
-          "011-region-claims.cql");
+          "011-region-claims.cql",
+          "012-statement-rules.cql");
 
   /**
    * Later steps only add tables, and are recorded under negative versions. A node rejects a version

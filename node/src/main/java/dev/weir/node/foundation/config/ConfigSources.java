@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -111,7 +112,9 @@ final class ConfigSources {
       String name = key.name();
       sources
           .raw(name)
-          .ifPresent(text -> values.put(name, new Settings.Value(text, sources.sourceOf(name))));
+          .ifPresent(text ->
+              values.put(
+                  name, new Settings.Value(text, sources.sourceOf(name), sources.entriesOf(name))));
     }
     return new Settings(values, sources.problems);
   }
@@ -143,6 +146,21 @@ final class ConfigSources {
         : Optional.of(entries.stream().map(config::getRawValue).collect(Collectors.joining(",")));
   }
 
+  /** Empty unless the source that counts has a list. */
+  private List<String> entriesOf(String name) {
+    for (ConfigSource source : config.getConfigSources()) {
+      List<String> entries =
+          config.getIndexedProperties(name).stream()
+              .map(source::getValue)
+              .filter(Objects::nonNull)
+              .toList();
+      if (!entries.isEmpty() || source.getValue(name) != null) {
+        return entries;
+      }
+    }
+    return List.of();
+  }
+
   private String sourceOf(String name) {
     for (ConfigSource source : config.getConfigSources()) {
       if (source.getValue(name) != null || source.getValue(name + "[0]") != null) {
@@ -166,7 +184,15 @@ final class ConfigSources {
       if (source instanceof YamlConfigSource) {
         for (String name : source.getPropertyNames()) {
           String plain = name.replaceAll("\\[\\d+]$", "");
-          if (!known.contains(plain)) {
+          String list = name.replaceAll("(?s)\\[\\d+].*", "");
+          if (!list.equals(plain) && known.contains(list)) {
+            problems.add(
+                new ConfigProblem(
+                    list,
+                    HIDDEN,
+                    lines.place(list),
+                    "write each entry as one text, in quotes if it contains ': '"));
+          } else if (!known.contains(plain)) {
             problems.add(unknown(plain, lines.place(plain)));
           }
         }

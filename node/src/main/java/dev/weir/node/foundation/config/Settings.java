@@ -17,8 +17,8 @@ import java.util.Set;
  */
 public final class Settings {
 
-  /** An unparsed value and the name of its source. */
-  record Value(String text, String source) {}
+  /** An unparsed value, the name of its source, and its entries if it is a YAML list. */
+  record Value(String text, String source, List<String> entries) {}
 
   private final Map<String, Value> values;
 
@@ -58,6 +58,12 @@ public final class Settings {
       reject(key, "use " + key.allowedWithUnit());
       return key.defaultValue();
     }
+  }
+
+  /** Returns the entries of a YAML list, which may contain commas. Any other value is one entry. */
+  public List<String> entries(ConfigKey<String> key) {
+    Value value = valueOf(key);
+    return value.entries().isEmpty() ? List.of(value.text()) : value.entries();
   }
 
   /** Returns the first line of the file that a key names, or else records a problem. */
@@ -108,6 +114,6 @@ public final class Settings {
   }
 
   private Value valueOf(ConfigKey<?> key) {
-    return values.getOrDefault(key.name(), new Value(key.defaultText(), "default"));
+    return values.getOrDefault(key.name(), new Value(key.defaultText(), "default", List.of()));
   }
 }

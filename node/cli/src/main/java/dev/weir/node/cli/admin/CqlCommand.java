@@ -15,12 +15,17 @@ import picocli.CommandLine.Option;
 /** {@code weir cql}: tries a CQL endpoint, or inspects those of a region. */
 @Command(
     name = "cql",
-    header = "Tries the CQL endpoint, and shows what it saves.",
+    header = "Tries the CQL endpoint, shows its statements, and sets rules for them.",
     description =
         "A node with cql.listen accepts Cassandra and ScyllaDB drivers. Identical reads that"
             + " overlap can share one query.",
-    subcommands = {CqlTryCommand.class, CqlCommand.ReportCommand.class},
-    footer = {"  weir cql try db1.example.org", "  weir cql report"})
+    subcommands = {
+      CqlTryCommand.class,
+      CqlCommand.ReportCommand.class,
+      StatementsCommand.class,
+      RuleCommands.class
+    },
+    footer = {"  weir cql try db1.example.org", "  weir cql report", "  weir cql statements"})
 public final class CqlCommand extends CommandGroup {
 
   /** Sums the reads of all endpoints and gives a verdict. */
@@ -68,8 +73,7 @@ public final class CqlCommand extends CommandGroup {
         return watchOption.run(
             context,
             () -> {
-              List<MemberView> present =
-                  region.status().members().stream().filter(MemberView::present).toList();
+              List<MemberView> present = region.present();
               var reads = region.cqlReads(present);
               List<HeldView> held =
                   HeldView.merge(region.held(present, reads).filter(HeldView::cql));

@@ -10,7 +10,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
@@ -41,11 +40,7 @@ record CqlSummary(List<CqlView> nodes, Map<String, String> missing, List<HeldVie
   }
 
   static CqlSummary of(Map<String, Reply<CqlView>> replies, List<HeldView> held) {
-    List<CqlView> nodes = new ArrayList<>();
-    Map<String, String> missing = new TreeMap<>();
-    replies.forEach((node, reply) ->
-        reply.answer().ifPresentOrElse(nodes::add, () -> missing.put(node, reply.problem())));
-    return new CqlSummary(nodes, missing, held);
+    return new CqlSummary(Reply.answers(replies), Reply.problems(replies), held);
   }
 
   /** Returns the endpoints' distinct values of {@code cql.share}. */

@@ -2,6 +2,7 @@ package dev.weir.node.cli.admin;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.admin.AdminJson;
 import dev.weir.node.admin.CopyPlanView;
 import dev.weir.node.admin.CopyView;
 import dev.weir.node.admin.CqlView;
@@ -14,6 +15,8 @@ import dev.weir.node.admin.RangesView;
 import dev.weir.node.admin.RegionsView;
 import dev.weir.node.admin.StorageView;
 import dev.weir.node.operations.advice.AdviceReport;
+import dev.weir.node.operations.rules.RulesView;
+import dev.weir.node.operations.rules.StatementsView;
 import dev.weir.topology.NodeAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -59,7 +63,23 @@ final class RegionAdminClient implements AutoCloseable {
    * @param answer empty if the request failed
    * @param problem empty if there is an answer
    */
-  record Reply<T>(Optional<T> answer, String problem) {}
+  record Reply<T>(Optional<T> answer, String problem) {
+
+    static <T> List<T> answers(Map<String, Reply<T>> replies) {
+      return replies.values().stream().flatMap(reply -> reply.answer().stream()).toList();
+    }
+
+    /** Returns why members have not answered, by name. */
+    static <T> Map<String, String> problems(Map<String, Reply<T>> replies) {
+      Map<String, String> problems = new TreeMap<>();
+      replies.forEach((node, reply) -> {
+        if (reply.answer().isEmpty()) {
+          problems.put(node, reply.problem());
+        }
+      });
+      return problems;
+    }
+  }
 
   RegionAdminClient(AdminClient client, List<NodeAddress> contacts) {
     this.client = client;
@@ -228,17 +248,43 @@ final class RegionAdminClient implements AutoCloseable {
 
   /** Returns the reads of each member's CQL endpoint, by member name. */
   Map<String, Reply<CqlView>> cqlReads(List<MemberView> members) {
-    return each(members, this::cqlReadsOf);
+    return each(members, member -> viewOf(member, "/cql", CqlView.class, CqlView::node));
   }
 
-  private CqlView cqlReadsOf(MemberView member) {
+  /** Returns each member's recent statements, by member name. */
+  Map<String, Reply<StatementsView>> statements(List<MemberView> members) {
+    return each(
+        members,
+        member -> viewOf(member, "/cql/statements", StatementsView.class, StatementsView::node));
+  }
+
+  /** Returns each member's statement rules, by member name. */
+  Map<String, Reply<RulesView>> rules(List<MemberView> members) {
+    return each(members, member -> viewOf(member, "/cql/rules", RulesView.class, RulesView::node));
+  }
+
+  /** Posts a change of the rules to the first contact that answers. */
+  RulesView changeRules(String path, Map<String, String> fields) {
+    byte[] body = AdminJson.write(fields);
+    return needingVersion(
+        "has no statement rules",
+        contact -> client.post(contact, path, body, RulesView.class, MEMBER_TIMEOUT));
+  }
+
+  /** Returns the members in the cluster's view. */
+  List<MemberView> present() {
+    return status().members().stream().filter(MemberView::present).toList();
+  }
+
+  private <T> T viewOf(MemberView member, String path, Class<T> type, Function<T, String> sender) {
     try {
-      CqlView view = client.get(address(member), "/cql", CqlView.class, MEMBER_TIMEOUT);
-      requireAnswerFrom(member, view.node());
+      T view = client.get(address(member), path, type, MEMBER_TIMEOUT);
+      requireAnswerFrom(member, sender.apply(view));
       return view;
     } catch (WeirException e) {
       throw e.code() == ErrorCode.UNKNOWN_OPERATION
-          ? new WeirException(e.code(), "it runs an older version without /cql; upgrade it", e)
+          ? new WeirException(
+              e.code(), "it runs an older version without %s; upgrade it".formatted(path), e)
           : e;
     }
   }

@@ -1,14 +1,20 @@
 package dev.weir.node.cli.command;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** A table of text with aligned columns. */
 public final class TextTable {
 
   private static final String GAP = "  ";
 
+  private static final String INDENT = "    ";
+  private static final int DETAIL_WIDTH = 96;
+
   private final List<List<String>> rows = new ArrayList<>();
+  private final Map<Integer, List<String>> details = new HashMap<>();
 
   /** A table with these headings. */
   public static TextTable of(String... headings) {
@@ -25,6 +31,24 @@ public final class TextTable {
     return this;
   }
 
+  /** Adds indented text below the last row, wrapped to fit 100 columns. Empty text adds nothing. */
+  public TextTable detail(String text) {
+    String rest = TerminalEscaping.text(text);
+    while (!rest.isEmpty()) {
+      int end = rest.length();
+      if (rest.codePointCount(0, end) > DETAIL_WIDTH) {
+        int most = rest.offsetByCodePoints(0, DETAIL_WIDTH);
+        int space = rest.lastIndexOf(' ', most);
+        end = space > 0 ? space : most;
+      }
+      details
+          .computeIfAbsent(rows.size() - 1, _ -> new ArrayList<>())
+          .add(INDENT + rest.substring(0, end));
+      rest = rest.substring(end).stripLeading();
+    }
+    return this;
+  }
+
   /** Prints the table, its headings in bold. */
   public void print(Output output) {
     int[] widths = new int[rows.getFirst().size()];
@@ -36,6 +60,7 @@ public final class TextTable {
     for (int i = 0; i < rows.size(); i++) {
       String line = line(rows.get(i), widths);
       output.line(i == 0 ? output.style().bold(line) : line);
+      details.getOrDefault(i, List.of()).forEach(output::line);
     }
   }
 

@@ -1,0 +1,123 @@
+package dev.weir.node.cli.admin;
+
+import dev.weir.messages.Deadline;
+import dev.weir.messages.WeirException;
+import dev.weir.node.admin.MemberView;
+import dev.weir.node.cli.admin.RegionAdminClient.Reply;
+import dev.weir.node.cli.command.ExitStatus;
+import dev.weir.node.cli.command.Output;
+import dev.weir.node.operations.rules.RuleOptions;
+import dev.weir.node.operations.rules.RuleView;
+import dev.weir.node.operations.rules.RulesView;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+
+/**
+ * How far an added or removed rule has spread.
+ *
+ * @param confirmed the members that have the change, and why the others may lack it
+ */
+record RuleChange(RuleView rule, boolean added, boolean stored, RuleList confirmed) {
+
+  private static final Duration SPREAD_WAIT = Duration.ofSeconds(2);
+  private static final Duration POLL = Duration.ofMillis(50);
+
+  /** Also asks the members outside the cluster's view, because they may still serve drivers. */
+  static RuleChange await(RegionAdminClient region, RulesView answer, boolean added)
+      throws InterruptedException {
+    RuleView rule = answer.rules().getFirst();
+    Map<String, Reply<RulesView>> replies = new TreeMap<>();
+    List<MemberView> waiting = List.of();
+    try {
+      waiting = region.status().members();
+    } catch (WeirException e) {
+      replies.put("the region", new Reply<>(Optional.empty(), String.valueOf(e.getMessage())));
+    }
+    Deadline deadline = Deadline.in(SPREAD_WAIT, System::nanoTime);
+    while (!waiting.isEmpty()) {
+      boolean last = deadline.hasPassed(System::nanoTime);
+      region
+          .rules(waiting)
+          .forEach((node, reply) -> {
+            if (reply.answer().map(view -> shows(view, rule, added)).orElse(true)) {
+              replies.put(node, reply);
+            } else if (last) {
+              replies.put(
+                  node,
+                  new Reply<>(Optional.empty(), "the change has not reached it; see weir status"));
+            }
+          });
+      waiting = waiting.stream().filter(member -> !replies.containsKey(member.node())).toList();
+      Thread.sleep(waiting.isEmpty() ? Duration.ZERO : POLL);
+    }
+    RuleList confirmed = RuleList.of(replies);
+    boolean stored = answer.stored() || confirmed.nodes().stream().anyMatch(RulesView::stored);
+return new RuleChange(rule, added, stored, confirmed);
+  }
+
+  private static boolean shows(RulesView node, RuleView rule, boolean added) {
+    LongStream revisions =
+        node.rules().stream()
+            .filter(each -> each.id().equals(rule.id()) && !each.configured())
+            .mapToLong(RuleView::revision);
+    return added
+        ? revisions.anyMatch(each -> each >= rule.revision())
+            || rule.until().filter(Instant.now()::isAfter).isPresent()
+        : revisions.noneMatch(each -> each <= rule.revision());
+  }
+
+  int show(Output output) {
+    List<String> nodes = confirmed.nodes().stream().map(RulesView::node).toList();
+    Optional<String> problem =
+        confirmed.rules().stream()
+            .filter(each -> added && each.id().equals(rule.id()))
+            .flatMap(each -> each.problem().stream())
+            .findFirst();
+    if (output.isJson()) {
+      Map<Object, Object> json = RuleList.json(rule, confirmed.missing().keySet());
+      json.put("problem", problem);
+      json.put("nodes", nodes);
+      json.put("stored", stored);
+      output.json(json);
+    }
+    output.line(
+        "%s rule %s: %s for %s%s"
+            .formatted(
+                added ? "added" : "removed",
+                rule.id(),
+                RuleList.action(rule),
+                RuleOptions.describe(rule.target()),
+                RuleList.end(rule).filter(_ -> added).map("; ends "::concat).orElse("")));
+    if (!nodes.isEmpty()) {
+      output.line((added ? "in force on " : "gone from ") + String.join(", ", nodes));
+    }
+    output.flush();
+    problem.ifPresent(text -> output.note("the rule matches nothing: " + text));
+    printNotes(output);
+    return confirmed.missing().isEmpty() && problem.isEmpty() ? ExitStatus.OK : ExitStatus.FAILED;
+  }
+
+  private void printNotes(Output output) {
+    if (!stored) {
+      output.note(RuleList.NOT_STORED);
+    }
+    confirmed
+        .missing()
+        .forEach((node, why) -> output.note("not confirmed by %s: %s".formatted(node, why)));
+    List<String> configuring = confirmed.configuring(rule.id());
+    if (!configuring.isEmpty()) {
+      output.note(
+          "the rule with this id in cql.rules applies again on " + String.join(", ", configuring));
+    }
+    if (added
+        && confirmed.missing().isEmpty()
+        && confirmed.nodes().stream().noneMatch(RulesView::endpoint)) {
+      output.note("no node of this region has a CQL endpoint, so the rule has no effect yet");
+    }
+  }
+}

@@ -1,0 +1,219 @@
+package dev.weir.node.operations.rules;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.weir.messages.WeirException;
+import dev.weir.node.admin.AdminJson;
+import dev.weir.node.cql.rules.Rule;
+import dev.weir.node.ownership.SharedValue;
+import dev.weir.node.store.RuleStore;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+
+/**
+ * One node's copy of its region's rules. The node merges it with the shared map's copy and the
+ * database's, and writes back what those lack. So either one carries a change while the other
+ * fails, and a lost write is repeated.
+ *
+ * <p>Thread-safe. Only {@link #store} blocks, and it holds no lock meanwhile.
+ */
+final class RegionRules {
+
+  /** How often to call {@link #exchange}. */
+  static final Duration TICK = Duration.ofMillis(100);
+
+  private static final Logger log = LoggerFactory.getLogger(RegionRules.class);
+  private static final int STORE_ATTEMPTS = 4;
+
+  /** A rule, with its entry unless it comes from the configuration. */
+  record Held(Rule rule, Optional<RuleLedger.Entry> entry) {}
+
+  private record Stored(Optional<RuleStore.Document> document, RuleLedger ledger) {}
+
+  private final Map<String, Held> configured = new TreeMap<>();
+  private final Optional<SharedValue> map;
+  private final Consumer<List<Rule>> endpoint;
+  private final InstantSource wall;
+  private final Map<String, Held> added = new TreeMap<>();
+  private RuleLedger ledger = RuleLedger.EMPTY;
+  private Map<String, Held> inForce = Map.of();
+  private byte[] sharedBytes = new byte[0];
+  private RuleLedger shared = RuleLedger.EMPTY;
+  private Future<?> sharing = CompletableFuture.completedFuture(true);
+  private volatile Stored stored = new Stored(Optional.empty(), RuleLedger.EMPTY);
+
+  RegionRules(
+      List<Rule> configured,
+      Optional<SharedValue> map,
+      Consumer<List<Rule>> endpoint,
+      InstantSource wall) {
+    configured.forEach(rule -> this.configured.put(rule.id(), new Held(rule, Optional.empty())));
+    this.map = map;
+    this.endpoint = endpoint;
+    this.wall = wall;
+  }
+
+  /** Throws {@code INVALID_ARGUMENT} if the region has too many rules. */
+  synchronized Held add(Rule rule, String by) {
+    exchange();
+    adopt(ledger.with(rule, by, wall.instant()));
+    exchange();
+    return new Held(rule, Optional.ofNullable(ledger.entries().get(rule.id())));
+  }
+
+  /** Returns the removed rule. Throws {@code INVALID_ARGUMENT} unless an added rule has this id. */
+  synchronized Held remove(String id) {
+    exchange();
+    Held held = inForce.get(id);
+    if (held == null) {
+      throw WeirException.invalid(
+          "this region has no rule '%s'; weir cql rule ls lists the rules".formatted(id));
+    }
+    if (held.entry().isEmpty()) {
+      throw WeirException.invalid(
+          "rule %s stands in the configuration; remove it from cql.rules and restart the node"
+              .formatted(id));
+    }
+    adopt(ledger.without(id, wall.instant()));
+    exchange();
+    return held;
+  }
+
+  /** Merges with the shared map, and ends rules. */
+  synchronized void exchange() {
+    map.ifPresent(this::exchange);
+    apply();
+  }
+
+  private void exchange(SharedValue value) {
+    byte[] bytes = value.get();
+    if (!Arrays.equals(bytes, sharedBytes)) {
+      sharedBytes = bytes;
+      shared = parse(bytes);
+      merge(shared);
+    }
+    if (sharing.isDone() && !shared.equals(ledger)) {
+      sharing = value.put(AdminJson.write(ledger));
+    }
+  }
+
+  /**
+   * Merges with the database. One thread at a time may call.
+   *
+   * @return whether the database has all changes from before the call
+   * @throws WeirException if the database fails
+   */
+  boolean store(RuleStore database) {
+    for (int attempt = 0; attempt < STORE_ATTEMPTS; attempt++) {
+      Optional<RuleStore.Document> found = database.read(stored.document());
+      if (!found.equals(stored.document())) {
+        stored =
+            new Stored(
+                found, parse(found.map(RuleStore.Document::text).orElse("").getBytes(UTF_8)));
+      }
+      RuleLedger merged = merge(stored.ledger());
+      if (merged.equals(stored.ledger())) {
+        return true;
+      }
+      // The next attempt reads the result, and records it.
+      var _ = database.replace(found, new String(AdminJson.write(merged), UTF_8));
+    }
+    return false;
+  }
+
+  /** Whether the database had all known changes at the last look. */
+  synchronized boolean isStored() {
+    return ledger.equals(stored.ledger());
+  }
+
+  /** Whether this node has heard of no change. */
+  synchronized boolean isBlank() {
+    return ledger.equals(RuleLedger.EMPTY);
+  }
+
+  /** Sorted by id. */
+  synchronized List<Held> inForce() {
+    return List.copyOf(inForce.values());
+  }
+
+  private static RuleLedger parse(byte[] json) {
+    try {
+      return json.length == 0
+          ? RuleLedger.EMPTY
+          : Objects.requireNonNullElse(AdminJson.read(json, RuleLedger.class), RuleLedger.EMPTY);
+    } catch (JacksonException e) {
+      log.warn("ignoring an unreadable copy of the statement rules: {}", e.getOriginalMessage());
+      return RuleLedger.EMPTY;
+    }
+  }
+
+  private synchronized RuleLedger merge(RuleLedger other) {
+    if (!other.equals(ledger)) {
+      adopt(ledger.merge(other));
+    }
+    return ledger;
+  }
+
+  private void adopt(RuleLedger newer) {
+    added.keySet().retainAll(newer.entries().keySet());
+    newer
+        .entries()
+        .forEach((id, entry) -> {
+          if (!entry.equals(ledger.entries().get(id))) {
+            added.remove(id);
+            ruleOf(id, entry).ifPresent(rule -> added.put(id, new Held(rule, Optional.of(entry))));
+          }
+        });
+    ledger = newer;
+    apply();
+  }
+
+  private static Optional<Rule> ruleOf(String id, RuleLedger.Entry entry) {
+    try {
+      return entry.isRemoval()
+          ? Optional.empty()
+          : Optional.of(RuleOptions.parse(entry.options(), entry.until()));
+    } catch (WeirException e) {
+      log.warn("this version cannot apply rule {}: {}", id, e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private void apply() {
+    Instant now = wall.instant();
+    // A configured rule returns just before the endpoint ends its replacement, so no gap opens.
+    Instant soon = now.plus(TICK.multipliedBy(2));
+    added
+        .entrySet()
+        .removeIf(each ->
+            each.getValue().rule().hasEnded(configured.containsKey(each.getKey()) ? soon : now));
+    Map<String, Held> wanted = new TreeMap<>(configured);
+    wanted.putAll(added);
+    if (wanted.equals(inForce)) {
+      return;
+    }
+    endpoint.accept(wanted.values().stream().map(Held::rule).toList());
+    wanted.forEach((id, held) -> {
+      if (!held.equals(inForce.get(id))) {
+        log.info("rule {} is in force: {}", id, RuleOptions.describe(held.rule()));
+      }
+    });
+    inForce.keySet().stream()
+        .filter(id -> !wanted.containsKey(id))
+        .forEach(id -> log.info("rule {} has ended", id));
+    inForce = wanted;
+  }
+}

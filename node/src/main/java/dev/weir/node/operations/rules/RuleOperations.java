@@ -1,0 +1,277 @@
+package dev.weir.node.operations.rules;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.weir.messages.WeirException;
+import dev.weir.node.admin.AdminJson;
+import dev.weir.node.admin.AdminServer;
+import dev.weir.node.cql.CqlEndpoint;
+import dev.weir.node.cql.rules.Rule;
+import dev.weir.node.cql.rules.RuleCounts;
+import dev.weir.node.cql.rules.Target;
+import dev.weir.node.cql.statistics.StatementReport;
+import dev.weir.node.foundation.eventloops.PeriodicTask;
+import dev.weir.node.foundation.text.ControlCharacters;
+import dev.weir.node.ownership.SharedValue;
+import dev.weir.node.store.RuleStore;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+
+/** Keeps a node's {@link RegionRules} current, and serves the routes for statements and rules. */
+public final class RuleOperations implements AutoCloseable {
+
+  /** The most statements that a node lists. */
+  public static final int MAX_STATEMENTS = 500;
+
+  private static final Logger log = LoggerFactory.getLogger(RuleOperations.class);
+  private static final Logger audit = LoggerFactory.getLogger("dev.weir.audit");
+  private static final Duration STORE_INTERVAL = Duration.ofSeconds(2);
+
+  /** How long a change, which is in force already, waits for the database. */
+  private static final Duration STORE_WAIT = Duration.ofSeconds(1);
+
+  private static final Duration MAX_FOR = Duration.ofDays(30);
+  private static final int MAX_BY = 64;
+
+  private final String node;
+  private final Optional<CqlEndpoint> endpoint;
+  private final Supplier<Optional<RuleStore>> database;
+  private final InstantSource wall;
+  private final RegionRules rules;
+  private final PeriodicTask exchanges;
+  private final ScheduledExecutorService storing = PeriodicTask.newThread("weir-rules-store");
+  private volatile boolean loaded;
+
+  /**
+   * Puts the configured rules and those of the shared map in force.
+   *
+   * @param database empty until the node has reached its database
+   */
+  public RuleOperations(
+      String node,
+      List<Rule> configured,
+      Optional<CqlEndpoint> endpoint,
+      Optional<SharedValue> map,
+      Supplier<Optional<RuleStore>> database,
+      InstantSource wall) {
+    this.node = node;
+    this.endpoint = endpoint;
+    this.database = database;
+    this.wall = wall;
+    rules =
+        new RegionRules(
+            configured, map, all -> endpoint.ifPresent(some -> some.rules().set(all)), wall);
+    rules.exchange();
+    configured.forEach(rule ->
+        problemOf(rule.target())
+            .ifPresent(problem ->
+                log.warn("rule {} of cql.rules matches nothing: {}", rule.id(), problem)));
+    exchanges =
+        PeriodicTask.start("weir-rules", RegionRules.TICK, RegionRules.TICK, rules::exchange);
+    PeriodicTask.schedule(storing, STORE_INTERVAL, STORE_INTERVAL, this::store);
+  }
+
+  /** Blocks until the node has the rules from the database or a peer, or until {@code givenUp}. */
+  public void load(BooleanSupplier givenUp) {
+    while (!awaitStore() && !loaded && rules.isBlank() && endpoint.isPresent()) {
+      if (database.get().isEmpty() || givenUp.getAsBoolean()) {
+        log.warn("cannot read the stored statement rules; any apply once the database answers");
+        return;
+      }
+      LockSupport.parkNanos(RegionRules.TICK.toNanos());
+    }
+  }
+
+  private boolean store() {
+    try {
+      boolean stored = database.get().map(rules::store).orElse(false);
+      if (stored) {
+        loaded = true;
+      }
+      return stored;
+    } catch (WeirException e) {
+      log.debug("cannot read or store the statement rules: {}", e.toString());
+      return false;
+    }
+  }
+
+  private boolean awaitStore() {
+    Future<Boolean> stored = storing.submit(this::store);
+    try {
+      return stored.get(STORE_WAIT.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException | TimeoutException _) {
+      stored.cancel(false);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+    return false;
+  }
+
+  /** Adds the routes to the admin port. */
+  public void serve(AdminServer admin) {
+    admin.addJson("/cql/statements", this::statements);
+    admin.addJson("/cql/rules", () -> view(rules.isStored(), rules.inForce()));
+    admin.addUpload("/cql/rules/add", (body, caller) -> add(fields(body), caller));
+    admin.addUpload("/cql/rules/remove", (body, caller) -> remove(fields(body), caller));
+  }
+
+  private StatementsView statements() {
+    StatementReport report =
+        endpoint
+            .map(some -> some.statements(MAX_STATEMENTS))
+            .orElse(new StatementReport(Duration.ZERO, List.of()));
+    return new StatementsView(
+        node, endpoint.isPresent(), report.window().toMillis(), report.statements());
+  }
+
+  private static Map<String, String> fields(String body) {
+    Map<String, String> fields = new HashMap<>();
+    try {
+      for (var field : AdminJson.read(body.getBytes(UTF_8), JsonNode.class).properties()) {
+        if (!field.getValue().isValueNode() || field.getValue().isNull()) {
+          throw WeirException.invalid(
+              "'%s' must be a string, a number or a boolean".formatted(field.getKey()));
+        }
+        // Other nodes get the text in UTF-8, which has no unpaired surrogates.
+        fields.put(
+            field.getKey().replace('_', '-'),
+            new String(field.getValue().asString().getBytes(UTF_8), UTF_8));
+      }
+    } catch (JacksonException e) {
+      throw WeirException.invalid("the body is not a JSON object: " + e.getOriginalMessage());
+    }
+    return fields;
+  }
+
+  private RulesView add(Map<String, String> fields, String caller) {
+    String by = takeOperator(fields, caller);
+    Optional<Instant> until = Optional.ofNullable(fields.remove("for")).map(this::end);
+    Target folded = RuleOptions.parse(fields, until).target();
+    fields.computeIfPresent(RuleOptions.TABLE, (_, given) -> resolve(given, folded.table()));
+    // The normal form of a partition can be longer, and every node must accept it.
+    Rule rule = RuleOptions.parse(RuleOptions.of(RuleOptions.parse(fields, until)), until);
+    problemOf(rule.target())
+        .ifPresent(problem -> {
+          throw WeirException.invalid(problem);
+        });
+    return changed(rules.add(rule, by), "added", by);
+  }
+
+  private RulesView remove(Map<String, String> fields, String caller) {
+    String by = takeOperator(fields, caller);
+    String id = fields.remove("id");
+    if (id == null || !fields.isEmpty()) {
+      throw WeirException.invalid("use a body such as {\"id\": \"r0123456789ab\"}");
+    }
+    return changed(rules.remove(id), "removed", by);
+  }
+
+  private RulesView changed(RegionRules.Held held, String verb, String by) {
+    audit.info(
+        "rule {} {} by {}: {}", held.rule().id(), verb, by, RuleOptions.describe(held.rule()));
+    return view(awaitStore(), List.of(held));
+  }
+
+  /** The name in the request is unverified, so it follows the verified caller. */
+  private static String takeOperator(Map<String, String> fields, String caller) {
+    String name = Objects.requireNonNullElse(fields.remove("by"), "");
+    return name.isEmpty()
+        ? caller
+        : "%s (user %s)".formatted(caller, ControlCharacters.escape(name, MAX_BY));
+  }
+
+  private Instant end(String text) {
+    Duration lasts = RuleOptions.duration("for", text);
+    if (lasts.toSeconds() < 1 || lasts.compareTo(MAX_FOR) > 0) {
+      throw WeirException.invalid(
+          "--for %s is out of range: use 1s to %dd".formatted(text, MAX_FOR.toDays()));
+    }
+    return Instant.ofEpochMilli(wall.millis()).plus(lasts);
+  }
+
+  /**
+   * Reports show a name with capitals without its quotes, so the schema decides whether it folds.
+   */
+  private String resolve(String given, String folded) {
+    if (given.contains("\"") || given.equals(folded) || !exists(given)) {
+      return given;
+    }
+    if (exists(folded)) {
+      throw WeirException.invalid(
+          "%s fits two tables: use %s or '%s'".formatted(given, folded, RuleOptions.quoted(given)));
+    }
+    return RuleOptions.quoted(given);
+  }
+
+  private boolean exists(String table) {
+    return knowsSchema() && problemOf(new Target(table, "", "", "")).isEmpty();
+  }
+
+  private boolean knowsSchema() {
+    return endpoint.isPresent() && database.get().isPresent();
+  }
+
+  private Optional<String> problemOf(Target target) {
+    return endpoint.filter(_ -> knowsSchema()).flatMap(some -> some.rules().problemOf(target));
+  }
+
+  private RulesView view(boolean stored, List<RegionRules.Held> listed) {
+    Map<String, RuleCounts> counts = new HashMap<>();
+    endpoint.ifPresent(
+        some -> some.rules().report().forEach(each -> counts.put(each.rule().id(), each)));
+    return new RulesView(
+        node,
+        endpoint.isPresent(),
+        stored,
+        listed.stream().map(held -> view(held, counts)).toList());
+  }
+
+  private RuleView view(RegionRules.Held held, Map<String, RuleCounts> all) {
+    Rule rule = held.rule();
+    RuleCounts counts = all.getOrDefault(rule.id(), new RuleCounts(rule, 0, 0, Optional.empty()));
+    return new RuleView(
+        rule.id(),
+        rule.target(),
+        rule.action().kind(),
+        rule.action().value(),
+        rule.dryRun(),
+        rule.reason(),
+        rule.until(),
+        rule.until()
+            .map(end -> Math.max(0, Math.ceilDiv(end.toEpochMilli() - wall.millis(), 1_000))),
+        held.entry().isEmpty(),
+        held.entry().map(RuleLedger.Entry::by).orElse(""),
+        held.entry().map(RuleLedger.Entry::revision).orElse(0L),
+        counts.matched(),
+        counts.refused(),
+        counts.problem().filter(_ -> knowsSchema()));
+  }
+
+  /** Tries once more to store the rules, because this node may be the last that has them. */
+  @Override
+  public void close() {
+    exchanges.close();
+    if (!rules.isStored() && !awaitStore()) {
+      log.warn("a change of the statement rules may be unstored; it is lost if all nodes stop");
+    }
+    storing.shutdownNow();
+  }
+}

@@ -1,0 +1,10 @@
+/**
+ * Spreads and stores a region's statement rules. Start at {@code RegionRules}; {@link
+ * dev.weir.node.operations.rules.RuleOperations} gives it threads and admin routes.
+ *
+ * <p>One thread follows the shared map and another the database, so a slow database delays no rule.
+ */
+@NullMarked
+package dev.weir.node.operations.rules;
+
+import org.jspecify.annotations.NullMarked;

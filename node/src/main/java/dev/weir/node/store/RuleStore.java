@@ -1,0 +1,20 @@
+package dev.weir.node.store;
+
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Keeps one region's statement rules as one document. Methods block, and throw {@code
+ * WeirException}.
+ */
+public interface RuleStore {
+
+  /** The rules, and a digest that changes with them. */
+  record Document(UUID digest, String text) {}
+
+  /** Returns the stored document. It is transferred only if it differs from {@code known}. */
+  Optional<Document> read(Optional<Document> known);
+
+  /** Returns false, and writes nothing, if the stored document differs from {@code expected}. */
+  boolean replace(Optional<Document> expected, String text);
+}
