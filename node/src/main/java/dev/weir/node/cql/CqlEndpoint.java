@@ -316,6 +316,16 @@ public final class CqlEndpoint implements AutoCloseable {
     return (long) context.metrics().joined.count();
   }
 
+  /** The part of {@link #saved} that is real, although {@code cql.share} is not {@code on}. */
+  public long savedByRules() {
+    return context.sharedReads().savedByRules();
+  }
+
+  /** The part of {@link #saved} that {@code max-age} has allowed. */
+  public long reused() {
+    return (long) context.metrics().reused.count();
+  }
+
   /** Returns this node's counts. Any thread may call. */
   public CqlReport report() {
     CqlMetrics metrics = context.metrics();

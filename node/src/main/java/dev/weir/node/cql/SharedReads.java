@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,7 @@ final class SharedReads {
 
   private final Share setting;
   private final RecentWrites writes;
+  private final LongAdder savedByRules = new LongAdder();
   private final CqlMetrics metrics;
   private final Optional<SlowdownEstimate> slowdown;
   private final Ticker ticker;
@@ -96,6 +98,10 @@ final class SharedReads {
   /** See {@link RecentWrites#add}. */
   void onWritten(Shape write, List<Partition> partitions) {
     writes.add(write, partitions);
+  }
+
+  long savedByRules() {
+    return savedByRules.sum();
   }
 
   void tick() {
@@ -223,6 +229,9 @@ final class SharedReads {
       if (request.counts() != null && (source != Source.MEASURED || setting == Share.MEASURE)) {
         metrics.joined.increment();
         request.counts().countJoined();
+        if (source != Source.MEASURED && setting != Share.ON) {
+          savedByRules.increment();
+        }
       }
     }
   }

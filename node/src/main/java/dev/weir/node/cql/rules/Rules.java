@@ -130,6 +130,11 @@ public final class Rules {
   }
 
   /** Returns the rules in force, sorted by id. */
+  public List<Rule> inForce() {
+    return index.entries().stream().map(entry -> entry.active().rule).toList();
+  }
+
+  /** Like {@link #inForce}, with their counts. */
   public List<RuleCounts> report() {
     return index.entries().stream().map(entry -> entry.active().counts(ring)).toList();
   }
