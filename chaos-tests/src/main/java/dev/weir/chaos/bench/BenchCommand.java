@@ -185,9 +185,9 @@ public final class BenchCommand extends CommandGroup {
         paramLabel = "CASE",
         split = ",",
         description =
-            "Cases of cql: unshared, hot, writes, measure, protect, partitions, hop. Of bystander:"
-                + " rest, scan, page, cursors, tombstones, writers, conditions, bulk. Of overload:"
-                + " native, ports (default: all).")
+            "Cases of cql: unshared, hot, writes, measure, protect, rules, partitions, hop. Of"
+                + " bystander: rest, scan, page, cursors, tombstones, writers, conditions, bulk. Of"
+                + " overload: native, ports (default: all).")
     private List<String> cases = List.of();
 
     @Option(
@@ -213,6 +213,14 @@ public final class BenchCommand extends CommandGroup {
     private @Nullable Path dsBulk;
 
     @Option(
+        names = "--baseline",
+        paramLabel = "DIRECTORY",
+        description =
+            "For the case rules: the lib directory of the build that runs without rules (default:"
+                + " this build).")
+    private @Nullable Path baseline;
+
+    @Option(
         names = "--save",
         paramLabel = "DIRECTORY",
         description = "Also writes each report to SCENARIO.json in this directory.")
@@ -235,6 +243,7 @@ public final class BenchCommand extends CommandGroup {
               sides,
               nodeJvm,
               Optional.ofNullable(dsBulk),
+              Optional.ofNullable(baseline).map(RunCommand::requireBuild),
               Optional.ofNullable(save),
               overrides());
       BenchScenario chosen = BenchScenarios.of(scenario);
@@ -255,6 +264,16 @@ public final class BenchCommand extends CommandGroup {
               option.originalStringValues().stream()
                   .map(value -> option.longestName() + "=" + value))
           .toList();
+    }
+
+    private static Path requireBuild(Path directory) {
+      String[] jars = directory.toFile().list((_, name) -> name.matches("weir-node-.*\\.jar"));
+      if (jars == null || jars.length == 0) {
+        throw WeirException.invalid(
+            "--baseline %s has no weir-node jar; name a build's lib directory"
+                .formatted(directory));
+      }
+      return directory;
     }
 
     private static int positive(int number) {

@@ -20,6 +20,7 @@ import java.util.function.Function;
  * @param perSecond rate of open-loop loads; empty for the scenario's default
  * @param nodeJvm extra JVM flags for the node
  * @param dsBulk the jar of DataStax Bulk Loader
+ * @param baseline the directory of another build's jars
  * @param save the directory for the reports
  * @param overrides the options, as typed, that change what is measured
  */
@@ -36,6 +37,7 @@ record BenchOptions(
     List<String> sides,
     List<String> nodeJvm,
     Optional<Path> dsBulk,
+    Optional<Path> baseline,
     Optional<Path> save,
     List<String> overrides) {
 

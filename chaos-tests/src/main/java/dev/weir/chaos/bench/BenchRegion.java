@@ -11,6 +11,7 @@ import dev.weir.messages.Ticker;
 import dev.weir.node.cli.command.CommandContext;
 import dev.weir.node.embedded.DatabaseTuning;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -61,8 +62,16 @@ record BenchRegion(RegionPlan plan, LocalCluster cluster, Ticker ticker, Consume
 
   /** Starts a node that uses the region's database and knows no peers. Blocks until it is ready. */
   void startIsolated(NodePlan node, Map<String, String> settings) {
-    var alone = new RegionPlan(plan.region(), plan.number(), plan.databaseAddress(), List.of(node));
-    cluster.start(alone.with(settings), node);
+    cluster.start(alone(node).with(settings), node);
+  }
+
+  /** Starts it from a directory of jars, without a start-up cache. */
+  void startIsolated(Path jars, NodePlan node, Map<String, String> settings) {
+    cluster.startFrom(jars, alone(node).with(settings), node);
+  }
+
+  private RegionPlan alone(NodePlan node) {
+    return new RegionPlan(plan.region(), plan.number(), plan.databaseAddress(), List.of(node));
   }
 
   /** Measures the CPU time of this process, these nodes and the database. */

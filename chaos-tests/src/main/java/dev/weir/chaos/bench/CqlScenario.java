@@ -45,6 +45,7 @@ final class CqlScenario implements BenchScenario {
           new Case("writes", Run::writes),
           new Case("measure", Run::measureMode),
           new Case("protect", Run::protect),
+          new Case("rules", Run::rules),
           new Case("partitions", Run::partitions),
           new Case("hop", Run::hop));
 
@@ -57,6 +58,9 @@ final class CqlScenario implements BenchScenario {
 
   /** Many short rounds, because the difference is smaller than the machine's drift. */
   private static final RoundPlan FINE = new RoundPlan(120, Duration.ofMillis(1_500), 30);
+
+  /** For two nodes under load at once, which needs fewer rounds. */
+  private static final RoundPlan TOGETHER = new RoundPlan(30, Duration.ofSeconds(2), 45);
 
   private static final int HEAP_SAMPLES = 5;
   private static final int READERS = 1_000;
@@ -191,6 +195,35 @@ final class CqlScenario implements BenchScenario {
       setup.stop(off, on);
     }
 
+    /** The cost of 100 rules. Against a build without statistics, it includes theirs. */
+    void rules() {
+      setup.fill(CHANNELS);
+      Endpoint plain = setup.start(options.baseline().orElseGet(CqlSetup::ownJars), Map.of());
+      Endpoint ruled = setup.start(CqlSetup.ownJars(), HundredRules.settings());
+      Side baseline =
+          withoutCompilers(options.baseline().isPresent() ? "baseline build" : "no rules", plain);
+      Side candidate = withoutCompilers("100 rules", ruled);
+      Load reads = unsharedReads();
+      String label = reads.label() + " on both nodes";
+      var results =
+          rounds(TOGETHER, baseline, candidate)
+              .runTogether(
+                  label,
+                  reads.generator(),
+                  baseline.sending(reads.request()),
+                  candidate.sending(reads.request()));
+      HundredRules.requireApplied(ruled.node());
+      report
+          .add(label, results)
+          .divide(candidate.name(), baseline.name())
+          .judge(
+              "rules_cost",
+              "node CPU per read, compilers aside",
+              ReportBuilder::nodeMicros,
+              atMost(1.05));
+      setup.stop(plain, ruled);
+    }
+
     /** For minutes, the JIT compilers take a fifth of a node's time, in bursts. */
     private Side withoutCompilers(String name, Endpoint endpoint) {
       CpuTime.Meter all = setup.through(name, endpoint).meter();
@@ -258,6 +291,15 @@ final class CqlScenario implements BenchScenario {
           (application, _) -> application.read(0));
     }
 
+    private AlternatingRounds rounds(RoundPlan plan, Side baseline, Side candidate) {
+      return new AlternatingRounds(
+          options.plan(plan),
+          each -> each.name().equals(baseline.name()) ? baseline.meter() : candidate.meter(),
+          setup::databaseQueries,
+          context.ticker(),
+          BenchScenario.progress(context));
+    }
+
     BenchReport report() {
       ResultTable counts =
           new ResultTable(
@@ -278,13 +320,7 @@ final class CqlScenario implements BenchScenario {
       /** Runs the rounds and adds both sides to the report. Blocks. */
       Comparison(Load load, Side baseline, Side candidate) {
         this.load = load;
-        AlternatingRounds rounds =
-            new AlternatingRounds(
-                options.plan(load.plan()),
-                each -> each.name().equals(baseline.name()) ? baseline.meter() : candidate.meter(),
-                setup::databaseQueries,
-                context.ticker(),
-                BenchScenario.progress(context));
+        AlternatingRounds rounds = rounds(load.plan(), baseline, candidate);
         List<Contender> sides =
             List.of(baseline.sending(load.request()), candidate.sending(load.request()));
         results = rounds.run(load.label(), load.generator(), sides);

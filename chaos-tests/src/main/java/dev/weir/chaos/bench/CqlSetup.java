@@ -12,17 +12,22 @@ import dev.weir.chaos.cluster.Freeze;
 import dev.weir.chaos.cluster.NodeMetrics;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
+import dev.weir.node.Node;
 import dev.weir.node.cli.command.CommandContext;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.topology.NodeAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 
 /**
@@ -84,6 +89,12 @@ final class CqlSetup implements AutoCloseable {
         new InetSocketAddress(server.host(), server.port()), PLAN.region().name(), connections);
   }
 
+  /** Returns the lib directory of this build. */
+  static Path ownJars() {
+    var jar = Node.class.getProtectionDomain().getCodeSource().getLocation();
+    return Objects.requireNonNull(Path.of(URI.create(jar.toString())).getParent());
+  }
+
   /** Fills those of the first channels that are still empty. */
   void fill(int channels) {
     int first = filled;
@@ -109,15 +120,25 @@ final class CqlSetup implements AutoCloseable {
 
   /** Starts a node with these settings. Blocks until it is ready. */
   Endpoint start(Map<String, String> more) {
+    return start(more, region::startIsolated);
+  }
+
+  /** Starts it from a directory of jars, without a start-up cache. */
+  Endpoint start(Path jars, Map<String, String> more) {
+    return start(more, (node, settings) -> region.startIsolated(jars, node, settings));
+  }
+
+  private Endpoint start(
+      Map<String, String> more, BiConsumer<NodePlan, Map<String, String>> starter) {
     int index = endpoints.size();
     NodePlan node = NodePlan.local("eu-" + (index + 1), SideBySideSetup.PORT + index);
     String host = node.listen().host();
     int port = FIRST_CQL_PORT + index;
     String address = host + ":" + port;
-    region.progress().accept("starting %s %s".formatted(node.id(), more));
+    region.progress().accept("starting %s %.100s".formatted(node.id(), more));
     Map<String, String> settings = new HashMap<>(more);
     settings.put("cql.listen", address);
-    region.startIsolated(node, settings);
+    starter.accept(node, settings);
     endpoints.add(new Endpoint(node, address, connect(address, 1)));
     return endpoints.getLast();
   }

@@ -173,11 +173,14 @@ public final class LocalCluster implements AutoCloseable {
 
   /** The region's settings override {@code defaults}. */
   private void launch(RegionPlan region, NodePlan node, Map<String, String> defaults) {
-    List<String> arguments = arguments(region, node, defaults);
+    launch(node, java.command(arguments(region, node, defaults), tuning.special(node.id()).jvm()));
+  }
+
+  private void launch(NodePlan node, List<String> command) {
     Path log = log(node.id());
     begin(log, nodes.containsKey(node.id()));
     ClusterTuning.NodeExtras extras = tuning.special(node.id());
-    List<String> command = java.command(arguments, extras.jvm());
+
     nodes.put(node.id(), NodeProcess.launch(node, command, extras.environment(), log));
   }
 
@@ -210,6 +213,12 @@ public final class LocalCluster implements AutoCloseable {
   /** Starts a node and blocks until it is ready. The node need not be in the region's plan. */
   public void start(RegionPlan region, NodePlan node) {
     launch(region, node, Map.of());
+    process(node.id()).awaitReady(READY_LIMIT);
+  }
+
+  /** Like {@link #start(RegionPlan, NodePlan)}, from a directory with any build's jars. */
+  public void startFrom(Path jars, RegionPlan region, NodePlan node) {
+    launch(node, java.commandFrom(jars, arguments(region, node, Map.of())));
     process(node.id()).awaitReady(READY_LIMIT);
   }
 

@@ -71,16 +71,21 @@ final class NodeCommandLine {
     if (onlyJars && Files.exists(cache)) {
       flags.add("-XX:AOTCache=" + cache);
     }
-    return java(flags, arguments);
+    return java(classPath, flags, arguments);
   }
 
   List<String> command(List<String> arguments) {
     return command(arguments, List.of());
   }
 
+  /** Returns the command that starts a node from a directory of jars, without a cache. */
+  List<String> commandFrom(Path jars, List<String> arguments) {
+    return java(jars + File.separator + "*", List.of(), arguments);
+  }
+
   /** Returns the command of a training run, which writes the cache to {@code output} on exit. */
   List<String> training(Path output, List<String> arguments) {
-    return java(List.of("-XX:AOTCacheOutput=" + output), arguments);
+    return java(classPath, List.of("-XX:AOTCacheOutput=" + output), arguments);
   }
 
   /** Whether a cache is possible but missing. */
@@ -88,13 +93,13 @@ final class NodeCommandLine {
     return onlyJars && new StartupCacheFile(cache()).needsTraining(InstantSource.system());
   }
 
-  private List<String> java(List<String> more, List<String> arguments) {
+  private List<String> java(String jars, List<String> more, List<String> arguments) {
     List<String> flags = new ArrayList<>(jvm);
     flags.addAll(more);
     flags.add("-Dweir.home=" + System.getProperty("weir.home", "."));
     List<String> all = new ArrayList<>(List.of("node", "--until-input-ends"));
     all.addAll(arguments);
-    return JavaCommand.of(flags, classPath, JavaCommand.WEIR, all);
+    return JavaCommand.of(flags, jars, JavaCommand.WEIR, all);
   }
 
   /** Returns the cache's path for these jars, flags and JDK. The file may not exist. */

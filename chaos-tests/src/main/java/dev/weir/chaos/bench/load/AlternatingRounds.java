@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import org.jgroups.protocols.pbcast.STABLE;
 
 /**
  * Measures contenders in turns, so that noise longer than a round affects all. The number of rounds
@@ -79,6 +80,42 @@ public final class AlternatingRounds {
       progress.accept("%s, round %d: %s".formatted(what, round + 1, String.join("; ", words)));
     }
     results.forEach((name, rounds) -> warnUnlessCarried(what, name, RoundResult.total(rounds)));
+    return results;
+  }
+
+  /**
+   * Sends each request to both contenders at once, so that the machine's drift within a round
+   * cancels too. Only the nodes' CPU time tells them apart. The warm-up takes all its windows.
+   * Blocks.
+   */
+  public Map<String, List<RoundResult>> runTogether(
+      String what, LoadGenerator load, Contender one, Contender other) {
+    List<Contender> sides = List.of(one, other);
+    RequestSender both =
+        n -> {
+          int first = (int) (n % 2);
+          return sides
+              .get(first)
+              .requests()
+              .send(n)
+              .runAfterBoth(sides.get(1 - first).requests().send(n), () -> {});
+        };
+    var _ = load.warming().run(both, plan.window().multipliedBy(plan.warmUp()), ticker);
+    Map<String, List<RoundResult>> results = new LinkedHashMap<>();
+    for (int round = 0; round < plan.rounds(); round++) {
+      List<CpuTime> before = sides.stream().map(side -> meters.apply(side).read()).toList();
+      RoundResult pairs = sample(what, load.inRound(round), new Contender("both sides", both));
+      List<String> words = new ArrayList<>();
+      for (Contender side : sides) {
+        CpuTime used = meters.apply(side).read().since(before.get(sides.indexOf(side)));
+        var own = new CpuTime(used.clientNanos() / 2, used.nodeNanos(), used.databaseNanos() / 2);
+        results
+            .computeIfAbsent(side.name(), _ -> new ArrayList<>())
+            .add(pairs.with(own, pairs.queries() / 2));
+        words.add("%s %.1f µs".formatted(side.name(), pairs.microsPerAnswer(own.nodeNanos())));
+      }
+      progress.accept("%s, round %d: %s".formatted(what, round + 1, String.join("; ", words)));
+    }
     return results;
   }
 
