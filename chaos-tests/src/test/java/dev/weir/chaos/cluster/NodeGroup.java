@@ -28,12 +28,12 @@ public final class NodeGroup implements AutoCloseable {
    * @param directory gets each node's configuration and log
    */
   public NodeGroup(RegionPlan region, Path directory) {
-    this(region, ClusterTuning.SMALL.nodeJvm(), directory);
+    this(region, ClusterTuning.SMALL, directory);
   }
 
-  /** Gives the nodes these JVM flags. */
-  public NodeGroup(RegionPlan region, List<String> jvm, Path directory) {
-    this.java = new NodeCommandLine(jvm);
+  /** Gives the nodes the tuning's JVM flags and patched classes. */
+  public NodeGroup(RegionPlan region, ClusterTuning tuning, Path directory) {
+    this.java = new NodeCommandLine(tuning.nodeJvm(), tuning.patchedClasses());
     this.region = region;
     this.directory = directory;
   }
@@ -89,6 +89,10 @@ public final class NodeGroup implements AutoCloseable {
         .settings()
         .forEach((key, value) -> arguments.addAll(List.of("--set", key + "=" + value)));
     return arguments;
+  }
+
+  public long pid(NodePlan node) {
+    return processes.get(node).pid();
   }
 
   public void kill(NodePlan node) {

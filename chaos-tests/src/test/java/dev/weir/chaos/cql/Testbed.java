@@ -3,6 +3,7 @@ package dev.weir.chaos.cql;
 import static java.util.stream.Collectors.joining;
 import static org.awaitility.Awaitility.await;
 
+import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.NodeGroup;
 import dev.weir.chaos.cluster.NodeMetrics;
 import dev.weir.chaos.cluster.NodePlan;
@@ -144,6 +145,11 @@ final class Testbed implements AutoCloseable {
 
   /** Starts a region's nodes as processes with the default limits. */
   NodeGroup startProcesses(List<NodePlan> group, List<String> jvm, Map<String, String> settings) {
+    return startProcesses(group, new ClusterTuning(TUNING, jvm), settings);
+  }
+
+  NodeGroup startProcesses(
+      List<NodePlan> group, ClusterTuning tuning, Map<String, String> settings) {
     Map<String, String> all = loginSettings();
     all.put("warm-up", "0s");
     all.putAll(settings);
@@ -152,7 +158,7 @@ final class Testbed implements AutoCloseable {
         spec.members().stream().map(member -> advertised(member).host()).toList();
     var region = new RegionPlan(new Region("eu"), 0, members, Optional.empty(), group, all);
     plans.addAll(group);
-    processes.add(new NodeGroup(region, jvm, spec.directory()));
+    processes.add(new NodeGroup(region, tuning, spec.directory()));
     processes.getLast().start();
     return processes.getLast();
   }
