@@ -267,6 +267,31 @@
           </execution>
         </executions>
       </plugin>
+      <!-- The console shows the manual's runbooks. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>runbooks</id>
+            <goals>
+              <goal>copy-resources</goal>
+            </goals>
+            <phase>process-resources</phase>
+            <configuration>
+              <outputDirectory>${project.build.outputDirectory}/dev/weir/node/operations/console</outputDirectory>
+              <resources>
+                <resource>
+                  <directory>${project.basedir}/../docs/operations</directory>
+                  <includes>
+                    <include>runbooks.md</include>
+                  </includes>
+                </resource>
+              </resources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

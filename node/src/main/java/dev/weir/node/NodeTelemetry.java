@@ -7,6 +7,7 @@ import dev.weir.node.cluster.PeerChannel;
 import dev.weir.node.copy.CopyEvent;
 import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.cql.CqlTraffic;
+import dev.weir.node.cql.rules.Rule;
 import dev.weir.node.failover.FailoverStatus;
 import dev.weir.node.failover.bridge.NodeLoad;
 import dev.weir.node.failover.bridge.RequestRateMeter;
@@ -18,10 +19,12 @@ import dev.weir.node.foundation.requests.SlowRequest;
 import dev.weir.node.operations.NodeStatusSampler;
 import dev.weir.node.operations.OlderNodes;
 import dev.weir.node.operations.advice.Advice;
+import dev.weir.node.operations.telemetry.CqlActivity;
 import dev.weir.node.operations.telemetry.DeploymentSnapshot;
 import dev.weir.node.operations.telemetry.HotKey;
 import dev.weir.node.operations.telemetry.LocalNode;
 import dev.weir.node.operations.telemetry.RequestCounters;
+import dev.weir.node.operations.telemetry.StatementRates;
 import dev.weir.node.operations.telemetry.Telemetry;
 import dev.weir.node.ownership.OwnershipStatus;
 import dev.weir.node.ownership.route.TopChannels;
@@ -165,6 +168,20 @@ final class NodeTelemetry implements AutoCloseable {
     @Override
     public Optional<CqlTraffic> sampleCql() {
       return parts.cql().map(endpoint -> endpoint.sampleTraffic(HotKey.MAX_PER_KIND));
+    }
+
+    @Override
+    public Optional<CqlActivity> cqlActivity() {
+      return parts
+          .cql()
+          .map(endpoint ->
+              CqlActivity.of(
+                  endpoint.statements(StatementRates.MAX_LISTED), endpoint.rules().report()));
+    }
+
+    @Override
+    public List<Rule> cqlRules() {
+      return parts.cql().map(endpoint -> endpoint.rules().inForce()).orElse(List.of());
     }
 
     @Override

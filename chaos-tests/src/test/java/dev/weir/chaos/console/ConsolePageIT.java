@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
@@ -60,7 +61,16 @@ class ConsolePageIT {
         ConsoleTab tab = chromium.open(deployment.address())) {
       tab.awaitText("#hot tbody tr:first-child .name", SHOWN + " " + SimulatedDeployment.CHANNEL);
       for (String place :
-          List.of("h1", "#advice", "#regions", "#hot .prose", FIRST_NODE, "#timeline")) {
+          List.of(
+              "h1",
+              "#advice",
+              "#regions",
+              "#statements",
+              "#rules .name",
+              "#rules .prose",
+              "#hot .prose",
+              FIRST_NODE,
+              "#timeline")) {
         assertThat(tab.text(place)).as(place).contains(SHOWN);
       }
       assertThat(tab.text("#held"))
@@ -78,6 +88,146 @@ class ConsolePageIT {
           .isEqualTo("weir history -9007199254740993 --limit 1 --explain --contact '[::1]:7400'");
       tab.page().click("#pause");
       tab.assertAccessible("simulated");
+    }
+  }
+
+  @Test
+  void eachKindOfDetails_hasItsRunbook_andKeepsHostileTextAsText() throws Exception {
+    try (SimulatedDeployment deployment = deployment(0, HOSTILE);
+        ConsoleTab tab = chromium.open(deployment.address())) {
+      Map.of(
+              "#advice",
+              "A database is down",
+              "#nodes",
+              "Check a node",
+              "#held",
+              "A partition is held back",
+              "#hot tr:nth-child(4)",
+              "A partition is hot")
+          .forEach((block, runbook) -> {
+            tab.page().locator(block + " .open").first().click();
+            tab.awaitText(".runbook", "Runbook: " + runbook, "Done when");
+            assertThat(tab.text(".runbook")).doesNotContain("`", "**", "](", "|");
+            assertThat(tab.text("#details .body")).contains(SHOWN);
+            assertThat(tab.text(".offers"))
+                .as("a key with a line end")
+                .doesNotContain("--partition");
+            assertThat(tab.page().locator("body script, body img").count()).isZero();
+            assertThat(tab.text(".runbook").contains("names are examples"))
+                .isEqualTo(block.equals("#advice"));
+            tab.screenshot(runbook.replace(' ', '-'));
+            tab.page().click("#details-close");
+          });
+
+      tab.page().click("#pause");
+      tab.page().click("#statements tr:nth-child(2) .open");
+      for (String place : List.of("pre", ".body .list", ".related")) {
+        tab.awaitText("#details " + place, SHOWN);
+      }
+      assertThat(tab.text(".offers")).doesNotContain("--caller");
+      tab.assertAccessible("statement");
+    }
+  }
+
+  @Test
+  void details_workByKeyboard_andFollowTheirSubjectAcrossUpdates() {
+    try (SimulatedDeployment deployment = deployment(0, "words");
+        ConsoleTab tab = chromium.open(deployment.address())) {
+      Keyboard keys = tab.page().keyboard();
+      tabTo(tab, "#statements tr:first-child .open");
+      deployment.setHeaviest(48_000_000);
+      tab.awaitText("#statements tr:nth-child(2) :focus", "SELECT");
+      keys.press("Enter");
+      tab.awaitText("#details", "000000000000 in us", "running at once\n0.8");
+      String offers = tab.text(".offers");
+
+      tabTo(tab, ".runbook [data-section=a-partition-is-hot]");
+      deployment.setHeaviest(600_000_000);
+      tab.awaitText("#details", "running at once\n10", offers);
+      keys.press("Enter");
+      tab.awaitText(".runbook:focus h3", "A partition is hot");
+      keys.press("Escape");
+      tab.awaitText("#statements tr:first-child :focus", "SELECT");
+
+      keys.press("Space");
+      deployment.setHeaviest(0);
+      tab.awaitText("#details[open]", "No longer listed", "running at once\n10");
+    }
+  }
+
+  @Test
+  void offeredRules_surviveAShell_andGoToTheirRegion() throws Exception {
+    String text = "it's  \"$HOME\" `echo` <b>; *";
+    try (SimulatedDeployment deployment = deployment(0, text);
+        ConsoleTab tab = chromium.open(deployment.address())) {
+      tab.page().click("#statements tr:first-child .open");
+      assertThat(tab.copy(".offers li:has-text('Limit')"))
+          .isEqualTo(
+              "weir cql rule add --statement 000000000000 --limit 4 --for 10m --admin"
+                  + " 127.0.0.1:7480");
+      assertThat(tab.copyArguments(".offers li:has-text('busiest')"))
+          .containsSequence("--caller", text, "--block");
+      assertThat(tab.text(".offers")).contains("Run it on the host of us-4");
+
+      tab.page().click(".related li:first-child .open");
+      assertThat(tab.copyArguments(".offers"))
+          .containsSequence(
+              "--table",
+              "chat.messages",
+              "--partition",
+              "('" + text.replace("'", "''") + "')",
+              "--max-age")
+          .endsWith(deployment.address().toString());
+    }
+  }
+
+  @Test
+  void maxAge_showsOnlyWhereItApplies_andAPhoneShowsTheFiguresFirst() {
+    try (SimulatedDeployment deployment = deployment(0, "words");
+        ConsoleTab tab = chromium.open(deployment.address())) {
+      tab.page().setViewportSize(390, 844);
+      tab.awaitText("#totals", "85 %", "writes/s\n50");
+      for (String place :
+          List.of(
+              "#totals",
+              "[data-region=eu]",
+              "#history",
+              "#statements tr:nth-child(2)",
+              "#hot tr:has-text('(5)')")) {
+        await()
+            .untilAsserted(
+                () -> assertThat(tab.text(place + " .tag")).as(place).isEqualTo("max-age 250ms"));
+      }
+      assertThat(tab.text("#held .tag")).isEqualTo("max-age 250ms may apply");
+      assertThat(tab.text("[data-region=us], #statements tr:first-child, #hot tr:has-text('(7)')"))
+          .contains("(7)")
+          .doesNotContain("max-age");
+
+      assertThat(tab.page().locator("#totals").boundingBox().y)
+          .isLessThan(tab.page().locator("#advice").boundingBox().y);
+      assertThat(
+              tab.page()
+                  .locator(".scroll")
+                  .evaluateAll("all => all.some(each => each.scrollWidth > each.clientWidth)"))
+          .isEqualTo(false);
+    }
+  }
+
+  @Test
+  void title_showsTheState_alsoOfAHiddenTab() {
+    try (SimulatedDeployment deployment = deployment(0, "shop");
+        ConsoleTab tab = chromium.open(deployment.address())) {
+      await().until(tab.page()::title, "✖ 2 issues · shop · Weir"::equals);
+      // A browser without a window hides no tab.
+      tab.page()
+          .evaluate(
+              """
+              Object.defineProperty(document, 'hidden', { value: true });
+              window.requestAnimationFrame = () => {};
+              document.dispatchEvent(new Event('visibilitychange'));
+              """);
+      deployment.freeze();
+      await().until(tab.page()::title, "▲ Stale · shop · Weir"::equals);
     }
   }
 
@@ -196,10 +346,12 @@ class ConsolePageIT {
       assertThat(tab.requests()).noneMatch(request -> request.contains(token));
 
       page.click("#pause");
+      page.click(FIRST_NODE + " .open");
       Files.writeString(revoked, "anna\n");
       authenticator.refresh();
       tab.awaitText("#sign-in-reason", "revoked");
       assertThat(page.isVisible("#blocks")).isFalse();
+      assertThat(page.isVisible("#details")).isFalse();
       assertThat(page.evaluate("sessionStorage.length")).isEqualTo(0);
 
       // The pause has ended with its data, or the page would stay empty.

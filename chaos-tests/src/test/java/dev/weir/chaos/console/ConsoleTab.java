@@ -2,6 +2,7 @@ package dev.weir.chaos.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -108,6 +109,14 @@ public final class ConsoleTab implements AutoCloseable {
     return await().until(this::clipboard, text -> !text.isEmpty());
   }
 
+  /** Like {@link #copy}, and returns the arguments that a real shell gives to {@code weir}. */
+  public List<String> copyArguments(String block) throws IOException {
+    String script = "weir() { printf '%s\\0' \"$@\"; }; " + copy(block);
+    try (InputStream out = new ProcessBuilder("sh", "-c", script).start().getInputStream()) {
+      return List.of(new String(out.readAllBytes(), UTF_8).split("\0"));
+    }
+  }
+
   public String clipboard() {
     return (String) page.evaluate("navigator.clipboard.readText()");
   }
@@ -140,18 +149,36 @@ public final class ConsoleTab implements AutoCloseable {
     page.evaluate("() => {" + axe() + "\n}");
     for (ColorScheme scheme : List.of(ColorScheme.DARK, ColorScheme.LIGHT)) {
       for (int width : WIDTHS) {
-        String variant = "%s-%s-%d".formatted(name, scheme, width).toLowerCase(Locale.ROOT);
-        page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(scheme));
-        page.setViewportSize(width, HEIGHT);
-        page.evaluate("new Promise(done => requestAnimationFrame(() => setTimeout(done)))");
+        String variant = display(name, scheme, width);
         screenshot(variant);
         assertThat(violations()).as(variant).isEmpty();
         assertThat((int) page.evaluate("document.documentElement.scrollWidth"))
             .as(variant)
             .isLessThanOrEqualTo(width);
+        assertThat(page.evaluate("details.scrollWidth - details.clientWidth"))
+            .as(variant)
+            .isEqualTo(0);
       }
     }
     page.setViewportSize(WIDTHS.get(1), HEIGHT);
+  }
+
+  /** Saves the pictures of a desktop and a phone, in both colour schemes. */
+  public void screenshots(String name) {
+    await().until(() -> text("#copied").isEmpty());
+    for (ColorScheme scheme : List.of(ColorScheme.DARK, ColorScheme.LIGHT)) {
+      for (int width : List.of(390, 1440)) {
+        screenshot(display(name, scheme, width));
+      }
+    }
+  }
+
+  /** Returns the variant's name once it is drawn. */
+  private String display(String name, ColorScheme scheme, int width) {
+    page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(scheme));
+    page.setViewportSize(width, HEIGHT);
+    page.evaluate("new Promise(done => requestAnimationFrame(() => setTimeout(done)))");
+    return "%s-%s-%d".formatted(name, scheme, width).toLowerCase(Locale.ROOT);
   }
 
   private String violations() {
@@ -168,9 +195,10 @@ public final class ConsoleTab implements AutoCloseable {
     String directory = System.getProperty("weir.screenshots");
     if (directory != null) {
       page.evaluate("scrollTo(0, 0)");
+      page.mouse().move(0, 0);
       page.screenshot(
           new Page.ScreenshotOptions()
-              .setFullPage(true)
+              .setFullPage(!page.isVisible("#details"))
               .setPath(Path.of(directory, name + ".png")));
     }
   }

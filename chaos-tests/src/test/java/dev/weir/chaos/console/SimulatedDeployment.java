@@ -4,11 +4,13 @@ import dev.weir.node.admin.AdminOperations;
 import dev.weir.node.admin.AdminServer;
 import dev.weir.node.admin.HeldView;
 import dev.weir.node.foundation.auth.ClientAuthenticator;
+import dev.weir.node.foundation.metrics.LatencyHistogram;
 import dev.weir.node.foundation.requests.SlowRequest;
 import dev.weir.node.operations.advice.Advice;
 import dev.weir.node.operations.console.Banner;
 import dev.weir.node.operations.console.Console;
 import dev.weir.node.operations.console.HotChannelNames;
+import dev.weir.node.operations.telemetry.CqlActivity;
 import dev.weir.node.operations.telemetry.DatabaseState;
 import dev.weir.node.operations.telemetry.DeploymentSnapshot;
 import dev.weir.node.operations.telemetry.DeploymentSnapshot.HistoryPoint;
@@ -17,6 +19,8 @@ import dev.weir.node.operations.telemetry.NodeDetails;
 import dev.weir.node.operations.telemetry.NodeState;
 import dev.weir.node.operations.telemetry.Rates;
 import dev.weir.node.operations.telemetry.RegionState;
+import dev.weir.node.operations.telemetry.RuleState;
+import dev.weir.node.operations.telemetry.StatementRates;
 import dev.weir.node.operations.telemetry.TimelineEvent;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeAddress;
@@ -54,6 +58,7 @@ final class SimulatedDeployment implements AutoCloseable {
   private final Console console;
   private DeploymentSnapshot snapshot;
   private volatile boolean isFrozen;
+  private volatile long heaviestMicros = 480_000_000;
 
   /**
    * Starts serving.
@@ -72,7 +77,14 @@ final class SimulatedDeployment implements AutoCloseable {
             _ -> CompletableFuture.completedFuture(Map.of(CHANNEL, text)), System::nanoTime);
     List<Advice> advice =
         List.of(Advice.Severity.values()).stream()
-            .map(severity -> new Advice("rule", severity, text, text, text, "weir top"))
+            .map(severity ->
+                new Advice(
+                    "database-unavailable",
+                    severity,
+                    severity == Advice.Severity.CRITICAL ? "us" : severity + text,
+                    text,
+                    text,
+                    "weir top"))
             .toList();
     var sources =
         new Console.Sources(
@@ -125,7 +137,83 @@ final class SimulatedDeployment implements AutoCloseable {
         list(DeploymentSnapshot.MAX_SLOW, number -> slow(second - number)),
         list(EVENTS, this::event),
         List.of(),
-        list(2, this::held));
+        list(2, this::held),
+        Map.of("eu", cql(0), "us", cql(1)));
+  }
+
+  /** Makes the heaviest statement the second, or takes it off the list. */
+  void setHeaviest(long databaseMicros) {
+    heaviestMicros = databaseMicros;
+  }
+
+  /** Only eu has rules, and us has the heaviest statement. */
+  private CqlActivity cql(int region) {
+    List<StatementRates> statements =
+        list(
+            StatementRates.MAX_LISTED,
+            number ->
+                statement(
+                    number,
+                    region == 1 && number == 0
+                        ? heaviestMicros
+                        : 60_000_000 / (number + region + 1),
+                    region == 0));
+    return new CqlActivity(
+        statements.stream().filter(each -> each.databaseMicros() > 0).toList(),
+        list(region == 0 ? CqlActivity.MAX_RULES : 0, this::rule),
+        0,
+        NODES / 3);
+  }
+
+  private StatementRates statement(int number, long micros, boolean hasRules) {
+    var latency = new LatencyHistogram.Recorder();
+    latency.add(micros);
+    var callers =
+        List.of(new StatementRates.Caller(text, 5_000), new StatementRates.Caller("shop", 1_000));
+    boolean reuses = hasRules && number == 0;
+    return new StatementRates(
+        "%012x".formatted(number),
+        "SELECT body AS " + text,
+        List.of("chat.messages"),
+        6_000,
+        3_000,
+        micros,
+        latency.read(),
+        60,
+        9_000,
+        8_000_000,
+        3_000,
+        0,
+        reuses ? 2_000 : 0,
+        0,
+        callers,
+        reuses ? List.of("r0") : List.of(),
+        reuses ? 250 : 0);
+  }
+
+  private RuleState rule(int number) {
+    boolean reuses = number == 0;
+    return new RuleState(
+        "r" + number,
+        reuses ? "chat.messages" : "chat.users",
+        "",
+        reuses ? "(5)" : "",
+        reuses ? "" : text,
+        reuses ? "max-age" : "block",
+        reuses ? "250ms" : "",
+        false,
+        text,
+        Optional.of(startMillis + 600_000),
+        900,
+        0,
+        "",
+        NODES / 3);
+  }
+
+  private String partitionKey(int number) {
+    return number == 1
+        ? text
+        : "(%s)".formatted(number == 3 ? "'" + text.replace("'", "''") + "'" : number);
   }
 
   private static <T> List<T> list(int size, IntFunction<T> element) {
@@ -134,7 +222,8 @@ final class SimulatedDeployment implements AutoCloseable {
 
   private static Rates rates(long seed, long failed) {
     long reads = 9_000 + (long) (2_000 * Math.sin(seed / 40.0)) + seed * 7_919 % 400;
-    return new Rates(reads + 50, reads, reads / 7, failed, failed / 2);
+    return new Rates(
+        reads + 50, reads, reads / 7, failed, failed / 2, Optional.of(50L), Optional.empty());
   }
 
   private static HistoryPoint point(long second) {
@@ -194,7 +283,7 @@ final class SimulatedDeployment implements AutoCloseable {
     return new HotKey(
         isChannel ? HotKey.Kind.CHANNEL : HotKey.Kind.PARTITION,
         isChannel ? "" : "chat.messages",
-        isChannel ? Long.toString(CHANNEL.value() + number) : text,
+        isChannel ? Long.toString(CHANNEL.value() + number) : partitionKey(number),
         reads,
         200,
         isChannel ? List.of("eu-4", "us-9") : List.of(),

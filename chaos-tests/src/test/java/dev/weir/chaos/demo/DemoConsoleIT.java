@@ -72,6 +72,7 @@ class DemoConsoleIT {
       tab.awaitText("[data-region=us]", "2 of 2", "round trip");
       tab.awaitText(HOTTEST, ChatLoad.HOT_NAME);
       assertCommandsWork(tab, "#advice .head", "#regions", "#hot", "#nodes", "#timeline");
+      assertARemoteRuleAppearsOnce(tab, topology.regions().getLast());
       assertAStormIsOnTop(tab, eu);
       assertALostDatabaseIsShown(tab, demo);
       tab.awaitText("#advice li:first-child", "critical", "database");
@@ -90,6 +91,22 @@ class DemoConsoleIT {
       assertThat(weir.err()).as(line).doesNotContain("what to do:");
       assertThat(weir.out() + weir.err()).as(line).isNotBlank();
     }
+  }
+
+  private static void assertARemoteRuleAppearsOnce(ConsoleTab tab, RegionPlan region) {
+    String line =
+        "cql rule add --caller job --block --for 8s --admin " + region.nodes().getLast().admin();
+    CommandsInProcess weir = new CommandsInProcess(Map.of());
+    assertThat(weir.run(line.split(" "))).as(weir::err).isZero();
+    tab.awaitText("#rules", "caller job", region.region().name());
+    tab.page().selectOption("#timeline-kind", "RULE");
+    await().until(() -> !tab.page().isVisible("#rules"));
+    tab.awaitText("#timeline", "ended: block");
+    assertThat(tab.text("#timeline"))
+        .containsOnlyOnce("added")
+        .containsOnlyOnce("ended")
+        .doesNotContain("removed", "changed");
+    tab.page().selectOption("#timeline-kind", "");
   }
 
   private static void assertAStormIsOnTop(ConsoleTab tab, RegionPlan region) {

@@ -353,6 +353,7 @@ public final class CqlEndpoint implements AutoCloseable {
         isMeasuring(),
         (long) metrics.reads.count(),
         joined,
+        savedByRules(),
         metrics.refusals(CqlMetrics.Refusal.CONNECTIONS),
         context.hotPartitions().endWindow(partitions));
   }

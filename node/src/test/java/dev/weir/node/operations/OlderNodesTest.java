@@ -10,6 +10,7 @@ import dev.weir.node.operations.telemetry.Rates;
 import dev.weir.node.operations.telemetry.RegionState;
 import dev.weir.node.operations.telemetry.RegionState.Freshness;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -75,7 +76,8 @@ class OlderNodesTest {
         List.of(),
         List.of(),
         List.of(),
-        List.of());
+        List.of(),
+        Map.of());
   }
 
   private static RegionState region(String name, Freshness freshness, boolean split) {

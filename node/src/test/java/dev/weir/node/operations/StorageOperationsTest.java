@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** What keeps a change of format from starting. */
@@ -24,7 +25,7 @@ class StorageOperationsTest {
   private static final DeploymentSnapshot ALONE =
       new DeploymentSnapshot(
           0, "eu-1", "eu", List.of(), List.of(), List.of(), List.of(), List.of(), List.of(),
-          List.of(), List.of());
+          List.of(), List.of(), Map.of());
 
   @Test
   void wrongClock_refusesEvenAForcedUpgrade() {

@@ -70,6 +70,28 @@ public enum Rule {
     return linger;
   }
 
+  /** The anchor of its section in {@code docs/operations/runbooks.md}. */
+  public String runbook() {
+    return switch (this) {
+      case DATABASE_UNAVAILABLE -> "a-database-is-down";
+      case REGION_STALE -> "the-link-between-regions-is-cut";
+      case REGION_SPLIT -> "a-region-is-split";
+      case REFUGE_UNREACHABLE, ABSENT_NODE_CLAIMS -> "cql-failover-is-blocked";
+      case REGION_BEHIND -> "a-region-is-behind";
+      case NODE_NOT_READY -> "check-a-node";
+      case NODE_WITHOUT_DATABASE -> "one-node-has-lost-its-database";
+      case SLOW_DATABASE_NODE, OVERLOAD -> "a-database-is-slow";
+      case TOMBSTONE_SCAN -> "reads-scan-tombstones";
+      case HELD_PARTITION -> "a-partition-is-held-back";
+      case HEAP_FULL -> "the-heap-is-full";
+      case CLOCK_OFFSET -> "a-nodes-clock-is-wrong";
+      case CERTIFICATE_EXPIRY -> "a-certificate-expires";
+      case OVERRIDE_IN_FORCE -> "evacuate-a-region";
+      case HOT_CHANNEL, SCATTERED_CURSORS -> "a-partition-is-hot";
+      case CALLERS_BYPASS_OWNERS, NO_SAVINGS, CQL_NO_SAVINGS -> "weir-saves-little";
+    };
+  }
+
   int rank() {
     return ALL.indexOf(this);
   }

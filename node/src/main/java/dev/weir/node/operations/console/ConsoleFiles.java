@@ -31,7 +31,13 @@ final class ConsoleFiles {
           "dom.js",
           "format.js",
           "commands.js",
+          "details.js",
+          "runbook.js",
           "banner.js",
+          "totals.js",
+          "statements.js",
+          "rules.js",
+          "partition.js",
           "regions.js",
           "history.js",
           "held.js",
@@ -42,11 +48,18 @@ final class ConsoleFiles {
 
   private static final Map<String, String> TYPES =
       Map.of(
-          "html", "text/html; charset=utf-8",
-          "css", "text/css; charset=utf-8",
-          "js", "text/javascript; charset=utf-8",
-          "svg", "image/svg+xml");
+          "html",
+          "text/html; charset=utf-8",
+          "css",
+          "text/css; charset=utf-8",
+          "js",
+          "text/javascript; charset=utf-8",
+          "md",
+          "text/markdown; charset=utf-8",
+          "svg",
+          "image/svg+xml");
 
+  private static final String RUNBOOKS = "runbooks.md";
   private static final int OK = 200;
 
   private ConsoleFiles() {}
@@ -58,6 +71,10 @@ final class ConsoleFiles {
       files.put("/", file("index.html"));
       for (String name : OWN) {
         files.put("/console/" + name, file(name));
+      }
+      // Maven copies it from the manual. A node that an IDE has built starts without it.
+      if (ConsoleFiles.class.getResource(RUNBOOKS) != null) {
+        files.put("/console/" + RUNBOOKS, file(RUNBOOKS));
       }
       String uplot = uplotDirectory();
       files.put("/console/uplot.js", file(uplot + "uPlot.esm.js"));

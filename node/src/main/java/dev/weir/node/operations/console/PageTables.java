@@ -1,11 +1,18 @@
 package dev.weir.node.operations.console;
 
+import dev.weir.node.foundation.metrics.LatencyHistogram;
 import dev.weir.node.foundation.requests.SlowRequest;
 import dev.weir.node.operations.advice.Advice;
+import dev.weir.node.operations.advice.Rule;
+import dev.weir.node.operations.telemetry.CqlActivity;
 import dev.weir.node.operations.telemetry.DeploymentSnapshot;
 import dev.weir.node.operations.telemetry.HotKey;
+import dev.weir.node.operations.telemetry.RuleState;
+import dev.weir.node.operations.telemetry.StatementRates;
 import dev.weir.topology.ChannelId;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +22,9 @@ final class PageTables {
 
   /** The table of channel names, which only readers of all channels get. */
   static final String NAMES = "names";
+
+  private static final List<Runbook> RUNBOOKS =
+      Stream.of(Rule.values()).map(rule -> new Runbook(rule.toString(), rule.runbook())).toList();
 
   private final Console.Sources sources;
   private @Nullable DeploymentSnapshot snapshot;
@@ -37,6 +47,17 @@ final class PageTables {
       String error,
       String traceId,
       String explanation) {}
+
+  /** The section of the runbooks for a kind of finding. */
+  record Runbook(String rule, String section) {}
+
+  /** How much of a region's CQL endpoints the statements and rules cover. */
+  record Endpoints(String region, int nodes, int ruleCount) {}
+
+  private record StatementRow(
+      String region, StatementRates statement, long p50Micros, long p99Micros) {}
+
+  private record RuleRow(String region, RuleState rule) {}
 
   PageTables(Console.Sources sources) {
     this.sources = sources;
@@ -64,8 +85,9 @@ final class PageTables {
             sources.contact().toString(),
             all.atMillis());
     List<Slow> slow = all.slow().stream().map(PageTables::slow).toList();
-    return Tables.EMPTY
+    return cql(all.cql())
         .withOrdered("page", List.of(page))
+        .withOrdered("runbooks", RUNBOOKS)
         .withOrdered("advice", findings)
         .withOrdered("regions", all.regions())
         .withOrdered("hot", all.hot())
@@ -75,6 +97,26 @@ final class PageTables {
         .with("slow", slow, row -> row.atMillis() + "/" + row.hashCode())
         .with("events", all.events(), event -> event.atMillis() + "/" + event.hashCode())
         .with(NAMES, sources.names().of(channels(all)), HotChannelNames.Name::channel);
+  }
+
+  private static Tables cql(Map<String, CqlActivity> regions) {
+    List<Endpoints> endpoints = new ArrayList<>();
+    List<StatementRow> statements = new ArrayList<>();
+    List<RuleRow> rules = new ArrayList<>();
+    regions.forEach((region, cql) -> {
+      endpoints.add(new Endpoints(region, cql.nodes(), cql.ruleCount()));
+      cql.rules().forEach(rule -> rules.add(new RuleRow(region, rule)));
+      for (StatementRates each : cql.statements()) {
+        LatencyHistogram latency = each.latency();
+        statements.add(
+            new StatementRow(
+                region, each, latency.percentileMicros(50), latency.percentileMicros(99)));
+      }
+    });
+    return Tables.EMPTY
+        .with("endpoints", endpoints, Endpoints::region)
+        .with("statements", statements, row -> row.region() + "/" + row.statement().id())
+        .with("rules", rules, row -> row.region() + "/" + row.rule().id());
   }
 
   private static List<ChannelId> channels(DeploymentSnapshot all) {

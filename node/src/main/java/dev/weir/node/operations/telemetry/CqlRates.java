@@ -16,7 +16,7 @@ final class CqlRates {
 
   private static final Window IDLE = new Window(Rates.ZERO, List.of());
 
-  private CqlTraffic last = new CqlTraffic(false, 0, 0, 0, List.of());
+  private CqlTraffic last = new CqlTraffic(false, 0, 0, 0, 0, List.of());
 
   Window next(Optional<CqlTraffic> traffic, double seconds) {
     return traffic.map(now -> next(now, seconds)).orElse(IDLE);
@@ -26,16 +26,17 @@ final class CqlRates {
     boolean measuring = traffic.measuring();
     long reads = traffic.reads() - last.reads();
     long saved = Math.min(reads, traffic.joined() - last.joined());
+    long real = measuring ? Math.min(saved, traffic.savedByRules() - last.savedByRules()) : saved;
     long refused = Math.round((traffic.refused() - last.refused()) / seconds);
     Rates rates =
         new Rates(
             refused,
             Math.round(reads / seconds),
-            Math.round((measuring ? reads : reads - saved) / seconds),
+            Math.round((reads - real) / seconds),
             0,
             refused,
             Optional.empty(),
-            wouldSave(measuring, saved, seconds));
+            wouldSave(measuring, saved - real, seconds));
     last = traffic;
     return new Window(
         rates,

@@ -5,6 +5,7 @@ import dev.weir.node.foundation.requests.SlowRequest;
 import dev.weir.node.operations.advice.Advice;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
  * @param events the timeline, oldest first
  * @param findings what the nodes found out about themselves, worst first
  * @param held the channels and CQL partitions that were held back in the last minute
+ * @param cql the statements and rules of each fresh region that reports any
  */
 public record DeploymentSnapshot(
     long atMillis,
@@ -32,7 +34,8 @@ public record DeploymentSnapshot(
     List<Slow> slow,
     List<TimelineEvent> events,
     List<Advice> findings,
-    List<HeldView> held) {
+    List<HeldView> held,
+    Map<String, CqlActivity> cql) {
 
   /** Ten minutes of points. */
   public static final int MAX_HISTORY = 600;
@@ -77,5 +80,6 @@ public record DeploymentSnapshot(
     events = List.copyOf(events);
     findings = List.copyOf(findings);
     held = List.copyOf(held);
+    cql = Map.copyOf(cql);
   }
 }

@@ -29,6 +29,7 @@ final class EventDetector {
   private final List<TimelineEvent> found = new ArrayList<>();
   private final Map<Region, RemoteRegionStatus.State> links = new HashMap<>();
 
+  private final RuleEvents rules;
   private long nowMillis;
   private boolean databaseDown;
   private List<BreakerTransition> transitions = List.of();
@@ -38,6 +39,7 @@ final class EventDetector {
   EventDetector(Telemetry.Identity self, LocalNode node) {
     this.self = self;
     this.node = node;
+    this.rules = new RuleEvents(self, node.cqlRules());
     this.ownership = node.ownership();
     this.nowMillis = self.startedMillis();
     add(Kind.RESTART, self.node() + " started", "version " + self.version());
@@ -52,6 +54,7 @@ final class EventDetector {
     checkOwnership(node.ownership());
     checkOverrides(node.overrides(), previousMillis);
     remotes.forEach(this::checkLink);
+    found.addAll(rules.check(node.cqlRules(), now));
     // Older nodes drop a message with an unknown kind, so a copy has none of its own.
     node.takeCopyEvents().forEach(event -> add(Kind.DATABASE, event.text(), event.detail()));
     List<TimelineEvent> events = List.copyOf(found);

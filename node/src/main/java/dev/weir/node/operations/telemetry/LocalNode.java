@@ -3,6 +3,7 @@ package dev.weir.node.operations.telemetry;
 import dev.weir.node.admin.HeldView;
 import dev.weir.node.copy.CopyEvent;
 import dev.weir.node.cql.CqlTraffic;
+import dev.weir.node.cql.rules.Rule;
 import dev.weir.node.failover.FailoverStatus;
 import dev.weir.node.failover.bridge.NodeLoad;
 import dev.weir.node.failover.overrides.OverrideSet;
@@ -42,6 +43,12 @@ public interface LocalNode {
 
   /** Returns the CQL endpoint's counts, and starts its next window; empty without an endpoint. */
   Optional<CqlTraffic> sampleCql();
+
+  /** Empty without a CQL endpoint. */
+  Optional<CqlActivity> cqlActivity();
+
+  /** Returns the rules in force, in a stable order. */
+  List<Rule> cqlRules();
 
   /** Returns the latest slow and failed requests, newest first. */
   List<SlowRequest> slow();

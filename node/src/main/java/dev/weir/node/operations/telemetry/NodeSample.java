@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param latency of the answers to clients in the last second
  * @param slow the slow and failed requests since the previous sample
  * @param events an excerpt of the node's timeline
+ * @param cql in some samples only; the collector keeps each node's latest
  */
 record NodeSample(
     String node,
@@ -24,7 +25,8 @@ record NodeSample(
     List<SlowRequest> slow,
     List<TimelineEvent> events,
     List<Advice> findings,
-    Optional<List<HeldView>> held)
+    Optional<List<HeldView>> held,
+    Optional<CqlActivity> cql)
     implements TelemetryMessage {
 
   /** A node keeps up to 10 slow and 10 failed requests a second. */

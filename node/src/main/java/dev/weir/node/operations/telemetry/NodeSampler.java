@@ -14,12 +14,17 @@ import java.util.stream.Stream;
 /** Measures this node and writes its samples. Not thread-safe. */
 final class NodeSampler {
 
+  /** In a larger region the nodes take turns, which bounds the collector's parsing. */
+  private static final int CQL_REPORTS_PER_SECOND = 50;
+
   private final Telemetry.Identity self;
   private final LocalNode node;
   private final RequestCounters counters;
   private final CqlRates cql = new CqlRates();
   private final MemoryMeter memoryMeter = new MemoryMeter();
 
+  private long windows;
+  private Optional<CqlActivity> unsentCql = Optional.empty();
   private long databaseReads;
   private Set<SlowRequest> reported = Set.of();
 
@@ -58,6 +63,11 @@ final class NodeSampler {
     hot = HotKey.merge(Stream.concat(hotChannels(requests.callers()), drivers.hot().stream()));
     memory = memoryMeter.next(seconds);
     findings = node.findings();
+    int turns =
+        Math.max(1, Math.ceilDiv(node.ownership().members().size(), CQL_REPORTS_PER_SECOND));
+    if (Math.floorMod(self.node().hashCode() + windows++, turns) == 0) {
+      unsentCql = node.cqlActivity();
+    }
   }
 
   private Stream<HotKey> hotChannels(CallerSampler.Window callers) {
@@ -100,6 +110,8 @@ final class NodeSampler {
             Optional.of(NodeDetails.STORAGE_FORMAT),
             Optional.of(true),
             node.stance());
+    Optional<CqlActivity> activity = unsentCql;
+    unsentCql = Optional.empty();
     return new NodeSample(
         self.node(),
         health.database(),
@@ -109,7 +121,8 @@ final class NodeSampler {
         newSlow(),
         events,
         findings,
-        Optional.of(node.held()));
+        Optional.of(node.held()),
+        activity);
   }
 
   private List<SlowRequest> newSlow() {

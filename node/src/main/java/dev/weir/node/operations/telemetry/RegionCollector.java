@@ -29,6 +29,7 @@ final class RegionCollector {
   private final String region;
   private final InstantSource wall;
   private final Map<String, Received> samples = new TreeMap<>();
+  private final Map<String, CqlActivity> cql = new TreeMap<>();
   private List<Slow> slow = List.of();
 
   RegionCollector(String region, InstantSource wall) {
@@ -42,6 +43,7 @@ final class RegionCollector {
       return false;
     }
     remember(sample.slow().stream().map(each -> new Slow(region, sample.node(), each)).toList());
+    sample.cql().ifPresent(activity -> cql.put(sample.node(), activity));
     Received before = samples.put(sample.node(), new Received(sample, nowNanos));
     return before == null || health(sample).differsFrom(health(before.sample()));
   }
@@ -60,6 +62,7 @@ final class RegionCollector {
   RegionSummary summary(
       OwnershipStatus ownership, List<TimelineEvent> events, boolean urgent, long nowNanos) {
     samples.values().removeIf(each -> nowNanos - each.atNanos() > MAX_AGE.toNanos());
+    cql.keySet().retainAll(samples.keySet());
     List<NodeSample> current = samples.values().stream().map(Received::sample).toList();
     return new RegionSummary(
         urgent,
@@ -80,7 +83,8 @@ final class RegionCollector {
             .toList(),
         Optional.of(
             HeldView.merge(
-                current.stream().flatMap(sample -> sample.held().orElse(List.of()).stream()))));
+                current.stream().flatMap(sample -> sample.held().orElse(List.of()).stream()))),
+        CqlActivity.merge(List.copyOf(cql.values())));
   }
 
   /** Takes the median, so that the database is healthy only if most nodes say so. */

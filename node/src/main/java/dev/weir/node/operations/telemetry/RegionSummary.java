@@ -26,7 +26,8 @@ record RegionSummary(
     List<DeploymentSnapshot.Slow> slow,
     List<TimelineEvent> events,
     List<Advice> findings,
-    Optional<List<HeldView>> held)
+    Optional<List<HeldView>> held,
+    Optional<CqlActivity> cql)
     implements TelemetryMessage {
 
   static final int MAX_FINDINGS = 32;

@@ -97,6 +97,10 @@ final class SnapshotBuilder {
             .filter(known -> known.freshness() == Freshness.FRESH)
             .map(Known::summary)
             .toList();
+    Map<String, CqlActivity> cql = new HashMap<>();
+    regions.stream()
+        .filter(known -> known.freshness() == Freshness.FRESH)
+        .forEach(known -> known.summary().cql().ifPresent(each -> cql.put(known.region(), each)));
     return new DeploymentSnapshot(
         now.toEpochMilli(),
         self.node(),
@@ -115,7 +119,8 @@ final class SnapshotBuilder {
             .sorted(Advice.WORST_FIRST)
             .toList(),
         HeldView.merge(
-            fresh.stream().flatMap(summary -> summary.held().orElse(List.of()).stream())));
+            fresh.stream().flatMap(summary -> summary.held().orElse(List.of()).stream())),
+        cql);
   }
 
   private Known bySummary(String region, Optional<Link> link, long nowNanos) {
@@ -181,6 +186,7 @@ final class SnapshotBuilder {
         List.of(),
         List.of(),
         List.of(),
+        Optional.empty(),
         Optional.empty());
   }
 

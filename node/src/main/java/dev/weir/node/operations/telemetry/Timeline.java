@@ -84,7 +84,7 @@ final class Timeline {
   /** Returns all events, oldest first. */
   List<TimelineEvent> all(long nowMillis) {
     events.headSet(at(nowMillis - MAX_AGE.toMillis())).clear();
-    return List.copyOf(events);
+    return RuleEvents.withoutRepeats(events);
   }
 
   /** Starts a series of excerpts, each with up to {@code slice} events besides the news. */

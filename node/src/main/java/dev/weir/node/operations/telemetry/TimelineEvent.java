@@ -19,7 +19,7 @@ public record TimelineEvent(
     DATABASE,
     /** Ranges moved. */
     OWNERSHIP,
-    /** An override began or ended. */
+    /** An override or a CQL rule began, changed or ended. */
     OVERRIDE,
     /** A node started or left. */
     RESTART,

@@ -1,9 +1,14 @@
 // Which deployment this is, whether the data is current, and what needs the operator.
 
 import { adminCommand, copyButton, forThisNode, showCommands } from './commands.js';
-import { badge, byId, el, part, quiet, show } from './dom.js';
+import { badge, byId, el, list, opener, part, quiet, show } from './dom.js';
 import { clock, plain, span } from './format.js';
-import { state as regionState } from './regions.js';
+import { isCql, partitionName } from './hot.js';
+import { nodeName } from './nodes.js';
+import { card, state as regionState } from './regions.js';
+import { partitionTags, savingTag } from './rules.js';
+import { statementList } from './statements.js';
+import { eventList } from './timeline.js';
 
 /** The node makes a snapshot every second. */
 const STALE_MILLIS = 4000;
@@ -31,37 +36,75 @@ function connection({ state, reason }, age, isPaused) {
   return age > STALE_MILLIS ? ['warning', 'Stale', 'the node answers, but has no newer data'] : ['good', 'Live'];
 }
 
-export function render({ page: [page], advice, regions }) {
+export function render(data) {
+  const { page: [page], advice } = data;
   const name = plain(page.banner.name);
-  document.title = `${name || page.node} · Weir`;
   byId('banner').dataset.colour = page.banner.colour;
   show(byId('deployment'), 'Weir ', name && el('span', {}, name));
   show(byId('asked'), `as ${page.node} in ${page.region} sees it`);
   show(byId('footer'), 'Read only. Times are UTC.',
     location.protocol === 'https:' && ' Copied commands take credentials from $WEIR_TLS_CA and $WEIR_TOKEN_FILE.');
 
-  const urgent = advice.filter(finding => finding.severity !== 'notice');
   const more = advice.length - MAX_FINDINGS;
-  show(byId('advice-title'), urgent.length === 0
-    ? withoutFindings(regions)
-    : badge(LEVELS[urgent[0].severity], urgent.length === 1 ? '1 issue' : `${urgent.length} issues`));
+  show(byId('advice-title'), badge(...verdict(data)));
   show(part('advice', 'body'), advice.length > 0 && el('ul', {},
-    advice.slice(0, MAX_FINDINGS).map(item),
+    advice.slice(0, MAX_FINDINGS).map(finding => item(data, finding)),
     more > 0 && el('li', {}, quiet(`and ${more} more, which weir advise lists`))));
   showCommands('advice', adminCommand('advise'));
 }
 
-/** A finding waits until its cause has lasted. Meanwhile the headline must not contradict a card. */
-function withoutFindings(regions) {
+function verdict({ advice, regions }) {
+  const urgent = advice.filter(finding => finding.severity !== 'notice');
+  if (urgent.length > 0) return [LEVELS[urgent[0].severity], urgent.length === 1 ? '1 issue' : `${urgent.length} issues`];
+  // A finding waits until its cause has lasted. Meanwhile the headline must not contradict a card.
   const unwell = regions.find(region => regionState(region)[0] === 'bad');
-  return unwell ? badge('warning', `${unwell.region}: ${regionState(unwell)[1]}`) : badge('good', 'No issues');
+  return unwell ? ['warning', `${unwell.region}: ${regionState(unwell)[1]}`] : ['good', 'No issues'];
 }
 
-function item(finding) {
+/** The state comes first, because a tab shows few characters. It follows the stream also during a pause. */
+export function renderTitle(stream) {
+  const data = stream.data();
+  const [page] = data.page;
+  const link = connection(stream, page ? stream.now() - page.at_millis : 0, false);
+  const [level, state] = page && link[0] === 'good' ? verdict(data) : link;
+  document.title = [badge(level, state).textContent, page && plain(page.banner.name || page.node), 'Weir'].filter(Boolean).join(' · ');
+}
+
+/** The hot or held row that a finding is about. */
+const partitionOf = ({ held, hot }, { subject }) =>
+  [...held, ...hot].find(row => [row.key, `channel ${row.key}`, `${row.table} ${row.key}`].includes(subject));
+
+function tags(data, finding) {
+  const row = partitionOf(data, finding);
+  return finding.rule === 'cql-no-savings' ? savingTag(data, finding.subject) : row && isCql(row) && partitionTags(data, row.table, row.key);
+}
+
+function item(data, finding) {
   const level = LEVELS[finding.severity];
   return el('li', { class: `card ${level}` },
     el('div', {},
-      el('p', {}, badge(level, finding.severity), ' ', el('strong', {}, plain(finding.cause))),
-      el('p', { class: 'quiet' }, plain(finding.evidence))),
+      el('p', {}, badge(level, finding.severity), ' ', el('strong', {}, plain(finding.cause)), tags(data, finding)),
+      el('p', { class: 'quiet' }, plain(finding.evidence), ' ', opener(['finding', finding.rule, finding.subject], 'Details and runbook'))),
     finding.command !== '' && copyButton(forThisNode(finding.command)));
+}
+
+export function details(data, rule, subject) {
+  const finding = data.advice.find(each => each.rule === rule && each.subject === subject);
+  if (!finding) return undefined;
+  const region = data.regions.find(each => each.region === subject);
+  const node = data.nodes.find(each => each.node === subject);
+  const partition = partitionOf(data, finding);
+  return {
+    title: [badge(LEVELS[finding.severity], finding.severity), ' ', plain(rule)],
+    body: [
+      el('div', {}, el('p', {}, el('strong', {}, plain(finding.cause)), tags(data, finding)), el('p', {}, plain(finding.evidence))),
+      region && el('ul', { class: 'cards' }, card(data, region)),
+      node && list('Node', [node], nodeName),
+      partition && list('Channel or partition', [partition], row => el('div', {}, partitionName(data, row)))],
+    offers: finding.command !== '' && list('Next command', [forThisNode(finding.command)], copyButton),
+    related: [
+      statementList(data, 'Heaviest statements', row => row.region === subject),
+      eventList(data, event => event.region === subject || event.node === subject)],
+    runbook: data.runbooks.find(each => each.rule === rule)?.section,
+  };
 }

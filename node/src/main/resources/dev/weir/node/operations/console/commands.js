@@ -1,6 +1,6 @@
 // The commands that the blocks offer, and copying them.
 
-import { byId, el, part, show } from './dom.js';
+import { byId, el, part, quiet, show } from './dom.js';
 import { plain } from './format.js';
 
 const COPIED_MILLIS = 3000;
@@ -15,6 +15,18 @@ export const command = (...words) => ['weir', ...words].map(quoted).join(' ');
 
 /** A command that asks this node's admin port. */
 export const adminCommand = (...words) => command(...words, '--admin', admin);
+
+/** The button for a command that must reach a node of this region. */
+export function regionCommand({ page: [page], nodes }, region, ...words) {
+  if (region === page.region) return copyButton(adminCommand(...words));
+  const there = nodes.filter(node => node.region === region && node.details?.admin);
+  const node = there.find(each => each.status === 'READY') ?? there[0];
+  if (!node) return quiet(`No node of ${region} reports its address.`);
+  return [
+    copyButton(command(...words, '--admin', node.details.admin)),
+    // On another host, this address may reach another region.
+    /^(127\.|localhost:|\[::1])/.test(node.details.admin) && el('p', {}, `Run it on the host of ${node.node}.`)];
+}
 
 /** Points a finding's command at this node, unless it names a node or is another program's. */
 export const forThisNode = line =>

@@ -57,10 +57,28 @@ export const quiet = (...words) => el('span', { class: 'quiet' }, words);
 
 export const nothing = words => el('p', { class: 'nothing' }, words);
 
-/** A table that scrolls sideways. A column is { title, cell(row), style }: 'number' or 'prose'. */
-export function table(label, columns, rows) {
+export const entry = (name, ...value) => [el('dt', {}, name), el('dd', {}, value)];
+
+/** Large numbers with their names. Each is [name, value], or false. */
+export const figures = (...all) =>
+  el('dl', { class: 'figures' }, all.filter(Boolean).map(each => el('div', {}, entry(...each))));
+
+/** A part of the details. It is left out if it has no rows. */
+export const list = (title, rows, item) => rows.length > 0 &&
+  el('div', {}, el('h3', {}, title), el('ul', { class: 'list' }, rows.map(row => el('li', {}, item(row)))));
+
+/** A button that opens details. The subject is their kind, and then the values that identify them. */
+export const opener = (subject, ...words) =>
+  el('button', { type: 'button', class: 'open', 'aria-haspopup': 'dialog', 'data-open': JSON.stringify(subject) }, words);
+
+/**
+ * A table that scrolls sideways. A column is { title, cell(row), style }, or false.
+ * Its style is 'number', 'name' or 'prose'. With 'minor', a phone leaves it to the details.
+ */
+export function table(label, allColumns, rows) {
+  const columns = allColumns.filter(Boolean);
   const head = columns.map(column => el('th', { scope: 'col', class: column.style }, column.title));
-  const cells = row => columns.map(column => el('td', { class: column.style }, column.cell(row)));
+  const cells = row => columns.map(column => el('td', { class: column.style, 'data-title': column.title }, column.cell(row)));
   return el('div', { class: 'scroll', tabindex: 0, role: 'group', 'aria-label': label },
     el('table', {},
       el('thead', {}, el('tr', {}, head)),

@@ -24,9 +24,25 @@ export function saved(reads, queries) {
 /** Whether a rate comes from a CQL endpoint that only measures. */
 export const isEstimate = rates => Number.isFinite(rates?.would_save);
 
+/** The saving of some rates, as a name and a value. */
+export const saving = rates =>
+  [isEstimate(rates) ? 'would save' : 'saved', saved(rates.client_reads, rates.database_reads - (rates.would_save ?? 0))];
+
+export function bytes(value) {
+  if (!Number.isFinite(value)) return NONE;
+  if (value >= 2 ** 20) return `${count(value / 2 ** 20)} MB`;
+  return value >= 1024 ? `${count(value / 1024)} kB` : `${Math.round(value)} B`;
+}
+
+export const sum = (rows, valueOf) => rows.reduce((total, row) => total + valueOf(row), 0);
+
+/** Whether a text is as its author wrote it. The node cuts long texts and spells out line ends. */
+export const isVerbatim = text => !/\\[nu]|…$|\ufffd/.test(text);
+
 export function micros(value) {
   if (!Number.isFinite(value)) return NONE;
   const size = Math.abs(value);
+  if (size > 0 && size < 50) return '< 0.1 ms';
   if (size >= 1e6) return `${(value / 1e6).toFixed(1)} s`;
   return `${(value / 1e3).toFixed(size >= 1e4 || size === 0 ? 0 : 1)} ms`;
 }

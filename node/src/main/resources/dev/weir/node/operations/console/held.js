@@ -3,7 +3,7 @@
 import { adminCommand, showCommands } from './commands.js';
 import { Pager, byId, el, part, quiet, show, table } from './dom.js';
 import { count, micros, plain, span } from './format.js';
-import { channel } from './hot.js';
+import { partitionName } from './hot.js';
 
 const CURRENT_MILLIS = 2000;
 const MAX_CALLERS = 3;
@@ -12,18 +12,18 @@ const pager = new Pager('held', 5);
 const callers = row => row.callers.length === 0 ? '–' : row.callers.slice(0, MAX_CALLERS).map((caller, index) =>
   [index > 0 && quiet(' · '), el('bdi', {}, plain(caller.name)), ' ', quiet(count(caller.held))]);
 
-export function render({ held, names }) {
+export function render(data) {
+  const { held } = data;
   byId('held').hidden = held.length === 0;
   const allMeasured = held.every(row => row.measured);
-  const key = row => row.cql ? [quiet('CQL '), plain(`${row.table} ${row.key}`)] : channel(plain(row.key), names);
   const columns = [
-    { title: 'channel or partition', style: 'name', cell: key },
+    { title: 'channel or partition', style: 'name', cell: row => partitionName(data, row) },
     { title: 'requests', style: 'number', cell: row => `${count(row.held)} ${row.writes ? 'writes' : 'reads'}` },
     { title: 'last', cell: row => row.ago_millis <= CURRENT_MILLIS ? 'now' : `${span(row.ago_millis)} ago` },
     { title: 'wait', style: 'number', cell: row => row.measured ? quiet('would wait') : micros(row.mean_wait_micros) },
     { title: 'refused', style: 'number', cell: row => row.measured ? '–' : count(row.refused) },
-    { title: 'other requests spared', style: 'number', cell: row => count(row.spared) },
-    { title: 'busiest callers', style: 'prose', cell: callers },
+    { title: 'other requests spared', style: 'number minor', cell: row => count(row.spared) },
+    { title: 'busiest callers', style: 'prose minor', cell: callers },
   ];
   show(byId('held-title'), allMeasured ? 'Would be held back' : 'Held back');
   show(part('held', 'body'), held.length > 0 && pager.show(held, page => table('Held partitions', columns, page)));

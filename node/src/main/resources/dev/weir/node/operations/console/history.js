@@ -1,16 +1,17 @@
-// Three plots of the last ten minutes, with the timeline's events drawn in.
+// Plots of the last ten minutes, with the timeline's events drawn in.
 
 import uPlot from './uplot.js';
 import { adminCommand, showCommands } from './commands.js';
 import { el, part, quiet, show } from './dom.js';
-import { clock, count, isEstimate, micros, plain, saved, shortCount } from './format.js';
+import { clock, count, micros, plain, shortCount } from './format.js';
+import { savingTag } from './rules.js';
 
 const WINDOW_MILLIS = 600_000;
 /** After a start the axis grows from this length, so that the first minutes are legible. */
 const MIN_WINDOW_MILLIS = 60_000;
 /** Points further apart are not joined. */
 const GAP_MILLIS = 3000;
-const HEIGHT = 180;
+const HEIGHT = 150;
 /** Events closer than this share a mark. */
 const MARK_PIXELS = 24;
 /** Only the newest marks get a number and a caption. */
@@ -23,25 +24,27 @@ const PLOTS = [
     title: 'Reads/s', format: count, tick: shortCount, floor: 10, hasBand: true,
     series: [
       { name: 'clients', colour: 'blue', of: point => point.rates.client_reads },
-      { name: 'database', colour: 'purple', isDashed: true, of: point => point.rates.database_reads }],
-    note: ([reads, queries], rates) => isEstimate(rates)
-      ? `would save ${saved(reads, queries - rates.would_save)} (measuring)`
-      : `saved ${saved(reads, queries)}`,
+      { name: 'database', colour: 'orange', isDashed: true, of: point => point.rates.database_reads }],
+  },
+  {
+    title: 'Writes/s', format: count, tick: shortCount, floor: 4,
+    series: [{ name: 'clients', colour: 'blue', of: point => point.rates.writes ?? null }],
   },
   {
     title: 'Latency', format: micros, tick: value => micros(value).replace('.0', ''), floor: 4000,
     series: [
       { name: 'p99', colour: 'blue', of: point => point.p99_micros || null },
-      { name: 'p50', colour: 'purple', isDashed: true, of: point => point.p50_micros || null }],
+      { name: 'p50', colour: 'orange', isDashed: true, of: point => point.p50_micros || null }],
   },
   {
     title: 'Failures/s', format: count, tick: shortCount, floor: 4,
     series: [
       { name: 'failed', colour: 'red', of: point => point.rates.failed },
-      { name: 'refused', colour: 'purple', isDashed: true, of: point => point.rates.refused }],
+      { name: 'refused', colour: 'blue', isDashed: true, of: point => point.rates.refused }],
   },
 ];
 
+let data;
 let charts;
 let points = [];
 let marks = [];
@@ -49,7 +52,9 @@ let colours;
 
 matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => { colours = readColours(); });
 
-export function render({ history, events }, now) {
+export function render(newest, now) {
+  data = newest;
+  const { history, events } = data;
   colours ??= readColours();
   charts ??= createCharts();
   points = withGaps(history.toSorted((a, b) => a.at_millis - b.at_millis));
@@ -69,7 +74,7 @@ export function render({ history, events }, now) {
 
 /** A canvas cannot resolve the style sheet's variables, so elements resolve them. */
 function readColours() {
-  const names = ['blue', 'purple', 'red', 'quiet', 'line', 'control', 'card'];
+  const names = ['blue', 'orange', 'red', 'quiet', 'line', 'control', 'card'];
   const probe = part('history', 'plots');
   const read = name => {
     probe.style.outlineColor = `var(--${name})`;
@@ -125,7 +130,7 @@ function createChart(plot, legend, frame) {
     }))],
     bands: plot.hasBand ? [{ series: [1, 2], fill: () => colours.blue.replace(')', ', 0.16)') }] : [],
     hooks: { draw: [drawMarks, showLegend], setCursor: [showLegend] },
-  }, [[], [], []], frame);
+  }, [[], ...plot.series.map(() => [])], frame);
 }
 
 /** The values under the pointer, or else the newest. */
@@ -136,7 +141,7 @@ function legendOf(plot, chart) {
     el('strong', {}, plot.title),
     plot.series.map((series, at) => el('span', { class: `key ${series.colour} ${series.isDashed ? 'dashed' : ''}` },
       quiet(series.name), ' ', plot.format(values[at]))),
-    plot.note && el('span', {}, plot.note(values, points[index]?.rates)),
+    plot.hasBand && savingTag(data),
     Number.isInteger(chart.cursor.idx) && Number.isFinite(time) && quiet(clock(time))];
 }
 

@@ -1,8 +1,9 @@
 // The channels and CQL partitions that are read most, and who reads them.
 
 import { adminCommand, showCommands } from './commands.js';
-import { Pager, el, nothing, part, quiet, show, table } from './dom.js';
+import { Pager, el, list, nothing, opener, part, quiet, show, table } from './dom.js';
 import { count, isEstimate, plain, saved } from './format.js';
+import { partitionTags } from './rules.js';
 
 /** Below this rate a row changes every second and says nothing. The first rows show anyway. */
 const MIN_RATE = 5;
@@ -15,22 +16,35 @@ export function channel(number, names) {
   return name ? [el('bdi', {}, el('strong', {}, plain(name))), ' ', quiet(number)] : number;
 }
 
+/** Takes a hot or a held row. */
+export const isCql = row => row.cql ?? row.kind === 'PARTITION';
+
+/** The name of a hot or held row, which opens its details. */
+export const partitionName = (data, row) => [
+  opener(['partition', isCql(row), row.table, row.key], isCql(row) ? plain(`${row.table} ${row.key}`) : channel(plain(row.key), data.names)),
+  isCql(row) && partitionTags(data, row.table, row.key)];
+
+export const savedOf = row => saved(row.reads, row.queries - (row.would_save ?? 0));
+
+/** The part of other details that lists some hot rows. */
+export const hotList = (data, title, rows) => list(title, rows.filter(row => row.reads >= MIN_RATE).slice(0, MIN_ROWS),
+  row => [el('div', {}, partitionName(data, row)), quiet(`${count(row.reads)} reads/s`)]);
+
 const callers = hot => hot.callers.length === 0 ? '–' : hot.callers.map((caller, index) =>
   [index > 0 && quiet(' · '), el('bdi', {}, plain(caller.name)), ' ', quiet(`${count(caller.reads)}/s`)]);
 
-export function render({ hot: all, names }) {
-  const hot = all.filter((row, index) => index < MIN_ROWS || Math.max(row.reads, row.queries) >= MIN_RATE);
-  const key = row => row.kind === 'CHANNEL' ? channel(row.key, names) : [quiet('CQL '), plain(`${row.table} ${row.key}`)];
+export function render(data) {
+  const hot = data.hot.filter((row, index) => index < MIN_ROWS || Math.max(row.reads, row.queries) >= MIN_RATE);
   const allEstimated = hot.every(isEstimate);
-  const saving = row => [!allEstimated && isEstimate(row) && quiet('would save '), saved(row.reads, row.queries - (row.would_save ?? 0))];
+  const saving = row => [!allEstimated && isEstimate(row) && quiet('would save '), savedOf(row)];
   const columns = [
-    { title: 'channel or partition', style: 'name', cell: key },
+    { title: 'channel or partition', style: 'name', cell: row => partitionName(data, row) },
     { title: 'reads/s', style: 'number', cell: row => count(row.reads) },
     { title: 'queries/s', style: 'number', cell: row => count(row.queries) },
     { title: allEstimated ? 'would save' : 'saved', style: 'number', cell: saving },
-    { title: 'owner', cell: row => row.owners.join(', ') || '–' },
+    hot.some(row => !isCql(row)) && { title: 'owner', style: 'minor', cell: row => row.owners.join(', ') || '–' },
     { title: 'nodes', style: 'number', cell: row => count(row.nodes) },
-    { title: 'busiest callers', style: 'prose', cell: callers },
+    { title: 'busiest callers', style: 'prose minor', cell: callers },
   ];
   show(part('hot', 'body'), hot.length === 0
     ? nothing('No reads in the last second.')

@@ -1,23 +1,33 @@
 // Connects the stream to the blocks. Each block is a module with render(data, now).
 
 import * as banner from './banner.js';
+import * as details from './details.js';
 import * as held from './held.js';
 import * as history from './history.js';
 import * as hot from './hot.js';
 import * as nodes from './nodes.js';
 import * as regions from './regions.js';
+import * as rules from './rules.js';
 import * as slow from './slow.js';
+import * as statements from './statements.js';
 import * as timeline from './timeline.js';
+import * as totals from './totals.js';
 import { byId, show } from './dom.js';
 import { plain } from './format.js';
 import { Stream } from './stream.js';
 
-const BLOCKS = [banner, regions, history, held, hot, nodes, slow, timeline];
+const BLOCKS = [banner, totals, regions, history, statements, rules, held, hot, nodes, slow, timeline];
+const HIDDEN_POLL_MILLIS = 15_000;
 
 const stream = new Stream(() => {
   // A locked page has no data to hold, and hides the button that would end the pause.
   if (stream.state === 'locked') isPaused = false;
   if (!isPaused) data = stream.data();
+  // A hidden tab draws no frames.
+  if (stream.state !== 'connecting') {
+    banner.renderTitle(stream);
+    if (document.hidden) stream.stop();
+  }
   requestFrame();
 });
 let data = stream.data();
@@ -41,9 +51,12 @@ function render() {
   byId('blocks').hidden = byId('pause').hidden = !page;
   byId('pause').setAttribute('aria-pressed', isPaused);
   show(byId('sign-in-reason'), isLocked && plain(stream.reason));
-  if (isLocked && !wasLocked) byId('token').focus();
   banner.renderConnection(stream, page, isPaused);
+  const restoreFocus = details.followFocus();
   if (page) BLOCKS.forEach(block => block.render(data, page.at_millis));
+  details.render(data);
+  restoreFocus();
+  if (isLocked && !wasLocked) byId('token').focus();
 }
 
 byId('sign-in').addEventListener('submit', event => {
@@ -62,10 +75,10 @@ byId('blocks').addEventListener('input', requestFrame);
 addEventListener('resize', requestFrame);
 matchMedia('(prefers-color-scheme: dark)').addEventListener('change', requestFrame);
 
-// A hidden tab gives its place to another viewer.
-const followVisibility = () => document.hidden ? stream.stop() : stream.start();
-document.addEventListener('visibilitychange', followVisibility);
-followVisibility();
+// A hidden tab gives its place to another viewer. It takes one snapshot now and then, for its title.
+document.addEventListener('visibilitychange', () => document.hidden ? stream.stop() : stream.start());
+setInterval(() => document.hidden && stream.state !== 'locked' && stream.start(), HIDDEN_POLL_MILLIS);
+stream.start();
 
 // The data ages also when nothing arrives.
 setInterval(() => banner.renderConnection(stream, data.page[0], isPaused), 1000);

@@ -1,13 +1,14 @@
 // A card for each region.
 
 import { adminCommand, showCommands } from './commands.js';
-import { badge, el, part, quiet, show } from './dom.js';
-import { count, micros, moment, plain, span } from './format.js';
+import { badge, el, entry, figures, part, quiet, show } from './dom.js';
+import { count, micros, moment, plain, saving, span } from './format.js';
+import { savingTag } from './rules.js';
 
 const DATABASE = { HEALTHY: 'good', RECOVERING: 'warning', DOWN: 'bad', UNKNOWN: 'notice' };
 
-export function render({ page: [page], regions }, now) {
-  show(part('regions', 'body'), el('ul', { class: 'cards' }, regions.map(region => card(region, page, now))));
+export function render(data) {
+  show(part('regions', 'body'), el('ul', { class: 'cards' }, data.regions.map(region => card(data, region))));
   showCommands('regions', adminCommand('region', 'status'));
 }
 
@@ -25,24 +26,32 @@ export function state(region) {
   return ['good', 'serving'];
 }
 
-const entry = (name, ...value) => [el('dt', {}, name), el('dd', {}, value)];
-
-function card(region, page, now) {
+export function card(data, region) {
+  const [page] = data.page;
+  const now = page.at_millis;
   const [level, words] = state(region);
   const isFresh = region.freshness === 'FRESH';
   // The figures of a silent region would look current.
   const known = value => isFresh && region.detailed ? value : NaN;
   const failed = known(region.rates.failed + region.rates.refused);
-  const figure = (name, value) => el('div', {}, entry(name, value));
+  // A single region's figures are the totals.
+  const hasOthers = data.regions.length > 1;
+  // A read that another region serves would look saved.
+  const readsAtHome = region.database.condition === 'HEALTHY' && !region.override;
   const database = plain(region.database.text);
   return el('li', { class: `card ${level}`, 'data-region': region.region },
-    el('div', { class: 'title' }, el('h3', {}, region.region), badge(level, words), region.local && quiet('this node’s region')),
-    el('dl', { class: 'figures' },
-      figure('ready nodes', isFresh ? `${region.ready_nodes} of ${region.nodes}` : '–'),
-      figure('reads/s', count(known(region.rates.client_reads))),
-      figure('writes/s', count(known(region.rates.writes))),
-      figure('failed/s', failed > 0 ? badge('bad', count(failed)) : count(failed)),
-      figure('p99', micros(known(region.p99_micros || NaN)))),
+    el('div', { class: 'title' },
+      el('h3', {}, region.region),
+      badge(level, words),
+      isFresh && quiet(`${region.ready_nodes} of ${region.nodes} nodes ready`),
+      hasOthers && savingTag(data, region.region),
+      hasOthers && region.local && el('span', { class: 'quiet minor' }, 'this node’s region')),
+    hasOthers && figures(
+      saving(isFresh && region.detailed && readsAtHome ? region.rates : {}),
+      ['reads/s', count(known(region.rates.client_reads))],
+      ['writes/s', count(known(region.rates.writes))],
+      ['failed/s', failed > 0 ? badge('bad', count(failed)) : count(failed)],
+      ['p99', micros(known(region.p99_micros || NaN))]),
     el('dl', { class: 'facts' },
       entry('database', region.freshness === 'STALE'
         ? quiet(`last known: ${database}`)

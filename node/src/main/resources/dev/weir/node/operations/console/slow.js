@@ -1,9 +1,10 @@
 // The latest slow and failed requests, and where their time went.
 
 import { adminCommand, command, showCommands } from './commands.js';
-import { Pager, badge, el, nothing, part, quiet, show, table } from './dom.js';
+import { Pager, badge, el, list, nothing, part, quiet, show, table } from './dom.js';
 import { micros, moment, plain, words } from './format.js';
 import { channel } from './hot.js';
+import { reuses, ruleTags, rulesOfPartition } from './rules.js';
 
 const pager = new Pager('slow', 5);
 
@@ -13,13 +14,27 @@ const story = row => [
   el('p', {}, quiet('from ', el('bdi', {}, plain(row.caller)), row.trace_id !== '' && ` · trace ${plain(row.trace_id)}`)),
 ];
 
-export function render({ page: [page], slow, names }, now) {
+/** A CQL request names only its verb and its table. */
+function subject(data, row) {
+  if (row.channel) return channel(row.channel, data.names);
+  const [verb, tableName] = row.statement?.split(' ') ?? [];
+  return [plain(row.statement ?? '–'), verb === 'SELECT' && ruleTags(rulesOfPartition(data, tableName, '').filter(reuses))];
+}
+
+/** The part of other details that lists the latest requests that pass a test. */
+export const slowList = (data, test) =>
+  list('Slow and failed', data.slow.filter(test).sort((a, b) => b.at_millis - a.at_millis).slice(0, 3), row => [
+    el('div', {}, el('p', {}, quiet(moment(row.at_millis, data.page[0].at_millis)), ' ', subject(data, row)), story(row)),
+    quiet(micros(row.micros))]);
+
+export function render(data, now) {
+  const { page: [page], slow } = data;
   const rows = slow.toSorted((a, b) => b.at_millis - a.at_millis);
   const columns = [
     { title: 'when', cell: row => moment(row.at_millis, now) },
     { title: 'node', cell: row => row.node },
     { title: 'operation', cell: row => plain(row.operation) },
-    { title: 'channel or statement', style: 'name', cell: row => row.channel ? channel(row.channel, names) : plain(row.statement ?? '–') },
+    { title: 'channel or statement', style: 'name', cell: row => subject(data, row) },
     { title: 'took', style: 'number', cell: row => micros(row.micros) },
     { title: 'where the time went', style: 'prose', cell: story },
   ];

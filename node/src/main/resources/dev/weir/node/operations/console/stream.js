@@ -1,7 +1,9 @@
 // Follows the node's event stream. It uses fetch, because EventSource cannot send a header.
 
 const TOKEN = 'weir.token';
-const TABLES = ['page', 'advice', 'regions', 'history', 'held', 'hot', 'nodes', 'slow', 'events', 'names'];
+const TABLES = [
+  'page', 'advice', 'regions', 'history', 'held', 'hot', 'nodes', 'slow', 'events', 'names',
+  'runbooks', 'endpoints', 'statements', 'rules'];
 const RETRY_MILLIS = 2000;
 /** The node sends an event at least every two seconds. */
 const SILENCE_MILLIS = 6000;

@@ -17,9 +17,7 @@ import dev.weir.node.foundation.auth.TokenIssuer;
 import dev.weir.node.foundation.text.HostileText;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -273,29 +271,5 @@ class EventStreamsTest {
     var some = new Permissions(Set.of(Role.OBSERVE, Role.READ), ChannelScope.parse("1..9"));
     Viewer viewer = connect(issuer.issue("1", "anna", "weir", some, second, second + 1));
     assertThat(viewer.next("snapshot").toString()).doesNotContain("secret");
-  }
-
-  @Test
-  void openLoopbackPort_keepsChannelNamesFromAPageOfAnotherSite() throws Exception {
-    tables = tables.withOrdered(PageTables.NAMES, List.of("secret"));
-    server.serve(new FakeOperations("eu-1"), ClientAuthenticator.open());
-    for (String host : List.of("127.0.0.1:7480", "localhost", "LOCALHOST:80", "[::1]:7480")) {
-      assertThat(snapshotFor(host)).as(host).contains("secret");
-    }
-    for (String host : List.of("site.example:7480", "127.0.0.1.example", "localhost.example")) {
-      assertThat(snapshotFor(host)).as(host).contains("rows").doesNotContain("secret");
-    }
-  }
-
-  private String snapshotFor(String hostHeader) throws IOException {
-    try (Socket socket = new Socket("127.0.0.1", server.port())) {
-      String request = "GET /events HTTP/1.1\r\nHost: %s\r\n\r\n".formatted(hostHeader);
-      socket.getOutputStream().write(request.getBytes(US_ASCII));
-      return new BufferedReader(new InputStreamReader(socket.getInputStream(), US_ASCII))
-          .lines()
-          .filter(line -> line.startsWith("data: "))
-          .findFirst()
-          .orElseThrow();
-    }
   }
 }

@@ -3,6 +3,7 @@ package dev.weir.node.operations.telemetry;
 import dev.weir.node.admin.HeldView;
 import dev.weir.node.copy.CopyEvent;
 import dev.weir.node.cql.CqlTraffic;
+import dev.weir.node.cql.rules.Rule;
 import dev.weir.node.failover.BreakerState;
 import dev.weir.node.failover.BreakerTransition;
 import dev.weir.node.failover.FailoverStatus;
@@ -32,6 +33,8 @@ final class FakeLocalNode implements LocalNode {
   volatile OwnershipStatus ownership;
   volatile OverrideSet overrides = OverrideSet.NONE;
   volatile Optional<CqlTraffic> cql = Optional.empty();
+  volatile Optional<CqlActivity> activity = Optional.empty();
+  volatile List<Rule> rules = List.of();
   volatile List<SlowRequest> slow = List.of();
   volatile List<Advice> findings = List.of();
 
@@ -149,6 +152,16 @@ final class FakeLocalNode implements LocalNode {
   @Override
   public List<CopyEvent> takeCopyEvents() {
     return List.of();
+  }
+
+  @Override
+  public Optional<CqlActivity> cqlActivity() {
+    return activity;
+  }
+
+  @Override
+  public List<Rule> cqlRules() {
+    return rules;
   }
 
   @Override

@@ -60,7 +60,8 @@ final class Samples {
         List.of(slow(NOW - micros)),
         List.of(event(NOW, node, node + " started")),
         List.of(FINDING),
-        Optional.of(List.of(held)));
+        Optional.of(List.of(held)),
+        Optional.empty());
   }
 
   static SlowRequest slow(long atMillis) {

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.node.cql.CqlReport;
 import dev.weir.node.cql.CqlTraffic;
+import dev.weir.node.cql.rules.Action;
+import dev.weir.node.cql.rules.Rule;
+import dev.weir.node.cql.rules.Target;
 import dev.weir.node.failover.BreakerState;
 import dev.weir.node.failover.overrides.OverrideSet;
 import dev.weir.node.failover.overrides.RegionOverride;
@@ -85,6 +88,49 @@ class TelemetryTest {
   }
 
   @Test
+  void rule_isAnEventWhenAdded_changed_removedOrEnded() {
+    for (List<Rule> rules : List.of(limit(4), limit(2), List.<Rule>of(), limit(2))) {
+      node.rules = rules;
+      pass(200);
+    }
+    pass(60_000);
+    node.rules = List.of();
+    pass(100);
+
+    String rule = "rule " + limit(1).getFirst().id();
+    assertThat(events())
+        .containsExactly(
+            "eu-1 started",
+            rule + " added: limit 4 for table a.b",
+            rule + " changed: limit 2 for table a.b",
+            rule + " removed: limit 2 for table a.b",
+            rule + " added: limit 2 for table a.b",
+            rule + " ended: limit 2 for table a.b");
+  }
+
+  @Test
+  void rule_appearsOnce_althoughNodesLearnOfItLate_orStartWithIt() {
+    Timeline timeline = new Timeline();
+    for (int late : List.of(20_000, 0, 100)) {
+      var events = new RuleEvents(new Telemetry.Identity("eu", "eu-" + late, "1", NOW), List.of());
+      timeline.addAll(events.check(limit(4), NOW + late), NOW);
+      timeline.addAll(events.check(List.of(), NOW + 50_000 + late), NOW);
+    }
+
+    assertThat(timeline.all(NOW))
+        .extracting(TimelineEvent::atMillis)
+        .containsExactly(NOW, NOW + 50_000);
+    var restarted = new RuleEvents(new Telemetry.Identity("eu", "eu-1", "1", NOW), limit(4));
+    assertThat(restarted.check(limit(4), NOW)).isEmpty();
+  }
+
+  private static List<Rule> limit(int most) {
+    Optional<Instant> end = Optional.of(Instant.ofEpochMilli(NOW + 60_000));
+    return List.of(
+        new Rule(new Target("a.b", "", "", ""), new Action.Limit(most), false, "why", end));
+  }
+
+  @Test
   void memberThatLeaves_isAnEvent() {
     node.ownership = FakeLocalNode.members("eu-1");
     assertThat(pass(100).nodes()).hasSize(1);
@@ -160,9 +206,17 @@ class TelemetryTest {
         .isEqualTo(new Rates(0, 100, 100, 0, 0, Optional.of(0L), Optional.of(50L)));
   }
 
+  @Test
+  void savingOfARule_isReal_whileTheEndpointMeasures() {
+    node.cql = Optional.of(new CqlTraffic(true, 100, 50, 30, 0, List.of()));
+
+    assertThat(pass(1_000).regions().getFirst().rates())
+        .isEqualTo(new Rates(0, 100, 70, 0, 0, Optional.of(0L), Optional.of(20L)));
+  }
+
   private static Optional<CqlTraffic> cql(
       boolean sharing, long reads, CqlReport.Partition... recent) {
-    return Optional.of(new CqlTraffic(!sharing, reads, reads / 2, 0, List.of(recent)));
+    return Optional.of(new CqlTraffic(!sharing, reads, reads / 2, 0, 0, List.of(recent)));
   }
 
   private static CqlReport.Partition partition(String key, long reads) {

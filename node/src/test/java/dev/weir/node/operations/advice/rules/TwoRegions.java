@@ -17,6 +17,7 @@ import dev.weir.node.operations.telemetry.RegionState.Freshness;
 import dev.weir.node.operations.telemetry.RegionState.Link;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Builds the snapshots of a healthy eu-1. All fields but one describe us and its node us-1. */
@@ -58,7 +59,8 @@ final class TwoRegions {
         List.of(),
         List.of(),
         findings,
-        held);
+        held,
+        Map.of());
   }
 
   private RegionState region(String name) {

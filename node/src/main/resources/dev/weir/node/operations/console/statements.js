@@ -1,0 +1,112 @@
+// Each region's CQL statements, by the database time that they take. The node's rates are per minute.
+
+import { adminCommand, showCommands } from './commands.js';
+import { Pager, badge, byId, el, figures, list, nothing, opener, part, quiet, show, table } from './dom.js';
+import { bytes, count, isVerbatim, micros, percent, plain, saved, sum } from './format.js';
+import { hotList } from './hot.js';
+import { ACTIONS, ageTag, offers, reuses, ruleTags, rulesInForce } from './rules.js';
+
+const MINUTE_MICROS = 60e6;
+/** From this many queries a second on one partition, a max-age of 100 ms saves half. */
+export const REUSE_RATE = 20;
+const pager = new Pager('statements', 8);
+
+const rate = perMinute => count(perMinute / 60);
+const alarming = (level, perMinute) => perMinute > 0 ? badge(level, rate(perMinute)) : '0';
+const saving = row => saved(row.calls, row.calls - row.coalesced - row.would_coalesce);
+const textOf = row => plain(row.text) || `${row.id} (no text until the database accepts it)`;
+
+/** Each row has its share of its region's database time. The sums of the unlisted come last. */
+function rowsOf({ statements }) {
+  const total = region => sum(statements.filter(row => row.region === region), row => row.statement.database_micros);
+  return statements
+    .map(({ statement, ...row }) => ({ ...row, ...statement, share: statement.database_micros / total(row.region) || 0 }))
+    .sort((a, b) => !a.id - !b.id || b.database_micros - a.database_micros || b.calls - a.calls);
+}
+
+const rulesOf = ({ rules }, row) => rules.filter(({ region, rule }) =>
+  region === row.region && (row.rules.includes(rule.id) || (row.id !== '' && rule.statement === row.id)));
+
+/** The age comes from the calls, because a rule on a table also fits writes. */
+const tags = (data, row) => [
+  ageTag(row.max_age_millis),
+  ruleTags(rulesOf(data, row).filter(each => !reuses(each))),
+  row.tombstone_warnings > 0 && [' ', badge('warning', 'tombstones')]];
+
+const name = (data, row) => [
+  row.id === '' ? quiet('all other statements') : opener(['statement', row.region, row.id], el('code', {}, textOf(row))),
+  tags(data, row)];
+
+/** The part of other details that lists the heaviest statements that pass a test. */
+export const statementList = (data, title, test) =>
+  list(title, rowsOf(data).filter(row => row.id !== '' && test(row)).slice(0, 5),
+    row => [el('div', {}, name(data, row)), quiet(`${percent(row.share)} in ${row.region}`)]);
+
+export function render(data) {
+  byId('statements').hidden = data.endpoints.length === 0;
+  const rows = rowsOf(data);
+  const columns = [
+    { title: 'statement', style: 'name', cell: row => name(data, row) },
+    data.regions.length > 1 && { title: 'region', cell: row => row.region },
+    { title: 'database time', style: 'number', cell: row => [percent(row.share), el('progress', { value: row.share.toFixed(2), 'aria-hidden': 'true' })] },
+    { title: 'calls/s', style: 'number', cell: row => rate(row.calls) },
+    { title: 'p50', style: 'number minor', cell: row => micros(row.p50_micros || NaN) },
+    { title: 'p99', style: 'number', cell: row => micros(row.p99_micros || NaN) },
+    { title: 'errors/s', style: 'number', cell: row => alarming('bad', row.errors) },
+    { title: 'rows a call', style: 'number minor', cell: row => count(row.rows / row.calls) },
+    { title: 'saved', style: 'number', cell: row => [row.would_coalesce > 0 && quiet('would save '), saving(row)] },
+  ];
+  const gaps = data.regions.flatMap(({ region, nodes }) => {
+    const reporting = data.endpoints.find(each => each.region === region)?.nodes ?? 0;
+    return reporting < nodes ? [`${nodes - reporting} of ${nodes} nodes in ${region}`] : [];
+  });
+  show(part('statements', 'body'),
+    rows.length === 0 ? nothing('No CQL statement in the last 10 s.') : pager.show(rows, page => table('CQL statements', columns, page)),
+    gaps.length > 0 && el('p', {}, quiet(`No report from ${gaps.join(', ')}.`)));
+  showCommands('statements', adminCommand('cql', 'statements'));
+}
+
+export function details(data, region, id) {
+  const row = rowsOf(data).find(each => each.region === region && each.id === id);
+  const rules = rulesOf(data, row ?? { region, id, rules: [] });
+  const view = { title: ['Statement ', plain(id), quiet(` in ${region}`)], runbook: 'a-statement-is-slow' };
+  if (!row) {
+    return rules.length === 0 ? undefined
+      : { ...view, body: nothing('It is not among the heaviest statements of the last 10 s.'), related: rulesInForce(data, rules) };
+  }
+  const hot = data.hot.filter(each => row.tables.includes(each.table));
+  return {
+    ...view,
+    body: [
+      el('div', {}, el('pre', {}, el('code', {}, textOf(row))), el('p', { class: 'tags' }, tags(data, row))),
+      figures(
+        ['database time', percent(row.share)],
+        ['calls/s', rate(row.calls)],
+        ['p50', micros(row.p50_micros || NaN)],
+        ['p99', micros(row.p99_micros || NaN)],
+        ['running at once', count(row.database_micros / MINUTE_MICROS)],
+        ['queries/s', rate(row.queries)],
+        [row.would_coalesce > 0 ? 'would save' : 'saved', saving(row)],
+        ['reused', row.max_age_millis > 0 ? percent(row.reused / row.calls) : '–'],
+        ['rows a call', count(row.rows / row.calls)],
+        ['answer size', bytes(row.bytes / row.calls)],
+        ['errors/s', alarming('bad', row.errors)],
+        ['tombstone warnings/s', alarming('warning', row.tombstone_warnings)]),
+      list('Busiest callers', row.callers, caller => [el('bdi', {}, plain(caller.name)), quiet(`${rate(caller.calls)}/s`)])],
+    offers: offers(data, [region], ['--statement', id], fittingActions(row, hot)),
+    related: [rulesInForce(data, rules), hotList(data, 'Hot partitions of its table', hot.filter(each => each.key.startsWith('(')))],
+  };
+}
+
+/** The gentlest first. The limit halves what runs at once. */
+function fittingActions(row, hot) {
+  const repeats = /^select/i.test(row.text) && row.queries / 60 >= REUSE_RATE && hot.some(each => each.queries >= REUSE_RATE);
+  const running = row.database_micros / MINUTE_MICROS;
+  const [busiest, second] = row.callers;
+  return [
+    row.would_coalesce > 0 && ACTIONS.share,
+    repeats && row.max_age_millis === 0 && ACTIONS.reuse,
+    ACTIONS.limit(Math.max(1, Math.round(running / 2)), running < 1),
+    second && busiest.calls > 2 * second.calls && isVerbatim(busiest.name) && ACTIONS.blockCaller(busiest.name),
+    ACTIONS.block];
+}
