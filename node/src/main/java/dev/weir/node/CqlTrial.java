@@ -141,7 +141,7 @@ public final class CqlTrial implements AutoCloseable {
     // The savings come first, so that none exceeds the reads.
     List<SlowdownEstimate.Saving> slower = slowdown.savings(endpoint.saved());
     return new Report(
-        CqlViewMapper.of("trial", address, endpoint.report()), requests.view(), slower, held());
+        CqlViewMapper.of("trial", address, endpoint), requests.view(), slower, held());
   }
 
   private List<HeldView> held() {

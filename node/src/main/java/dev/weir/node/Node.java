@@ -289,7 +289,7 @@ public final class Node implements AutoCloseable {
   private CqlView cqlView(Optional<CqlEndpoint> endpoint) {
     String node = config.identity().node().name();
     return cqlAddress
-        .map(at -> CqlViewMapper.of(node, at, endpoint.orElseThrow().report()))
+        .map(at -> CqlViewMapper.of(node, at, endpoint.orElseThrow()))
         .orElseGet(() -> CqlView.withoutEndpoint(node));
   }
 

@@ -41,6 +41,11 @@ final class CommandAnswers {
       status
       top
       cql report
+      cql statements
+      cql rule add --caller bot --limit 3 --for 1m
+      cql rule ls
+      cql rule rm r02b7c6e97ca3
+      cql rule rm nonsense
       ranges owner 42
       ranges ls
       ranges ls --node nobody

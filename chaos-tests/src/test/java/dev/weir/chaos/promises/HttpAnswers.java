@@ -15,8 +15,8 @@ import tools.jackson.databind.json.JsonMapper;
 final class HttpAnswers implements AutoCloseable {
 
   /**
-   * The order matters: some requests depend on earlier ones. Text after the path labels a repeated
-   * request.
+   * The order matters: some requests depend on earlier ones. Text after the path is a JSON body, or
+   * labels a repeated request.
    */
   static final String REQUESTS =
       """
@@ -33,6 +33,11 @@ final class HttpAnswers implements AutoCloseable {
       GET /top?limit=0
       GET /held
       GET /cql
+      GET /cql/statements
+      POST /cql/rules/add
+      POST /cql/rules/add {"caller":"bot","limit":3,"for":"1m","dry_run":false,"reason":"r","by":"b"}
+      GET /cql/rules
+      POST /cql/rules/remove {"id":"r02b7c6e97ca3"}
       GET /nothing
       POST /status
       GET /drain
@@ -76,7 +81,7 @@ final class HttpAnswers implements AutoCloseable {
 
   /** The body of an answer. */
   String get(String path) throws IOException, InterruptedException {
-    return send("GET", path).body();
+    return send("GET", path, "").body();
   }
 
   /** Sends requests, one a line. */
@@ -84,7 +89,7 @@ final class HttpAnswers implements AutoCloseable {
     Set<String> lines = new LinkedHashSet<>();
     for (String request : requests.lines().toList()) {
       String[] words = request.split(" ");
-      HttpResponse<String> answer = send(words[0], words[1]);
+      HttpResponse<String> answer = send(words[0], words[1], request.endsWith("}") ? words[2] : "");
       String type = answer.headers().firstValue("Content-Type").orElse("no content");
       lines.add("%s: %d %s".formatted(request, answer.statusCode(), type));
       if (type.equals("application/json")) {
@@ -95,11 +100,11 @@ final class HttpAnswers implements AutoCloseable {
     return lines;
   }
 
-  private HttpResponse<String> send(String method, String path)
+  private HttpResponse<String> send(String method, String path, String body)
       throws IOException, InterruptedException {
     URI uri = URI.create("http://" + address + path);
     HttpRequest request =
-        HttpRequest.newBuilder(uri).method(method, BodyPublishers.noBody()).build();
+        HttpRequest.newBuilder(uri).method(method, BodyPublishers.ofString(body)).build();
     return http.send(request, BodyHandlers.ofString());
   }
 

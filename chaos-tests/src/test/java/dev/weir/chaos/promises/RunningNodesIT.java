@@ -189,12 +189,21 @@ class RunningNodesIT {
   private static Deployment deployment;
   private static WeirClient client;
   private static WeirClient remoteClient;
+  private static CqlSession session;
   private static HttpAnswers eu;
   private static Set<String> metricsAtStart;
 
   @BeforeAll
   static void start() throws Exception {
-    deployment = Deployment.start(directory.resolve("data"), _ -> Map.of("cql.failover", "region"));
+    deployment =
+        Deployment.start(
+            directory.resolve("data"),
+            _ ->
+                Map.of(
+                    "cql.failover",
+                    "region",
+                    "cql.rules",
+                    "--table weir.channel_names --max-age 1ms"));
     client = WeirClient.connect(ClientConfig.of(deployment.contact(0)));
     remoteClient = WeirClient.connect(ClientConfig.of(deployment.contact(1)));
     eu = new HttpAnswers(deployment.admin(0));
@@ -225,24 +234,27 @@ class RunningNodesIT {
             .withDuration(DefaultDriverOption.CONNECTION_INIT_QUERY_TIMEOUT, SOON)
             .withBoolean(DefaultDriverOption.METADATA_SCHEMA_ENABLED, false)
             .build();
-    try (CqlSession session =
+    session =
         CqlSession.builder()
             .addContactPoint(deployment.cql(0))
             .withLocalDatacenter("eu")
             .withConfigLoader(patient)
-            .build()) {
-      session.execute(
-          session.prepare("SELECT name FROM weir.channel_names WHERE channel_id = ?").bind(42L));
-      // Its timestamp is above that of a retired claim, so each test can forget the node again.
-      session.execute(
-          "INSERT INTO weir.region_claims (region, holder, node, version, stance, conditions)"
-              + " VALUES ('eu', 1, 'dead', 1, 'waiting', 'nowhere')");
-    }
+            .build();
+    var read =
+        session.prepare("SELECT name FROM weir.channel_names WHERE channel_id = ?").bind(42L);
+    session.execute(read);
+    // The list of statements covers only the last seconds.
+    var _ = reader.scheduleWithFixedDelay(() -> session.executeAsync(read), 1, 1, TimeUnit.SECONDS);
+    // Its timestamp is above that of a retired claim, so each test can forget the node again.
+    session.execute(
+        "INSERT INTO weir.region_claims (region, holder, node, version, stance, conditions)"
+            + " VALUES ('eu', 1, 'dead', 1, 'waiting', 'nowhere')");
   }
 
   @AfterAll
   static void stop() {
     reader.shutdownNow();
+    session.close();
     client.close();
     remoteClient.close();
     eu.close();

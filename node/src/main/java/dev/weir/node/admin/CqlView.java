@@ -1,17 +1,20 @@
 package dev.weir.node.admin;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
  * The reads that one node's CQL endpoint has counted since its start.
  *
  * @param address where drivers connect; empty if no endpoint listens
- * @param share {@code off}, {@code measure} or {@code on}; {@code off} counts only {@code reads}
+ * @param share {@code off}, {@code measure} or {@code on}; {@code off} counts only {@code reads},
+ *     unless a rule overrides it
  * @param seconds the time since the endpoint started
  * @param shareable the reads that may share a query
  * @param joined the reads that needed no query of their own; an estimate under {@code measure}
  * @param partitions the most read partitions
+ * @param byRules its counts are parts of {@code joined}
  */
 public record CqlView(
     String node,
@@ -21,11 +24,17 @@ public record CqlView(
     long reads,
     long shareable,
     long joined,
-    List<Partition> partitions) {
+    List<Partition> partitions,
+    RuleSavings byRules) {
 
   public static final String OFF = "off";
   public static final String MEASURE = "measure";
   public static final String ON = "on";
+
+  /** An older node sends no {@code byRules}. */
+  public CqlView {
+    byRules = Objects.requireNonNullElse(byRules, RuleSavings.NONE);
+  }
 
   /** The reads of one partition. Applications choose the table and the key. */
   public record Partition(
@@ -36,6 +45,6 @@ public record CqlView(
 
   /** Returns the view of a node that has no endpoint. */
   public static CqlView withoutEndpoint(String node) {
-    return new CqlView(node, Optional.empty(), OFF, 0, 0, 0, 0, List.of());
+    return new CqlView(node, Optional.empty(), OFF, 0, 0, 0, 0, List.of(), RuleSavings.NONE);
   }
 }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Computes the rate, errors and latency of the last seconds. It subtracts two readings of the
@@ -32,6 +33,7 @@ public final class RecentRequests {
       LatencyHistogram latency,
       long cqlReads,
       long cqlWrites,
+      RuleSavings byRules,
       long cqlSaved) {}
 
   /**
@@ -40,7 +42,7 @@ public final class RecentRequests {
    * @param saved counts the reads that needed no query of their own; an estimate if {@code
    *     measuring}
    */
-  public record CqlSaving(LongSupplier saved, boolean measuring) {}
+  public record CqlSaving(LongSupplier saved, boolean measuring, Supplier<RuleSavings> byRules) {}
 
   private final RequestMetrics metrics;
   private final Optional<CqlSaving> cql;
@@ -88,7 +90,12 @@ public final class RecentRequests {
   private static TrafficView.Cql cqlBetween(Totals then, Totals now, boolean measuring) {
     long reads = now.cqlReads() - then.cqlReads();
     long saved = Math.min(reads, now.cqlSaved() - then.cqlSaved());
-    return new TrafficView.Cql(reads, now.cqlWrites() - then.cqlWrites(), saved, measuring);
+    return new TrafficView.Cql(
+        reads,
+        now.cqlWrites() - then.cqlWrites(),
+        saved,
+        measuring,
+        now.byRules().since(then.byRules()));
   }
 
   private Totals read() {
@@ -98,6 +105,7 @@ public final class RecentRequests {
         metrics.latency(),
         metrics.answers(CqlOperation.READ),
         metrics.answers(CqlOperation.WRITE),
+        cql.map(saving -> saving.byRules().get()).orElse(RuleSavings.NONE),
         cql.map(saving -> saving.saved().getAsLong()).orElse(0L));
   }
 }

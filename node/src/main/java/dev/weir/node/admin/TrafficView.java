@@ -1,6 +1,7 @@
 package dev.weir.node.admin;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -20,7 +21,18 @@ public record TrafficView(
    *
    * @param saved the reads that needed no query of their own; an estimate if {@code measuring}
    */
-  public record Cql(long reads, long writes, long saved, boolean measuring) {}
+  public record Cql(long reads, long writes, long saved, boolean measuring, RuleSavings byRules) {
+
+    /** An older node sends no {@code byRules}. */
+    public Cql {
+      byRules = Objects.requireNonNullElse(byRules, RuleSavings.NONE);
+    }
+
+    /** The answers of an endpoint without rules. */
+    public Cql(long reads, long writes, long saved, boolean measuring) {
+      this(reads, writes, saved, measuring, RuleSavings.NONE);
+    }
+  }
 
   /** The count of one error code. */
   public record Errors(String code, long count) {}

@@ -2,8 +2,12 @@ package dev.weir.node.operations;
 
 import dev.weir.node.admin.CqlView;
 import dev.weir.node.admin.RecentRequests;
+import dev.weir.node.admin.RuleSavings;
 import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.cql.CqlReport;
+import dev.weir.node.cql.rules.Action;
+import dev.weir.node.cql.rules.RuleCounts;
+import dev.weir.node.operations.rules.RuleOptions;
 import dev.weir.topology.NodeAddress;
 import java.util.Optional;
 
@@ -13,7 +17,10 @@ public final class CqlViewMapper {
   private CqlViewMapper() {}
 
   /** Returns the view of the endpoint that drivers reach at {@code address}. */
-  public static CqlView of(String node, NodeAddress address, CqlReport report) {
+  public static CqlView of(String node, NodeAddress address, CqlEndpoint endpoint) {
+    // Read in this order, no count exceeds the one that it is a part of.
+    RuleSavings byRules = byRules(endpoint);
+    CqlReport report = endpoint.report();
     return new CqlView(
         node,
         Optional.of(address.toString()),
@@ -22,12 +29,32 @@ public final class CqlViewMapper {
         report.reads(),
         report.shareable(),
         report.joined(),
-        report.partitions().stream().map(CqlViewMapper::view).toList());
+        report.partitions().stream().map(CqlViewMapper::view).toList(),
+        byRules);
   }
 
   /** Returns the endpoint's saving, for the recent traffic. */
   public static RecentRequests.CqlSaving saving(CqlEndpoint endpoint) {
-    return new RecentRequests.CqlSaving(endpoint::saved, endpoint.isMeasuring());
+    return new RecentRequests.CqlSaving(
+        endpoint::saved, endpoint.isMeasuring(), () -> byRules(endpoint));
+  }
+
+  private static RuleSavings byRules(CqlEndpoint endpoint) {
+    return new RuleSavings(
+        endpoint.savedByRules(),
+        endpoint.reused(),
+        endpoint.rules().report().stream()
+            .map(RuleCounts::rule)
+            .filter(rule -> !rule.dryRun())
+            .filter(rule ->
+                rule.action() instanceof Action.MaxAge || rule.action() instanceof Action.Sharing)
+            .map(rule ->
+                new RuleSavings.Rule(
+                    rule.id(),
+                    rule.action().kind(),
+                    rule.action().value(),
+                    RuleOptions.describe(rule.target())))
+            .toList());
   }
 
   private static CqlView.Partition view(CqlReport.Partition partition) {

@@ -26,7 +26,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -102,6 +104,16 @@ class AdminAuthFilterTest {
     assertThat(ask("POST", "/storage/upgrade", Role.OBSERVE)).isEqualTo(403);
     assertThat(ask("GET", "/storage/upgrade", Role.ADMIN)).isEqualTo(405);
     assertThat(ask("POST", "/storage/upgrade", Role.ADMIN)).isEqualTo(200);
+  }
+
+  @Test
+  void upload_needsAnAdmin_andLearnsTheSubject() throws Exception {
+    List<String> callers = new CopyOnWriteArrayList<>();
+    server.addUpload("/cql/rules/add", (_, caller) -> callers.add(caller));
+
+    assertThat(ask("POST", "/cql/rules/add", Role.OBSERVE)).isEqualTo(403);
+    assertThat(ask("POST", "/cql/rules/add", Role.ADMIN)).isEqualTo(200);
+    assertThat(callers).containsExactly("'anna' at 127.0.0.1");
   }
 
   @Test

@@ -201,7 +201,8 @@ class AdminServerTest {
         .isEqualTo(
             """
             {"node":"eu-1","address":null,"share":"off","seconds":0,"reads":0,"shareable":0,\
-            "joined":0,"partitions":[]}\
+            "joined":0,"partitions":[],\
+            "by_rules":{"saved":0,"reused":0,"rules":[]}}\
             """);
   }
 

@@ -48,6 +48,10 @@ public final class FakeRegion implements AutoCloseable {
     return nodes.get(name);
   }
 
+  public AdminServer server(String name) {
+    return servers.get(name);
+  }
+
   public String admin(String name) {
     return "127.0.0.1:" + servers.get(name).port();
   }

@@ -63,7 +63,9 @@ record CqlReportPrinter(CqlSummary summary, int limit) implements WatchOption.Sn
             node.share(),
             Durations.format(Duration.ofSeconds(node.seconds())),
             count(node.reads()),
-            node.share().equals(CqlView.OFF) ? "-" : part(node.joined(), node.reads()));
+            node.share().equals(CqlView.OFF) && node.joined() == 0
+                ? "-"
+                : part(node.joined(), node.reads()));
       }
     }
     summary.missing().keySet().forEach(node -> table.row(node, "unknown"));
@@ -101,7 +103,7 @@ record CqlReportPrinter(CqlSummary summary, int limit) implements WatchOption.Sn
   }
 
   private String savedTitle() {
-    return summary.modes().contains(CqlView.MEASURE) ? "WOULD SAVE" : "SAVED";
+    return summary.isEstimated() ? "WOULD SAVE" : "SAVED";
   }
 
   void printTotals(Output output) {
@@ -113,8 +115,8 @@ record CqlReportPrinter(CqlSummary summary, int limit) implements WatchOption.Sn
             "measured        " + count(measured) + "; the others reached nodes with cql.share off");
       }
       output.line("shareable       " + part(summary.shareable(), measured));
-      if (summary.modes().contains(CqlView.ON)) {
-        output.line("saved           " + part(summary.saved(), measured));
+      if (summary.modes().contains(CqlView.ON) || summary.joined() > summary.wouldSave()) {
+        output.line("saved           " + part(summary.joined() - summary.wouldSave(), measured));
       }
       if (summary.modes().contains(CqlView.MEASURE)) {
         output.line(
@@ -124,6 +126,10 @@ record CqlReportPrinter(CqlSummary summary, int limit) implements WatchOption.Sn
       }
     }
     output.line("");
+    if (!summary.ruleEffects().isEmpty()) {
+      summary.ruleEffects().forEach(output::line);
+      output.line("");
+    }
   }
 
   static String callers(List<Caller> callers) {
@@ -164,6 +170,7 @@ record CqlReportPrinter(CqlSummary summary, int limit) implements WatchOption.Sn
     json.put("joined_percent", summary.joinedPercent());
     json.put("queries_spared", summary.saved());
     json.put("would_spare", summary.wouldSave());
+    json.put("by_rules", summary.byRules());
     json.put("partitions", summary.hottest(limit));
     json.put("held", held().stream().map(HeldTable::json).toList());
     json.put("nodes", summary.nodes().stream().map(CqlReportPrinter::json).toList());

@@ -4,6 +4,7 @@ import dev.weir.node.admin.CqlView;
 import dev.weir.node.admin.CqlView.Caller;
 import dev.weir.node.admin.CqlView.Partition;
 import dev.weir.node.admin.HeldView;
+import dev.weir.node.admin.RuleSavings;
 import dev.weir.node.cli.admin.RegionAdminClient.Reply;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -58,16 +59,16 @@ record CqlSummary(List<CqlView> nodes, Map<String, String> missing, List<HeldVie
 
   /** Leaves out nodes with sharing off, because they cannot tell which reads would join. */
   long measuredReads() {
-    return sum(node -> node.share().equals(CqlView.OFF) ? 0 : node.reads());
+    return measured(CqlView::reads);
   }
 
   long shareable() {
-    return sum(CqlView::shareable);
+    return measured(CqlView::shareable);
   }
 
-  /** Returns the reads that joined or would have joined. */
+  /** Returns the measured reads that joined or would have joined. */
   long joined() {
-    return sum(CqlView::joined);
+    return measured(CqlView::joined);
   }
 
   double joinedPercent() {
@@ -76,12 +77,51 @@ record CqlSummary(List<CqlView> nodes, Map<String, String> missing, List<HeldVie
 
   /** Returns the queries that never reached the database. */
   long saved() {
-    return joined() - wouldSave();
+    return sum(CqlView::joined) - wouldSave();
   }
 
   /** Returns the estimate of the nodes that only measure. */
   long wouldSave() {
-    return sum(node -> node.share().equals(CqlView.MEASURE) ? node.joined() : 0);
+    return sum(
+        node -> node.share().equals(CqlView.MEASURE) ? node.joined() - node.byRules().saved() : 0);
+  }
+
+  RuleSavings byRules() {
+    return nodes.stream().map(CqlView::byRules).reduce(RuleSavings.NONE, RuleSavings::plus);
+  }
+
+  /**
+   * Whether the saving includes an estimate. Under {@code measure}, rules may make all of it real.
+   */
+  boolean isEstimated() {
+    return modes().contains(CqlView.MEASURE) && (wouldSave() > 0 || byRules().saved() == 0);
+  }
+
+  private long measured(ToLongFunction<CqlView> count) {
+    return sum(node -> node.share().equals(CqlView.OFF) ? 0 : count.applyAsLong(node));
+  }
+
+  /** Says where rules change the sharing. */
+  List<String> ruleEffects() {
+    RuleSavings all = byRules();
+    List<String> lines = new ArrayList<>();
+    if (all.saved() > 0) {
+      lines.add("Rules override cql.share, and have saved %,d queries.".formatted(all.saved()));
+    }
+    if (all.reused() > 0) {
+      lines.add(
+          "Under max-age, %,d reads got the answer of an earlier query.".formatted(all.reused()));
+    }
+    describe(all).forEach(rule -> lines.add("Rule " + rule));
+    return lines;
+  }
+
+  /** Returns a line for each rule. */
+  static List<String> describe(RuleSavings savings) {
+    return savings.rules().stream()
+        .map(rule ->
+            "%s: %s %s for %s".formatted(rule.id(), rule.action(), rule.value(), rule.target()))
+        .toList();
   }
 
   private long sum(ToLongFunction<CqlView> count) {
@@ -177,7 +217,7 @@ record CqlSummary(List<CqlView> nodes, Map<String, String> missing, List<HeldVie
   }
 
   private List<String> sharing() {
-    boolean estimated = modes().contains(CqlView.MEASURE);
+    boolean estimated = isEstimated();
     String saves = estimated ? "would save" : "saves";
     String saving =
         "%s%.1f %% of the read queries".formatted(estimated ? "about " : "", joinedPercent());
@@ -190,8 +230,10 @@ record CqlSummary(List<CqlView> nodes, Map<String, String> missing, List<HeldVie
       case NOT_MEASURED ->
           List.of(
               "No verdict: cql.share is off.",
-              "Set it to measure to see what Weir would save; every read still gets its own"
-                  + " query.");
+              "Set it to measure to see what Weir would save"
+                  + (byRules().equals(RuleSavings.NONE)
+                      ? "; every read still gets its own query."
+                      : " beyond its rules."));
       case TOO_FEW_READS ->
           List.of(
               "No verdict yet: it needs %,d measured reads, and has %,d."

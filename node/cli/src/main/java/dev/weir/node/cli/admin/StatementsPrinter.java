@@ -202,7 +202,8 @@ final class StatementsPrinter implements WatchOption.Snapshot {
           "max-age %dms, %s reused"
               .formatted(sum.maxAgeMillis(), sum.share(StatementCounts::reused)));
     }
-    if (sum.of(StatementCounts::coalesced) > 0 && sum.of(StatementCounts::wouldCoalesce) > 0) {
+    if (sum.of(StatementCounts::coalesced) > 0
+        && 100 * sum.of(StatementCounts::wouldCoalesce) >= sum.calls()) {
       notes.add("another %s would coalesce".formatted(sum.share(StatementCounts::wouldCoalesce)));
     }
     return String.join("; ", notes);

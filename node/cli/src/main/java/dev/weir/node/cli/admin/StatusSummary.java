@@ -1,6 +1,7 @@
 package dev.weir.node.cli.admin;
 
 import dev.weir.node.admin.NodeView;
+import dev.weir.node.admin.RuleSavings;
 import dev.weir.node.admin.TrafficView;
 import dev.weir.node.cli.command.AnsiStyle;
 import dev.weir.node.cli.command.Output;
@@ -22,6 +23,8 @@ import java.util.stream.Collectors;
  * @param members the members that answered
  */
 record StatusSummary(List<NodeView> members) {
+
+  private static final int MAX_RULES = 5;
 
   static boolean hasDatabaseProblem(NodeView member) {
     return member.database().filter(database -> !database.well()).isPresent();
@@ -61,6 +64,33 @@ record StatusSummary(List<NodeView> members) {
                   savedPercent(),
                   isMeasuring() ? " (measuring)" : ""));
     }
+    printRules(output);
+  }
+
+  private void printRules(Output output) {
+    RuleSavings all = byRules();
+    long reads = endpoints().stream().mapToLong(TrafficView.Cql::reads).sum();
+    if (all.saved() > 0) {
+      output.line(
+          "rules     saved %.1f %% of the read queries, overriding cql.share"
+              .formatted(CqlSummary.percent(Math.min(reads, all.saved()), reads)));
+    }
+    if (all.reused() > 0) {
+      output.line(
+          "max-age   %.1f %% of the reads got the answer of an earlier query"
+              .formatted(CqlSummary.percent(Math.min(reads, all.reused()), reads)));
+    }
+    List<String> rules = CqlSummary.describe(all);
+    rules.stream().limit(MAX_RULES).forEach(rule -> output.line("rule      " + rule));
+    if (rules.size() > MAX_RULES) {
+      output.line("          and %d more: weir cql rule ls".formatted(rules.size() - MAX_RULES));
+    }
+  }
+
+  private RuleSavings byRules() {
+    return endpoints().stream()
+        .map(TrafficView.Cql::byRules)
+        .reduce(RuleSavings.NONE, RuleSavings::plus);
   }
 
   private void printStances(Output output) {
@@ -131,6 +161,7 @@ record StatusSummary(List<NodeView> members) {
       json.put("cql_writes_per_second", Math.round(cql(TrafficView.Cql::writes)));
       json.put("cql_saved_percent", savedPercent());
       json.put("cql_measuring", isMeasuring());
+      json.put("cql_by_rules", byRules());
     }
   }
 

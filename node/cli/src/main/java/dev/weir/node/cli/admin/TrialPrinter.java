@@ -69,7 +69,9 @@ record TrialPrinter(CqlTrial.Report report, String datacenter, int limit) {
         && summary.protection().isEmpty()) {
       lines.add("If this included your peak, you do not need the endpoint.");
     } else if (report.reads().share().equals(CqlView.MEASURE)) {
-      lines.add("Every read got its own query; --share turns sharing on.");
+      lines.add(
+          "Every read%s got its own query; --share turns sharing on."
+              .formatted(summary.saved() > 0 ? " without a rule" : ""));
     }
     return lines;
   }

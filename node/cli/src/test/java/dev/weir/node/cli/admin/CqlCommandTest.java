@@ -6,6 +6,7 @@ import dev.weir.node.admin.CqlView;
 import dev.weir.node.admin.CqlView.Caller;
 import dev.weir.node.admin.CqlView.Partition;
 import dev.weir.node.admin.HeldView;
+import dev.weir.node.admin.RuleSavings;
 import dev.weir.node.admin.http.HttpAnswer;
 import dev.weir.node.admin.http.HttpListener;
 import dev.weir.node.cli.CommandFixture;
@@ -15,6 +16,7 @@ import dev.weir.topology.NodeAddress;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -29,6 +31,8 @@ class CqlCommandTest {
 
   private final CommandFixture fixture = new CommandFixture();
   private final FakeRegion region = new FakeRegion("eu-1", "eu-2", "eu-3");
+
+  private RuleSavings byRules = RuleSavings.NONE;
 
   @BeforeEach
   void start() {
@@ -127,6 +131,58 @@ class CqlCommandTest {
             "reads":100000,"measured_reads":2000,"shareable":2000,"joined":1000,\
             "joined_percent":50.0,"queries_spared":600,"would_spare":400\
             """);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "off, 600, 0, beyond its rules",
+    "measure, 600, 0, Weir saves 60.0 %",
+    "measure, 700, 100, would save about 70.0 %"
+  })
+  void savingOfARule_isReal_andMaxAgeIsNamed(
+      String share, long joined, long estimate, String words) {
+    byRules =
+        new RuleSavings(
+            600, 500, List.of(new RuleSavings.Rule("r1", "max-age", "100ms", "table a.b")));
+    counted("eu-1", share, 1_000, 1_000, joined);
+
+    assertThat(fixture.run("cql", "report")).isZero();
+    assertThat(fixture.out())
+        .contains(
+            words,
+            "600 (60.0 %)",
+            "have saved 600",
+            "500 reads got",
+            "r1: max-age 100ms for table a.b");
+    assertThat(json().toString())
+        .contains("\"queries_spared\":600,\"would_spare\":" + estimate, "max-age");
+  }
+
+  @Test
+  void olderNode_hasNoSavingsByRules() {
+    region
+        .server("eu-1")
+        .addJson(
+            "/cql",
+            () ->
+                Map.of(
+                    "node",
+                    "eu-1",
+                    "address",
+                    "a:1",
+                    "share",
+                    "on",
+                    "seconds",
+                    1,
+                    "reads",
+                    9,
+                    "shareable",
+                    9,
+                    "joined",
+                    3,
+                    "partitions",
+                    List.of()));
+    assertThat(json().get("queries_spared").asLong()).isEqualTo(3);
   }
 
   @Test
@@ -260,7 +316,8 @@ class CqlCommandTest {
             reads,
             shareable,
             joined,
-            List.of(partitions));
+            List.of(partitions),
+            byRules);
   }
 
   private static Partition partition(String table, String key, long joined, Caller... callers) {

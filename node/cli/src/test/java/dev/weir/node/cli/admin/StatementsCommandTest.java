@@ -1,0 +1,91 @@
+package dev.weir.node.cli.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.weir.node.cli.CommandFixture;
+import dev.weir.node.cli.FakeRegion;
+import dev.weir.node.cli.command.ExitStatus;
+import dev.weir.node.cql.statistics.StatementCounts;
+import dev.weir.node.foundation.metrics.LatencyHistogram;
+import dev.weir.node.foundation.text.HostileText;
+import dev.weir.node.operations.rules.StatementsView;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+
+/** Runs {@code weir cql statements} against real admin ports. */
+class StatementsCommandTest {
+  private final CommandFixture weir = new CommandFixture();
+  private final FakeRegion region = new FakeRegion("eu-1", "eu-2");
+
+  @AfterEach
+  void stop() {
+    region.close();
+  }
+
+  private int run(String option) {
+    return weir.run("cql", "statements", "--admin", region.admin("eu-1"), option);
+  }
+
+  private void counted(String node, StatementCounts... statements) {
+    region
+        .server(node)
+        .addJson(
+            "/cql/statements", () -> new StatementsView(node, true, 12_000, List.of(statements)));
+  }
+
+  private static StatementCounts counts(String id, String text, long calls, long millis) {
+    var latency = new LatencyHistogram.Recorder();
+    latency.add(millis * 1_000_000);
+    return new StatementCounts(
+        id.repeat(12),
+        text,
+        List.of(),
+        calls,
+        calls,
+        millis * 1_000_000,
+        latency.read(),
+        calls,
+        calls,
+        calls,
+        0,
+        calls,
+        0,
+        calls,
+        Map.of(HostileText.TEXT, calls),
+        List.of("r1"),
+        100);
+  }
+
+  @Test
+  void statements_areSummedById_beforeTheyAreRanked() {
+    counted("eu-1", counts("a", "A", 1, 500), counts("b", "", 10, 1), counts("", "", 4, 900));
+    counted("eu-2", counts("b", "B", 20, 500));
+
+    assertThat(run("-ojson")).isZero();
+    JsonNode first = weir.json().at("/statements/0");
+    assertThat(first.toString())
+        .contains("\"text\":\"B\"", "\"database_us\":501000", "\"calls\":30");
+    assertThat(first.get("p50_us").asLong()).isLessThan(2_000);
+    assertThat(first.get("p99_us").asLong()).isGreaterThan(400_000);
+    assertThat(run("-n1")).isZero();
+    assertThat(weir.out())
+        .startsWith("35 calls in the last 12 s")
+        .doesNotContain("aaaa")
+        .containsPattern("others +1.4 s +74 % +5 ");
+  }
+
+  @Test
+  void largeCountsAndHostileText_fitAHundredColumns_andAnOlderNodeIsNamed() {
+    counted("eu-1", counts("a", HostileText.TEXT.repeat(9), 999_999_999, 900));
+
+    assertThat(run("-n5")).isEqualTo(ExitStatus.FAILED);
+    assertThat(weir.out().lines()).allMatch(line -> line.length() <= 100);
+    assertThat(weir.out()).contains("would 100 %", "rule r1; max-age 100ms");
+    HostileText.assertDefused(weir.out());
+    assertThat(weir.err()).contains("eu-2 are missing: it runs an older version");
+    assertThat(run("-n0")).isEqualTo(ExitStatus.USAGE);
+  }
+}
