@@ -280,15 +280,14 @@ class RulesUnderLoadIT {
           "GC.run");
       NodeMetrics metrics = NodeMetrics.of(NODE);
       double heap = metrics.sum("jvm_memory_used_bytes{area=\"heap\"") / MEGABYTE;
-      double buffers = metrics.sum("jvm_buffer_memory_used_bytes") / MEGABYTE;
-      live.add(heap + buffers);
+      live.add(heap);
       System.out.printf(
-          "%,d %s: live heap %.1f MB, buffers %.1f MB, resident at most %d MB%n",
-          sent.get(), what, heap, buffers, peakMegabytes(pid));
+          "%,d %s: live heap %.1f MB, resident at most %d MB%n",
+          sent.get(), what, heap, peakMegabytes(pid));
     }
     assertThat(live)
         .allSatisfy(each -> assertThat(each).isPositive().isLessThan(1.25 * live.getFirst()));
-    assertThat(peakMegabytes(pid)).as("resident megabytes, with native buffers").isLessThan(1_024);
+    assertThat(peakMegabytes(pid)).as("resident megabytes, with native buffers").isLessThan(768);
   }
 
   private static long peakMegabytes(String pid) throws IOException {
