@@ -5,8 +5,11 @@ import { plain } from './format.js';
 
 const COPIED_MILLIS = 3000;
 
-/** Quotes a word for a POSIX shell. */
-const quoted = word => /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+/** Quotes a word for a POSIX shell. A CQL text reads better in double quotes, if nothing expands there. */
+function quoted(word) {
+  if (/^[\w@%+=:,./-]+$/.test(word)) return word;
+  return word.includes("'") && !/["$`\\!]/.test(word) ? `"${word}"` : `'${word.replaceAll("'", "'\\''")}'`;
+}
 
 /** The address that reached this node from here, which the node's own may not. */
 const admin = `${location.hostname}:${location.port || (location.protocol === 'https:' ? 443 : 80)}`;
