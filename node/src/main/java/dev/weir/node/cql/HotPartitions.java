@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
 import java.util.function.ToLongFunction;
 
 /**
@@ -32,26 +33,31 @@ final class HotPartitions {
 
   /** Returns the partitions with the most reads since the start. */
   List<CqlReport.Partition> top(int limit) {
-    return top(limit, count -> count.total);
+    return top(limit, Counts::total, count -> count.total);
   }
 
   /** Ranks first, because describing all keys costs as much as serving hundreds of reads. */
-  private List<CqlReport.Partition> top(int limit, ToLongFunction<Count> period) {
-    return partitions.asMap().entrySet().stream()
-        .map(each -> new Ranked(each.getKey(), each.getValue(), each.getValue().reads(period)))
-        .filter(each -> each.reads() > 0)
-        .sorted(Comparator.comparingLong(Ranked::reads).reversed())
-        .limit(limit)
+  private List<CqlReport.Partition> top(
+      int limit, ToLongFunction<Counts> reads, ToLongFunction<Count> period) {
+    var best = new PriorityQueue<>(Comparator.comparingLong(Ranked::reads));
+    for (var each : partitions.asMap().entrySet()) {
+      long count = reads.applyAsLong(each.getValue());
+      if (count > (best.size() < limit ? 0 : best.element().reads())) {
+        best.add(new Ranked(each.getKey(), each.getValue(), count));
+      }
+      if (best.size() > limit) {
+        best.remove();
+      }
+    }
+    return best.stream()
         .map(each -> each.counts().report(each.key(), period))
-        // The counts may have grown since the ranking.
         .sorted(Comparator.comparingLong(CqlReport.Partition::reads).reversed())
         .toList();
   }
 
   /** Returns the partitions with the most reads since the previous call, and only those reads. */
   List<CqlReport.Partition> endWindow(int limit) {
-    partitions.asMap().values().forEach(Counts::endWindow);
-    return top(limit, count -> count.window);
+    return top(limit, Counts::endWindow, count -> count.window);
   }
 
   /** The counts of one partition. */
@@ -82,14 +88,16 @@ final class HotPartitions {
       count.reads.total++;
     }
 
-    private synchronized long reads(ToLongFunction<Count> period) {
-      return period.applyAsLong(reads);
+    private synchronized long total() {
+      return reads.total;
     }
 
-    private synchronized void endWindow() {
+    /** Returns the window's reads. */
+    private synchronized long endWindow() {
       reads.endWindow();
       joined.endWindow();
       callers.values().forEach(caller -> caller.reads.endWindow());
+      return reads.window;
     }
 
     private synchronized CqlReport.Partition report(

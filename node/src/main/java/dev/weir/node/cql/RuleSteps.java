@@ -108,22 +108,26 @@ final class RuleSteps {
 
   /** Holds a place of each limit while the statement runs. */
   void limit(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
-    limit(rulingOf(request).limits(), request, next, respond);
+    limit(rulingOf(request).limits(), 0, request, next, respond);
   }
 
   private void limit(
-      List<ActiveRule> limits, CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
-    if (limits.isEmpty()) {
+      List<ActiveRule> limits,
+      int taken,
+      CqlRequest request,
+      CqlHandler next,
+      Consumer<Frame> respond) {
+    if (taken == limits.size()) {
       next.handle(request, respond);
       return;
     }
-    ActiveRule rule = limits.getFirst();
+    ActiveRule rule = limits.get(taken);
     Consumer<Frame> releasing =
         answer -> {
           rule.places().release();
           respond.accept(answer);
         };
-    Runnable run = () -> limit(limits.subList(1, limits.size()), request, next, releasing);
+    Runnable run = () -> limit(limits, taken + 1, request, next, releasing);
     if (rule.places().tryTake()) {
       run.run();
       return;

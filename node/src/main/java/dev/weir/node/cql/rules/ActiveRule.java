@@ -1,7 +1,7 @@
 package dev.weir.node.cql.rules;
 
-import dev.weir.node.cql.routing.Ring;
 import dev.weir.node.foundation.text.ControlCharacters;
+import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -39,7 +39,7 @@ public final class ActiveRule {
     return places;
   }
 
-  RuleCounts counts(Ring ring) {
-    return new RuleCounts(rule, matched.sum(), refused.sum(), rule.target().problem(ring));
+  RuleCounts counts(Optional<String> problem) {
+    return new RuleCounts(rule, matched.sum(), refused.sum(), problem);
   }
 }

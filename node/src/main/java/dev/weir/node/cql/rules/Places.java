@@ -54,6 +54,9 @@ public final class Places {
   public void release() {
     synchronized (this) {
       taken--;
+      if (queue.isEmpty()) {
+        return;
+      }
     }
     advance();
   }

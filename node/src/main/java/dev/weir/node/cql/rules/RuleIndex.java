@@ -1,8 +1,11 @@
 package dev.weir.node.cql.rules;
 
+import dev.weir.node.cql.routing.Partitions;
+import dev.weir.node.cql.routing.Ring;
 import dev.weir.node.cql.statements.Partition;
 import dev.weir.node.cql.statements.Shape;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,23 +23,34 @@ import org.jspecify.annotations.Nullable;
  */
 final class RuleIndex {
 
-  /** A rule, with the token of its partition under the present schema. */
-  record Entry(ActiveRule active, Target target, Optional<Long> token) {}
+  /**
+   * A rule, as it stands under the present schema.
+   *
+   * @param alone the ruling of a request that fits no other rule
+   */
+  record Entry(ActiveRule active, Target target, Optional<String> problem, Ruling alone) {}
 
   private final Map<Long, List<Entry>> byStatement = new HashMap<>();
   private final Map<Long, List<Entry>> byToken = new HashMap<>();
   private final Map<String, List<Entry>> byCaller = new HashMap<>();
   private final Map<String, List<Entry>> byTable = new HashMap<>();
   private final Set<String> tablesWithPartitions = new HashSet<>();
-  private final List<Entry> entries;
+  private final List<Entry> entries = new ArrayList<>();
 
-  RuleIndex(List<Entry> entries) {
-    this.entries = entries;
-    for (Entry entry : entries) {
-      Target target = entry.target();
+  /** The partition key of each named table, when the rules were filed. */
+  private final Map<String, String> schema = new HashMap<>();
+
+  RuleIndex(Collection<ActiveRule> rules, Ring ring) {
+    for (ActiveRule each : rules) {
+      Target target = each.rule.target();
+      if (!target.table().isEmpty()) {
+        schema.computeIfAbsent(target.table(), table -> Partitions.describeKey(table, ring));
+      }
+      var entry = new Entry(each, target, target.problem(ring), Ruling.of(Stream.of(each)));
+      entries.add(entry);
       if (!target.partition().isEmpty()) {
         tablesWithPartitions.add(target.table());
-        entry.token().ifPresent(token -> file(byToken, token, entry));
+        target.token(ring).ifPresent(token -> file(byToken, token, entry));
       } else if (!target.statement().isEmpty()) {
         file(byStatement, HexFormat.fromHexDigitsToLong(target.statement()), entry);
       } else if (!target.caller().isEmpty()) {
@@ -54,48 +69,59 @@ final class RuleIndex {
     return entries;
   }
 
-  boolean needsPartitions(Shape shape) {
-    return !tablesWithPartitions.isEmpty()
-        && !Collections.disjoint(tablesWithPartitions, shape.tables());
+  boolean isOutdated(Ring ring) {
+    return schema.entrySet().stream()
+        .anyMatch(each -> !each.getValue().equals(Partitions.describeKey(each.getKey(), ring)));
   }
 
-  /** Returns a new list of the rules that fit, each once. */
-  List<ActiveRule> find(Shape shape, List<Partition> partitions, List<String> callerNames) {
-    List<Entry> candidates = new ArrayList<>(0);
-    collect(byStatement.get(shape.id()), candidates);
+  boolean needsPartitions(Shape shape) {
+    return shape.tables().size() == 1
+        ? tablesWithPartitions.contains(shape.tables().get(0))
+        : !Collections.disjoint(tablesWithPartitions, shape.tables());
+  }
+
+  /** Returns the rules that fit, each once. Indexed loops, because each request passes here. */
+  List<Entry> find(Shape shape, List<Partition> partitions, List<String> callerNames) {
+    List<Entry> found = new ArrayList<>(0);
+    collect(byStatement.get(shape.id()), shape, callerNames, found);
     for (int i = 0; i < shape.parts().size(); i++) {
-      collect(byStatement.get(shape.parts().get(i).id()), candidates);
+      collect(byStatement.get(shape.parts().get(i).id()), shape, callerNames, found);
     }
-    for (String table : shape.tables()) {
-      collect(byTable.get(table), candidates);
+    for (int i = 0; i < shape.tables().size(); i++) {
+      collect(byTable.get(shape.tables().get(i)), shape, callerNames, found);
     }
-    for (String name : callerNames) {
-      collect(byCaller.get(name), candidates);
+    for (int i = 0; i < callerNames.size(); i++) {
+      collect(byCaller.get(callerNames.get(i)), shape, callerNames, found);
     }
-    for (Partition partition : partitions) {
-      for (Entry entry : byToken.getOrDefault(partition.token(), Collections.emptyList())) {
-        if (entry.target().table().equals(partition.keyspace() + "." + partition.table())) {
-          candidates.add(entry);
-        }
-      }
-    }
-    List<ActiveRule> found = new ArrayList<>(candidates.size());
-    for (Entry entry : candidates) {
-      if (fits(entry.target(), shape, callerNames) && !found.contains(entry.active())) {
-        found.add(entry.active());
+    for (int i = 0; i < partitions.size(); i++) {
+      Partition partition = partitions.get(i);
+      List<Entry> filed = byToken.get(partition.token());
+      if (filed != null) {
+        String table = partition.keyspace() + "." + partition.table();
+        collect(
+            filed.stream().filter(each -> each.target().table().equals(table)).toList(),
+            shape,
+            callerNames,
+            found);
       }
     }
     return found;
   }
 
-  private static void collect(@Nullable List<Entry> filed, List<Entry> candidates) {
-    if (filed != null) {
-      candidates.addAll(filed);
+  private static void collect(
+      @Nullable List<Entry> filed, Shape shape, List<String> callerNames, List<Entry> found) {
+    for (int i = 0; filed != null && i < filed.size(); i++) {
+      if (fits(filed.get(i).target(), shape, callerNames) && !found.contains(filed.get(i))) {
+        found.add(filed.get(i));
+      }
     }
   }
 
+  /** A target's table is never a system table. */
   private static boolean fits(Target target, Shape shape, List<String> callerNames) {
-    return (target.table().isEmpty() || shape.tables().contains(target.table()))
+    return (target.table().isEmpty()
+            ? !shape.isOnSystemTables()
+            : shape.tables().contains(target.table()))
         && (target.caller().isEmpty() || callerNames.contains(target.caller()))
         && (target.statement().isEmpty()
             || shape.has(HexFormat.fromHexDigitsToLong(target.statement())));

@@ -6,6 +6,7 @@ import dev.weir.node.cql.statements.Partition;
 import dev.weir.node.cql.statements.Shape;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,9 +21,12 @@ public final class Rules {
   private final InstantSource wall;
   private final Ticker ticker;
   private final Map<String, ActiveRule> active = new TreeMap<>();
-  private volatile RuleIndex index = new RuleIndex(List.of());
+  private volatile RuleIndex index = new RuleIndex(List.of(), Ring.UNKNOWN);
+  private volatile List<Rule> inForce = List.of();
+  private List<ActiveRule> limits = List.of();
+  private Instant nextEnd = Instant.MAX;
   private volatile boolean reusing;
-  private long indexedNanos;
+  private long schemaSeenNanos;
   private int rank;
   private int endpoints = 1;
 
@@ -42,13 +46,23 @@ public final class Rules {
     active.keySet().retainAll(wanted.keySet());
     wanted.forEach((id, rule) ->
         active.computeIfAbsent(id, _ -> new ActiveRule(rule, new Places(ticker))).rule = rule);
+    inForce = active.values().stream().map(each -> each.rule).toList();
+    limits =
+        active.values().stream()
+            .filter(each -> each.rule.action() instanceof Action.Limit)
+            .toList();
+    nextEnd =
+        inForce.stream()
+            .flatMap(rule -> rule.until().stream())
+            .min(Comparator.naturalOrder())
+            .orElse(Instant.MAX);
     resize();
     // Writes are noted from before the first read with max-age until after the last.
     boolean ages =
         wanted.values().stream()
             .anyMatch(rule -> rule.action() instanceof Action.MaxAge && !rule.dryRun());
     reusing |= ages;
-    reindex();
+    index = new RuleIndex(active.values(), ring);
     reusing = ages;
     removed.forEach(each -> each.places.resize(Integer.MAX_VALUE));
   }
@@ -61,28 +75,17 @@ public final class Rules {
   public synchronized void tick(int ownRank, int servingEndpoints) {
     rank = ownRank;
     endpoints = servingEndpoints;
-    Instant now = wall.instant();
-    if (active.values().stream().anyMatch(each -> each.rule.hasEnded(now))) {
-      set(active.values().stream().map(each -> each.rule).toList());
-    } else if (ticker.nanos() - indexedNanos > TimeUnit.SECONDS.toNanos(1)) {
-      reindex();
+    boolean due = ticker.nanos() - schemaSeenNanos > TimeUnit.SECONDS.toNanos(1);
+    schemaSeenNanos = due ? ticker.nanos() : schemaSeenNanos;
+    if (!wall.instant().isBefore(nextEnd) || (due && index.isOutdated(ring))) {
+      set(inForce);
     }
     resize();
   }
 
-  private void reindex() {
-    indexedNanos = ticker.nanos();
-    index =
-        new RuleIndex(
-            active.values().stream()
-                .map(each ->
-                    new RuleIndex.Entry(each, each.rule.target(), each.rule.target().token(ring)))
-                .toList());
-  }
-
   /** The endpoints divide each limit. Each keeps one place, or its drivers would starve. */
   private void resize() {
-    for (ActiveRule each : active.values()) {
+    for (ActiveRule each : limits) {
       if (each.rule.action() instanceof Action.Limit(int most)) {
         each.places.resize(Math.max(1, most / endpoints + (rank < most % endpoints ? 1 : 0)));
       }
@@ -110,15 +113,15 @@ public final class Rules {
    */
   public Ruling judge(
       Shape shape, List<Partition> partitions, List<String> callerNames, boolean counted) {
-    List<ActiveRule> found = index.find(shape, partitions, callerNames);
-    if (found.isEmpty() || shape.isOnSystemTables()) {
-      return Ruling.NONE;
+    List<RuleIndex.Entry> found = index.find(shape, partitions, callerNames);
+    for (int i = 0; counted && i < found.size(); i++) {
+      found.get(i).active().matched.increment();
     }
-    if (counted) {
-      found.forEach(each -> each.matched.increment());
-    }
-    found.removeIf(each -> each.rule.dryRun());
-    return Ruling.of(found);
+    return switch (found.size()) {
+      case 0 -> Ruling.NONE;
+      case 1 -> found.getFirst().alone();
+      default -> Ruling.of(found.stream().map(RuleIndex.Entry::active));
+    };
   }
 
   /**
@@ -131,11 +134,11 @@ public final class Rules {
 
   /** Returns the rules in force, sorted by id. */
   public List<Rule> inForce() {
-    return index.entries().stream().map(entry -> entry.active().rule).toList();
+    return inForce;
   }
 
   /** Like {@link #inForce}, with their counts. */
   public List<RuleCounts> report() {
-    return index.entries().stream().map(entry -> entry.active().counts(ring)).toList();
+    return index.entries().stream().map(entry -> entry.active().counts(entry.problem())).toList();
   }
 }

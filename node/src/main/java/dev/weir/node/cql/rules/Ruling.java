@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What all rules of one request add up to. The strictest of each kind wins, and every limit holds.
@@ -25,11 +26,15 @@ public record Ruling(
   public static final Ruling NONE =
       new Ruling(List.of(), Optional.empty(), List.of(), Optional.empty(), 0);
 
-  static Ruling of(List<ActiveRule> rules) {
+  static Ruling of(Stream<ActiveRule> fitting) {
+    List<ActiveRule> rules =
+        fitting
+            .filter(each -> !each.rule.dryRun())
+            .sorted(Comparator.comparing(ActiveRule::id))
+            .toList();
     if (rules.isEmpty()) {
       return NONE;
     }
-    rules.sort(Comparator.comparing(ActiveRule::id));
     ActiveRule block = null;
     List<ActiveRule> limits = new ArrayList<>(0);
     Share share = null;

@@ -55,9 +55,12 @@ public final class StatementStatistics {
   /** The newest first. */
   private volatile List<Slice> slices;
 
+  private volatile Slice current;
+
   public StatementStatistics(Ticker ticker) {
     this.ticker = ticker;
-    this.slices = List.of(new Slice(ticker.nanos()));
+    this.current = new Slice(ticker.nanos());
+    this.slices = List.of(current);
   }
 
   public void countCall(CqlRequest request, Outcome outcome) {
@@ -69,12 +72,13 @@ public final class StatementStatistics {
   }
 
   private Tally tallyOf(CqlRequest request) {
-    Slice slice = slices.getFirst();
+    Slice slice = current;
     Long id = request.statement().shape().id();
     Tally known = slice.statements().get(id);
-    if (known != null) {
-      return known;
-    }
+    return known == null ? add(id, slice) : known;
+  }
+
+  private Tally add(Long id, Slice slice) {
     slice.trim(MAX_STATEMENTS, MAX_STATEMENTS / 2);
     Tally fresh =
         slices.stream()
@@ -88,9 +92,9 @@ public final class StatementStatistics {
   /** Moves the window. Call it several times a second, from one thread at a time. */
   public void tick() {
     long now = ticker.nanos();
-    List<Slice> before = slices;
-    if (now - before.getFirst().startNanos() >= SLICE_NANOS) {
-      slices = Stream.concat(Stream.of(new Slice(now)), before.stream()).limit(SLICES).toList();
+    if (now - current.startNanos() >= SLICE_NANOS) {
+      slices = Stream.concat(Stream.of(new Slice(now)), slices.stream()).limit(SLICES).toList();
+      current = slices.getFirst();
     }
   }
 

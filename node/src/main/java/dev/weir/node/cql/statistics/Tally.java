@@ -1,9 +1,9 @@
 package dev.weir.node.cql.statistics;
 
-import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.rules.ActiveRule;
 import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.foundation.metrics.LatencyHistogram;
 import java.util.Arrays;
@@ -32,6 +32,7 @@ final class Tally {
   private final int[] latencies = new int[LatencyHistogram.BUCKETS];
   private final Map<String, CallerCount> callers = new HashMap<>(2);
   private final Set<String> rules = new TreeSet<>();
+  private List<ActiveRule> latestRules = List.of();
   private String text = "";
   private List<String> tables = List.of();
   private long calls;
@@ -59,10 +60,12 @@ final class Tally {
     reused += source == Source.REUSED ? 1 : 0;
     wouldCoalesce += source == Source.MEASURED ? 1 : 0;
     countCaller(outcome.caller(), 1);
-    if (!outcome.ruling().rules().isEmpty()) {
-      outcome.ruling().rules().forEach(rule -> addRule(rule.id()));
-      maxAgeNanos =
-          Math.max(maxAgeNanos, request.isShareable() ? outcome.ruling().maxAgeNanos() : 0);
+    if (!latestRules.equals(outcome.ruling().rules())) {
+      latestRules = outcome.ruling().rules();
+      latestRules.forEach(rule -> addRule(rule.id()));
+    }
+    if (outcome.ruling().maxAgeNanos() > maxAgeNanos && request.isShareable()) {
+      maxAgeNanos = outcome.ruling().maxAgeNanos();
     }
   }
 
@@ -74,19 +77,10 @@ final class Tally {
   }
 
   private void learnText(CqlRequest request, Frame answer) {
-    if (text.isEmpty()
-        && (request.prepared().isPresent()
-            || ErrorFrames.provesParsed(answer)
-            || isSlowAndUnquoted(request, answer))) {
+    if (text.isEmpty() && (request.prepared().isPresent() || ErrorFrames.provesParsed(answer))) {
       text = request.statement().shape().text();
       tables = request.statement().shape().tables();
     }
-  }
-
-  /** The slowest statements end in the endpoint's own timeout, which proves nothing. */
-  private static boolean isSlowAndUnquoted(CqlRequest request, Frame answer) {
-    return answer.errorCode() == ErrorCode.READ_TIMEOUT
-        && request.statement().text().matches("[^'\"$]+");
   }
 
   /** Returns an empty tally that knows the text, which a blocked statement could not learn. */

@@ -3,6 +3,10 @@ package dev.weir.node.cql.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.datastax.oss.driver.api.core.CqlIdentifier;
+import com.datastax.oss.driver.api.core.metadata.schema.ColumnMetadata;
+import com.datastax.oss.driver.api.core.type.DataTypes;
+import com.datastax.oss.driver.internal.core.metadata.schema.DefaultColumnMetadata;
 import dev.weir.node.cql.routing.Ring;
 import dev.weir.node.cql.statements.Statement;
 import java.time.Duration;
@@ -10,6 +14,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -23,8 +28,22 @@ class RulesTest {
   private static final Target CALLER = new Target("", "", "", "shop");
 
   private long nanos;
+  private List<ColumnMetadata> partitionKey = List.of();
+
+  private final class FakeRing implements Ring {
+    @Override
+    public List<UUID> replicas(String keyspace, long token) {
+      return List.of();
+    }
+
+    @Override
+    public List<ColumnMetadata> partitionKey(String keyspace, String table) {
+      return partitionKey;
+    }
+  }
+
   private final Rules rules =
-      new Rules(Ring.UNKNOWN, () -> Instant.EPOCH.plusNanos(nanos), () -> nanos);
+      new Rules(new FakeRing(), () -> Instant.EPOCH.plusNanos(nanos), () -> nanos);
   private final List<Boolean> turns = new ArrayList<>();
 
   private static Rule rule(Target target, Action action) {
@@ -132,6 +151,18 @@ class RulesTest {
   void malformedPartition_isRefused(String key) {
     assertThatThrownBy(() -> new Target("ks.t", "", key, ""))
         .hasMessageContaining("is not a partition key");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"42, true", "0x0000002a, true", "0x2a, false", "x, false", "'1, 2', false"})
+  void partition_isReadByTheSchema_onceThatIsKnown(String key, boolean fits) {
+    rules.set(List.of(rule(new Target("ks.t", "", key, ""), new Action.Block())));
+    assertThat(rules.report().getFirst().problem()).contains("this node knows no table ks.t");
+    CqlIdentifier name = CqlIdentifier.fromInternal("k");
+    partitionKey = List.of(new DefaultColumnMetadata(name, name, name, DataTypes.INT, false));
+    pass(1_001);
+
+    assertThat(rules.report().getFirst().problem().isEmpty()).isEqualTo(fits);
   }
 
   @Test
