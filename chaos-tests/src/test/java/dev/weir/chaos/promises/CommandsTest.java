@@ -86,7 +86,11 @@ class CommandsTest {
           new Seal(
               "2026-12-28, decision",
               1158,
-              "3038b4bc192dc0b2459a66c4fb245dde28a39329e4fcd1c1e4efbebf1f414201"));
+              "3038b4bc192dc0b2459a66c4fb245dde28a39329e4fcd1c1e4efbebf1f414201"),
+          new Seal(
+              "2026-12-28, rules",
+              1239,
+              "e174bb8f21707b64874f4dde366e5e8efcf032b43f269bbc06a764adf4784670"));
 
   private final Set<String> lines = new LinkedHashSet<>();
 

@@ -67,7 +67,11 @@ class ConfigKeysTest {
           new Seal(
               "2026-12-28, failover",
               136,
-              "7f7c46381326159fd4cbd5d617d5b01432e29f46d939dde0c312ffe6f27f24ab"));
+              "7f7c46381326159fd4cbd5d617d5b01432e29f46d939dde0c312ffe6f27f24ab"),
+          new Seal(
+              "2026-12-28, rules",
+              138,
+              "40e26c7ef50ad26759faeb0e073faa67f3565e2c9f297f0251c0abd0a92aaf2a"));
 
   /** Such as {@code text, json}, or {@code true or false}. */
   private static final Pattern CHOICE = Pattern.compile("[a-z-]+((, | or )[a-z-]+)+");

@@ -77,7 +77,11 @@ class RunningNodesIT {
           new Seal(
               "2026-12-28, decision",
               561,
-              "554c583f155db61eb4e75453fd6a683d26904fc58fcaa60fded10a35579de924"));
+              "554c583f155db61eb4e75453fd6a683d26904fc58fcaa60fded10a35579de924"),
+          new Seal(
+              "2026-12-28, rules",
+              687,
+              "8df14406759b44e64fc1eaa7bf92203e78afefb77a32f6f3af0f1aaafe3c46fb"));
   private static final ReleasedList ROUTES =
       ReleasedList.named(
           "http.txt",
@@ -122,7 +126,11 @@ class RunningNodesIT {
           new Seal(
               "2026-12-28, decision",
               509,
-              "248a481258f73ccb0c2b3479831fbe72971876bbf93067eb3eef76e4be8865b0"));
+              "248a481258f73ccb0c2b3479831fbe72971876bbf93067eb3eef76e4be8865b0"),
+          new Seal(
+              "2026-12-28, rules",
+              629,
+              "f9f8526d5b2c6099c8f4d1a5c06ef4b396bdf46f59b12653f297cab062d72eca"));
   private static final ReleasedList METRICS =
       ReleasedList.named(
           "metrics.txt",
@@ -171,7 +179,11 @@ class RunningNodesIT {
           new Seal(
               "2026-12-28, failover",
               180,
-              "21bd97beca37a09f7fe2b0711f5c76881d40127926dd97543e0911b412e0cb35"));
+              "21bd97beca37a09f7fe2b0711f5c76881d40127926dd97543e0911b412e0cb35"),
+          new Seal(
+              "2026-12-28, rules",
+              181,
+              "56b42ac4ec0302e8302addbd408799ebb200302ecf19017c7e5e3a446c859d40"));
 
   /** A released result that was wrong: there is no such message. The list also has status 1. */
   private static final String CORRECTED = "weir delete 42 1: status 0";

@@ -42,7 +42,11 @@ class SchemaStepsTest {
           new Seal(
               "2026-12-28, failover",
               12,
-              "e807d81b4c7ba49fa1d7a02b6faaa271132a664cea1095baa19832becc3d140a"));
+              "e807d81b4c7ba49fa1d7a02b6faaa271132a664cea1095baa19832becc3d140a"),
+          new Seal(
+              "2026-12-28, rules",
+              13,
+              "5722fcf34631b5e9eea016791b3654d6ff49c1bc1de57620c68e8f3837b99fd4"));
 
   @Test
   void releasedSteps_keepEveryByte() throws IOException {
