@@ -6,7 +6,6 @@ import dev.weir.node.admin.RuleSavings;
 import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.cql.CqlReport;
 import dev.weir.node.cql.rules.Action;
-import dev.weir.node.cql.rules.RuleCounts;
 import dev.weir.node.operations.rules.RuleOptions;
 import dev.weir.topology.NodeAddress;
 import java.util.Optional;
@@ -43,8 +42,7 @@ public final class CqlViewMapper {
     return new RuleSavings(
         endpoint.savedByRules(),
         endpoint.reused(),
-        endpoint.rules().report().stream()
-            .map(RuleCounts::rule)
+        endpoint.rules().inForce().stream()
             .filter(rule -> !rule.dryRun())
             .filter(rule ->
                 rule.action() instanceof Action.MaxAge || rule.action() instanceof Action.Sharing)

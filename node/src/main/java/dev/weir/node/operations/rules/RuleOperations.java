@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/** Keeps a node's {@link RegionRules} current, and serves the routes for statements and rules. */
+/** Keeps a node's {@link RuleReplica} current, and serves the routes for statements and rules. */
 public final class RuleOperations implements AutoCloseable {
 
   /** The most statements that a node lists. */
@@ -55,7 +55,7 @@ public final class RuleOperations implements AutoCloseable {
   private final Optional<CqlEndpoint> endpoint;
   private final Supplier<Optional<RuleStore>> database;
   private final InstantSource wall;
-  private final RegionRules rules;
+  private final RuleReplica rules;
   private final PeriodicTask exchanges;
   private final ScheduledExecutorService storing = PeriodicTask.newThread("weir-rules-store");
   private volatile boolean loaded;
@@ -77,7 +77,7 @@ public final class RuleOperations implements AutoCloseable {
     this.database = database;
     this.wall = wall;
     rules =
-        new RegionRules(
+        new RuleReplica(
             configured, map, all -> endpoint.ifPresent(some -> some.rules().set(all)), wall);
     rules.exchange();
     configured.forEach(rule ->
@@ -85,7 +85,7 @@ public final class RuleOperations implements AutoCloseable {
             .ifPresent(problem ->
                 log.warn("rule {} of cql.rules matches nothing: {}", rule.id(), problem)));
     exchanges =
-        PeriodicTask.start("weir-rules", RegionRules.TICK, RegionRules.TICK, rules::exchange);
+        PeriodicTask.start("weir-rules", RuleReplica.TICK, RuleReplica.TICK, rules::exchange);
     PeriodicTask.schedule(storing, STORE_INTERVAL, STORE_INTERVAL, this::store);
   }
 
@@ -96,7 +96,7 @@ public final class RuleOperations implements AutoCloseable {
         log.warn("cannot read the stored statement rules; any apply once the database answers");
         return;
       }
-      LockSupport.parkNanos(RegionRules.TICK.toNanos());
+      LockSupport.parkNanos(RuleReplica.TICK.toNanos());
     }
   }
 
@@ -184,7 +184,7 @@ public final class RuleOperations implements AutoCloseable {
     return changed(rules.remove(id), "removed", by);
   }
 
-  private RulesView changed(RegionRules.Held held, String verb, String by) {
+  private RulesView changed(RuleReplica.Held held, String verb, String by) {
     audit.info(
         "rule {} {} by {}: {}", held.rule().id(), verb, by, RuleOptions.describe(held.rule()));
     return view(awaitStore(), List.of(held));
@@ -233,7 +233,7 @@ public final class RuleOperations implements AutoCloseable {
     return endpoint.filter(_ -> knowsSchema()).flatMap(some -> some.rules().problemOf(target));
   }
 
-  private RulesView view(boolean stored, List<RegionRules.Held> listed) {
+  private RulesView view(boolean stored, List<RuleReplica.Held> listed) {
     Map<String, RuleCounts> counts = new HashMap<>();
     endpoint.ifPresent(
         some -> some.rules().report().forEach(each -> counts.put(each.rule().id(), each)));
@@ -244,7 +244,7 @@ public final class RuleOperations implements AutoCloseable {
         listed.stream().map(held -> view(held, counts)).toList());
   }
 
-  private RuleView view(RegionRules.Held held, Map<String, RuleCounts> all) {
+  private RuleView view(RuleReplica.Held held, Map<String, RuleCounts> all) {
     Rule rule = held.rule();
     RuleCounts counts = all.getOrDefault(rule.id(), new RuleCounts(rule, 0, 0, Optional.empty()));
     return new RuleView(

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,13 +31,16 @@ import tools.jackson.core.JacksonException;
  *
  * <p>Thread-safe. Only {@link #store} blocks, and it holds no lock meanwhile.
  */
-final class RegionRules {
+final class RuleReplica {
 
   /** How often to call {@link #exchange}. */
   static final Duration TICK = Duration.ofMillis(100);
 
-  private static final Logger log = LoggerFactory.getLogger(RegionRules.class);
+  private static final Logger log = LoggerFactory.getLogger(RuleReplica.class);
   private static final int STORE_ATTEMPTS = 4;
+
+  /** A configured rule returns this long before its replacement ends, so no gap opens. */
+  private static final Duration HANDOVER = TICK.multipliedBy(2);
 
   /** A rule, with its entry unless it comes from the configuration. */
   record Held(Rule rule, Optional<RuleLedger.Entry> entry) {}
@@ -50,12 +54,13 @@ final class RegionRules {
   private final Map<String, Held> added = new TreeMap<>();
   private RuleLedger ledger = RuleLedger.EMPTY;
   private Map<String, Held> inForce = Map.of();
+  private Instant nextEnd = Instant.MIN;
   private byte[] sharedBytes = new byte[0];
   private RuleLedger shared = RuleLedger.EMPTY;
   private Future<?> sharing = CompletableFuture.completedFuture(true);
   private volatile Stored stored = new Stored(Optional.empty(), RuleLedger.EMPTY);
 
-  RegionRules(
+  RuleReplica(
       List<Rule> configured,
       Optional<SharedValue> map,
       Consumer<List<Rule>> endpoint,
@@ -95,7 +100,9 @@ final class RegionRules {
   /** Merges with the shared map, and ends rules. */
   synchronized void exchange() {
     map.ifPresent(this::exchange);
-    apply();
+    if (!wall.instant().plus(HANDOVER).isBefore(nextEnd)) {
+      apply();
+    }
   }
 
   private void exchange(SharedValue value) {
@@ -105,7 +112,10 @@ final class RegionRules {
       shared = parse(bytes);
       merge(shared);
     }
-    if (sharing.isDone() && !shared.equals(ledger)) {
+    if (shared.equals(ledger)) {
+      // The next comparison finds the same object, and costs nothing.
+      shared = ledger;
+    } else if (sharing.isDone()) {
       sharing = value.put(AdminJson.write(ledger));
     }
   }
@@ -194,12 +204,16 @@ final class RegionRules {
 
   private void apply() {
     Instant now = wall.instant();
-    // A configured rule returns just before the endpoint ends its replacement, so no gap opens.
-    Instant soon = now.plus(TICK.multipliedBy(2));
+    Instant soon = now.plus(HANDOVER);
     added
         .entrySet()
         .removeIf(each ->
             each.getValue().rule().hasEnded(configured.containsKey(each.getKey()) ? soon : now));
+    nextEnd =
+        added.values().stream()
+            .flatMap(held -> held.rule().until().stream())
+            .min(Comparator.naturalOrder())
+            .orElse(Instant.MAX);
     Map<String, Held> wanted = new TreeMap<>(configured);
     wanted.putAll(added);
     if (wanted.equals(inForce)) {

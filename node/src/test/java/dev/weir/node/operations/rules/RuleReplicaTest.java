@@ -14,13 +14,13 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Nodes exchange rules step by step. Nodes with different maps are split. */
-class RegionRulesTest {
+class RuleReplicaTest {
   private final FakeSharedValue map = new FakeSharedValue();
   private final FakeRuleStore database = new FakeRuleStore();
   private Instant now = Instant.parse("2026-01-01T00:00:00Z");
 
-  private RegionRules node(FakeSharedValue shared, Rule... configured) {
-    var node = new RegionRules(List.of(configured), Optional.of(shared), _ -> {}, () -> now);
+  private RuleReplica node(FakeSharedValue shared, Rule... configured) {
+    var node = new RuleReplica(List.of(configured), Optional.of(shared), _ -> {}, () -> now);
     node.exchange();
     return node;
   }
@@ -33,20 +33,20 @@ class RegionRulesTest {
     return RuleOptions.parse(Map.of("table", "\"A\".b", "limit", "" + most), until);
   }
 
-  private static List<Rule> rules(RegionRules node) {
+  private static List<Rule> rules(RuleReplica node) {
     node.exchange();
-    return node.inForce().stream().map(RegionRules.Held::rule).toList();
+    return node.inForce().stream().map(RuleReplica.Held::rule).toList();
   }
 
   private List<Rule> afterRestartOfAll() {
-    RegionRules node = node(new FakeSharedValue());
+    RuleReplica node = node(new FakeSharedValue());
     node.store(database);
     return rules(node);
   }
 
   @Test
   void rule_spreadsWithoutTheDatabase_andAnyNodeStoresItLater() {
-    RegionRules other = node(map);
+    RuleReplica other = node(map);
     node(map).add(block("a"), "anna");
     assertThat(rules(other)).containsExactly(block("a"));
     assertThat(other.isStored()).isFalse();
@@ -58,8 +58,8 @@ class RegionRulesTest {
 
   @Test
   void concurrentAdds_bothHold_inTheMap() {
-    RegionRules one = node(map);
-    RegionRules two = node(map);
+    RuleReplica one = node(map);
+    RuleReplica two = node(map);
     one.add(block("a"), "");
     var _ = map.put(new byte[0]);
     two.add(block("b"), "");
@@ -68,8 +68,8 @@ class RegionRulesTest {
 
   @Test
   void concurrentAdds_bothHold_inTheDatabase() {
-    RegionRules one = node(map);
-    RegionRules two = node(new FakeSharedValue());
+    RuleReplica one = node(map);
+    RuleReplica two = node(new FakeSharedValue());
     one.add(block("a"), "");
     two.add(block("b"), "");
     database.beforeWrite = () -> two.store(database);
@@ -79,10 +79,10 @@ class RegionRulesTest {
 
   @Test
   void removedRule_staysAway_whenAnOldCopyWinsAMerge_andTheClockIsBehind() {
-    RegionRules one = node(map);
+    RuleReplica one = node(map);
     one.add(block("a"), "");
     one.store(database);
-    RegionRules stale = node(map);
+    RuleReplica stale = node(map);
     byte[] old = map.get();
     now = now.minusSeconds(60);
     one.remove(block("a").id());
@@ -138,13 +138,14 @@ class RegionRulesTest {
   void endedRule_givesWayToTheConfiguredOne_andNotToItsPredecessor() {
     Rule configured = limit(9, Optional.empty());
     Rule brief = limit(1, Optional.of(now.plusSeconds(10)));
-    RegionRules node = node(map, configured);
+    RuleReplica node = node(map, configured);
     node.add(limit(5, Optional.empty()), "");
     node.store(database);
     node.add(brief, "");
     assertThat(rules(node)).containsExactly(brief);
 
     now = now.plusSeconds(10);
+    assertThat(rules(node)).containsExactly(configured);
     node.add(block("a"), "");
     node.store(database);
     assertThat(rules(node)).containsExactlyInAnyOrder(configured, block("a"));
@@ -164,7 +165,7 @@ class RegionRulesTest {
         "r2":{"revision":3,"options":{},"until":null,"by":""}}}
         """);
     var _ = map.put("{".getBytes(UTF_8));
-    RegionRules node = node(map);
+    RuleReplica node = node(map);
     node.store(database);
     assertThat(rules(node)).extracting(Rule::id).containsExactly("r02b7c6e97ca3");
     assertThat(new String(map.get(), UTF_8)).contains("login");
