@@ -93,7 +93,8 @@ public final class CqlEndpoint implements AutoCloseable {
       new TlsHandshakePool(Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
   private final OtherDataCenters otherDataCenters = new OtherDataCenters();
   private volatile Optional<CqlTopology> topology = Optional.empty();
-  private volatile boolean stopping;
+  private List<Object> topologySources = List.of();
+private volatile boolean stopping;
   private @Nullable Channel listener;
   private @Nullable PeriodicTask refreshes;
 
@@ -246,9 +247,16 @@ public final class CqlEndpoint implements AutoCloseable {
             database.rack().orElse(""));
     List<CqlMember> others = region.others().get();
     tick(others);
-    List<CqlMember> elsewhere =
-        otherDataCenters.list(
-            self, others, region.remote().get(), databaseNodes(address), context.ticker().nanos());
+    List<CqlMember> remote = region.remote().get();
+List<Database.Node> nodes = databaseNodes(address);
+long nowNanos = context.ticker().nanos();
+// The second counts too, because a node that has gone stays listed for a while.
+List<Object> sources = List.of(self, others, remote, nodes, TimeUnit.NANOSECONDS.toSeconds(nowNanos));
+if (sources.equals(topologySources)) {
+return;
+}
+topologySources = sources;
+List<CqlMember> elsewhere = otherDataCenters.list(self, others, remote, nodes, nowNanos);
     CqlTopology now = CqlTopology.of(self, others, elsewhere);
     CqlTopology before = topology.orElse(now);
     topology = Optional.of(now);
@@ -259,14 +267,15 @@ public final class CqlEndpoint implements AutoCloseable {
   }
 
   private void tick(List<CqlMember> others) {
-    List<String> serving =
-        others.stream()
-            .filter(each -> each.state() == CqlMember.State.SERVING)
-            .map(CqlMember::name)
-            .toList();
-    int rank =
-        (int) serving.stream().filter(name -> name.compareTo(region.self().name()) < 0).count();
-    context.rules().tick(rank, serving.size() + 1);
+    int serving = 1;
+int rank = 0;
+for (CqlMember other : others) {
+if (other.state() == CqlMember.State.SERVING) {
+serving++;
+rank += other.name().compareTo(region.self().name()) < 0 ? 1 : 0;
+}
+}
+context.rules().tick(rank, serving);
     context.statistics().tick();
     context.sharedReads().tick();
   }

@@ -54,8 +54,8 @@ final class RegionalStatement extends CqlWork implements RegionalWork<Frame> {
         || origin.context().regions().isEmpty()) {
       return null;
     }
-    var statements = new RequestStatements(request.frame());
-    if (mode == CqlConfig.Failover.SAFE && isLocal(statements.consistency())) {
+    var statements = new RequestStatements(request.frame(), request.parameters());
+if (mode == CqlConfig.Failover.SAFE && isLocal(statements.consistency())) {
       return null;
     }
     Effects effects = origin.context().pools().partitions().effectsOf(statements, request);

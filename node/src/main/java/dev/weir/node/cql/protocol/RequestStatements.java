@@ -38,6 +38,11 @@ public final class RequestStatements {
    * @throws MalformedFrameException if the body is truncated
    */
   public RequestStatements(Frame frame) {
+this(frame, Optional.empty());
+}
+
+/** Spares a QUERY or EXECUTE its second parsing. */
+public RequestStatements(Frame frame, Optional<StatementFrame> parsed) {
     this.frame = frame;
     BodyReader reader = frame.message();
     if (frame.opcode() == Opcode.BATCH) {
@@ -46,7 +51,7 @@ public final class RequestStatements {
       flagsAt = reader.position();
       timestampAt = StatementFrame.skipParameters(reader, reader.readByte() & BATCH_FLAGS);
     } else {
-      StatementFrame statement = new StatementFrame(frame);
+      StatementFrame statement = parsed.isPresent() ? parsed.get() : new StatementFrame(frame);
       parts.add(readPart(reader, frame.opcode() == Opcode.EXECUTE, statement::values));
       flagsAt = statement.flagsAt();
       timestampAt = statement.timestampAt();

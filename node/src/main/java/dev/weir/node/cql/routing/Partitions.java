@@ -70,17 +70,13 @@ public final class Partitions {
 
   private Optional<Partition> of(RequestStatements statements, CqlRequest request) {
     Part first = statements.parts().getFirst();
-    return planOf(first, request)
-        .flatMap(plan ->
-            plan.token(first.values())
-                .map(token ->
-                    new Partition(
-                        plan.keyspace(),
-                        plan.table(),
-                        token,
-                        plan.conditional()
-                            || isSerial(statements)
-                            || hasLaterCondition(statements, request))));
+    KeyPlan plan = planOf(first, request).orElse(null);
+Long token = plan == null ? null : plan.token(first.values()).orElse(null);
+if (plan == null || token == null) {
+return Optional.empty();
+}
+boolean conditional = plan.conditional() || isSerial(statements) || (statements.parts().size() > 1 && hasLaterCondition(statements, request));
+return Optional.of(new Partition(plan.keyspace(), plan.table(), token, conditional));
   }
 
   /** Returns the request with its {@link #of partition}. */
@@ -145,11 +141,12 @@ public final class Partitions {
 
   /** Empty unless the request has a readable statement. */
   private static Optional<RequestStatements> statementsOf(CqlRequest request) {
+if (!request.frame().hasStatements()) {
+return Optional.empty();
+}
     try {
-      return Optional.of(request.frame())
-          .filter(Frame::hasStatements)
-          .map(RequestStatements::new)
-          .filter(statements -> !statements.parts().isEmpty());
+      var statements = new RequestStatements(request.frame(), request.parameters());
+return statements.parts().isEmpty() ? Optional.empty() : Optional.of(statements);
     } catch (MalformedFrameException _) {
       return Optional.empty();
     }

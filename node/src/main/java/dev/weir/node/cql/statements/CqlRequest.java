@@ -126,7 +126,7 @@ public record CqlRequest(
       return Optional.empty();
     }
     String table =
-        RowAccess.of(statement.text(), keyspace).map(rows -> rows.getFirst().table()).orElse("");
+        String.join("", statement.shape().tables());
     return Optional.of(
         verb.toUpperCase(Locale.ROOT) + (TABLE.matcher(table).matches() ? " " + table : ""));
   }
