@@ -94,7 +94,7 @@ public final class CqlEndpoint implements AutoCloseable {
   private final OtherDataCenters otherDataCenters = new OtherDataCenters();
   private volatile Optional<CqlTopology> topology = Optional.empty();
   private List<Object> topologySources = List.of();
-private volatile boolean stopping;
+  private volatile boolean stopping;
   private @Nullable Channel listener;
   private @Nullable PeriodicTask refreshes;
 
@@ -248,15 +248,16 @@ private volatile boolean stopping;
     List<CqlMember> others = region.others().get();
     tick(others);
     List<CqlMember> remote = region.remote().get();
-List<Database.Node> nodes = databaseNodes(address);
-long nowNanos = context.ticker().nanos();
-// The second counts too, because a node that has gone stays listed for a while.
-List<Object> sources = List.of(self, others, remote, nodes, TimeUnit.NANOSECONDS.toSeconds(nowNanos));
-if (sources.equals(topologySources)) {
-return;
-}
-topologySources = sources;
-List<CqlMember> elsewhere = otherDataCenters.list(self, others, remote, nodes, nowNanos);
+    List<Database.Node> nodes = databaseNodes(address);
+    long nowNanos = context.ticker().nanos();
+    // The second counts too, because a node that has gone stays listed for a while.
+    List<Object> sources =
+        List.of(self, others, remote, nodes, TimeUnit.NANOSECONDS.toSeconds(nowNanos));
+    if (sources.equals(topologySources)) {
+      return;
+    }
+    topologySources = sources;
+    List<CqlMember> elsewhere = otherDataCenters.list(self, others, remote, nodes, nowNanos);
     CqlTopology now = CqlTopology.of(self, others, elsewhere);
     CqlTopology before = topology.orElse(now);
     topology = Optional.of(now);
@@ -268,14 +269,14 @@ List<CqlMember> elsewhere = otherDataCenters.list(self, others, remote, nodes, n
 
   private void tick(List<CqlMember> others) {
     int serving = 1;
-int rank = 0;
-for (CqlMember other : others) {
-if (other.state() == CqlMember.State.SERVING) {
-serving++;
-rank += other.name().compareTo(region.self().name()) < 0 ? 1 : 0;
-}
-}
-context.rules().tick(rank, serving);
+    int rank = 0;
+    for (CqlMember other : others) {
+      if (other.state() == CqlMember.State.SERVING) {
+        serving++;
+        rank += other.name().compareTo(region.self().name()) < 0 ? 1 : 0;
+      }
+    }
+    context.rules().tick(rank, serving);
     context.statistics().tick();
     context.sharedReads().tick();
   }

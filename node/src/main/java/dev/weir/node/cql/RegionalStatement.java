@@ -55,7 +55,7 @@ final class RegionalStatement extends CqlWork implements RegionalWork<Frame> {
       return null;
     }
     var statements = new RequestStatements(request.frame(), request.parameters());
-if (mode == CqlConfig.Failover.SAFE && isLocal(statements.consistency())) {
+    if (mode == CqlConfig.Failover.SAFE && isLocal(statements.consistency())) {
       return null;
     }
     Effects effects = origin.context().pools().partitions().effectsOf(statements, request);

@@ -38,11 +38,11 @@ public final class RequestStatements {
    * @throws MalformedFrameException if the body is truncated
    */
   public RequestStatements(Frame frame) {
-this(frame, Optional.empty());
-}
+    this(frame, Optional.empty());
+  }
 
-/** Spares a QUERY or EXECUTE its second parsing. */
-public RequestStatements(Frame frame, Optional<StatementFrame> parsed) {
+  /** Spares a QUERY or EXECUTE its second parsing. */
+  public RequestStatements(Frame frame, Optional<StatementFrame> parsed) {
     this.frame = frame;
     BodyReader reader = frame.message();
     if (frame.opcode() == Opcode.BATCH) {

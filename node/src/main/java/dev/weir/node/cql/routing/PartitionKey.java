@@ -100,6 +100,9 @@ public record PartitionKey(String table, String statement, List<Component> compo
   public String describe() {
     String values =
         components.stream().map(Component::describe).collect(Collectors.joining(", ", "(", ")"));
+    if (statement.isEmpty()) {
+      return components.isEmpty() ? "" : values;
+    }
     return (statement.replaceAll("\\s+", " ") + (components.isEmpty() ? "" : " " + values)).strip();
   }
 }

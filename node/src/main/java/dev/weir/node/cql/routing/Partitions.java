@@ -7,7 +7,6 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MalformedFrameException;
 import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.protocol.RequestStatements.Part;
@@ -71,12 +70,15 @@ public final class Partitions {
   private Optional<Partition> of(RequestStatements statements, CqlRequest request) {
     Part first = statements.parts().getFirst();
     KeyPlan plan = planOf(first, request).orElse(null);
-Long token = plan == null ? null : plan.token(first.values()).orElse(null);
-if (plan == null || token == null) {
-return Optional.empty();
-}
-boolean conditional = plan.conditional() || isSerial(statements) || (statements.parts().size() > 1 && hasLaterCondition(statements, request));
-return Optional.of(new Partition(plan.keyspace(), plan.table(), token, conditional));
+    Long token = plan == null ? null : plan.token(first.values()).orElse(null);
+    if (plan == null || token == null) {
+      return Optional.empty();
+    }
+    boolean conditional =
+        plan.conditional()
+            || isSerial(statements)
+            || (statements.parts().size() > 1 && hasLaterCondition(statements, request));
+    return Optional.of(new Partition(plan.keyspace(), plan.table(), token, conditional));
   }
 
   /** Returns the request with its {@link #of partition}. */
@@ -141,12 +143,12 @@ return Optional.of(new Partition(plan.keyspace(), plan.table(), token, condition
 
   /** Empty unless the request has a readable statement. */
   private static Optional<RequestStatements> statementsOf(CqlRequest request) {
-if (!request.frame().hasStatements()) {
-return Optional.empty();
-}
+    if (!request.frame().hasStatements()) {
+      return Optional.empty();
+    }
     try {
       var statements = new RequestStatements(request.frame(), request.parameters());
-return statements.parts().isEmpty() ? Optional.empty() : Optional.of(statements);
+      return statements.parts().isEmpty() ? Optional.empty() : Optional.of(statements);
     } catch (MalformedFrameException _) {
       return Optional.empty();
     }

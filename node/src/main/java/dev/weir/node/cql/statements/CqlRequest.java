@@ -125,8 +125,7 @@ public record CqlRequest(
     if (!VERBS.contains(verb)) {
       return Optional.empty();
     }
-    String table =
-        String.join("", statement.shape().tables());
+    String table = String.join("", statement.shape().tables());
     return Optional.of(
         verb.toUpperCase(Locale.ROOT) + (TABLE.matcher(table).matches() ? " " + table : ""));
   }

@@ -34,7 +34,7 @@ import tools.jackson.core.JacksonException;
 final class RuleReplica {
 
   /** How often to call {@link #exchange}. */
-  static final Duration TICK = Duration.ofMillis(100);
+  static final Duration TICK = Duration.ofMillis(200);
 
   private static final Logger log = LoggerFactory.getLogger(RuleReplica.class);
   private static final int STORE_ATTEMPTS = 4;

@@ -58,8 +58,8 @@ public record CqlActivity(
 
   /** Empty without any part. */
   static Optional<CqlActivity> merge(List<CqlActivity> parts) {
-    if (parts.isEmpty()) {
-      return Optional.empty();
+    if (parts.size() < 2) {
+      return parts.stream().findFirst();
     }
     Map<String, RuleState> rules = new HashMap<>();
     parts.forEach(
