@@ -60,7 +60,7 @@ final class CqlScenario implements BenchScenario {
   private static final RoundPlan FINE = new RoundPlan(120, Duration.ofMillis(1_500), 30);
 
   /** For two nodes under load at once, which needs fewer rounds. */
-  private static final RoundPlan TOGETHER = new RoundPlan(30, Duration.ofSeconds(2), 45);
+  private static final RoundPlan TOGETHER = new RoundPlan(60, Duration.ofSeconds(2), 60);
 
   private static final int HEAP_SAMPLES = 5;
   private static final int READERS = 1_000;

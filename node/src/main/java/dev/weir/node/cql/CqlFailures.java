@@ -17,6 +17,7 @@ import static com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode.WRI
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.RequestKind;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,8 @@ final class CqlFailures {
       new WeirException(ErrorCode.OVERLOADED, "cql.buffer is full");
   static final WeirException LOGIN_REFUSED =
       new WeirException(ErrorCode.UNAUTHENTICATED, "the login was refused");
+  private static final WeirException RULED_OUT =
+      new WeirException(ErrorCode.FORBIDDEN, "a rule refused the statement; see weir cql rule ls");
   private static final WeirException NOT_RUN =
       new WeirException(ErrorCode.UNAVAILABLE, "no database node served the request");
   private static final WeirException BAD_SYNTAX =
@@ -57,6 +60,11 @@ final class CqlFailures {
           ErrorCode.OUTCOME_UNKNOWN, "the database failed the write, or its answer was lost");
 
   private CqlFailures() {}
+
+  /** A rule's refusal is the operator's wish, so it burns no budget. */
+  static @Nullable WeirException of(Frame answer, RequestKind kind) {
+    return ErrorFrames.isRefusedByRule(answer) ? RULED_OUT : of(answer.errorCode(), kind);
+  }
 
   /** Returns null for {@link Frame#NONE}, and for UNPREPARED, which is a step of the protocol. */
   static @Nullable WeirException of(int errorCode, RequestKind kind) {

@@ -21,9 +21,16 @@ public record CqlReport(
    * A partition's shareable reads.
    *
    * @param key the partition key, or the statement if the key is not among its variables
+   * @param sharedByRule whether its latest saving was real although {@code cql.share} is not {@code
+   *     on}
    */
   public record Partition(
-      String table, String key, long reads, long joined, List<Caller> callers) {}
+      String table,
+      String key,
+      long reads,
+      long joined,
+      boolean sharedByRule,
+      List<Caller> callers) {}
 
   /** A driver's IP address, with its application's name if it sent one. */
   public record Caller(String name, long reads) {}

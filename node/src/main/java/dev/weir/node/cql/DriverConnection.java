@@ -289,7 +289,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
       unusedTicks = 0;
     }
     Optional<String> denial = admitted ? Optional.empty() : checkAccess();
-    report(answered, answer.errorCode(), denial.isPresent());
+    report(answered, answer, denial.isPresent());
     answered.count(answer, context.statistics());
     if (ErrorFrames.isOutcomeUnknown(answer) && !session.driver().takesServerErrorAsLoss()) {
       onLostWrite(answer.errorText());
@@ -303,13 +303,14 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     endIfIdle();
   }
 
-  private void report(DriverRequest request, int errorCode, boolean denied) {
+  private void report(DriverRequest request, Frame answer, boolean denied) {
+    int errorCode = answer.errorCode();
     if (errorCode == ErrorCode.UNPREPARED) {
       request.redirect();
     }
     boolean loginRefused = denied || (errorCode != Frame.NONE && upstream.isRejected());
     request.end(
-        loginRefused ? CqlFailures.LOGIN_REFUSED : CqlFailures.of(errorCode, request.kind()),
+        loginRefused ? CqlFailures.LOGIN_REFUSED : CqlFailures.of(answer, request.kind()),
         context.ticker().nanos(),
         context.observers());
   }

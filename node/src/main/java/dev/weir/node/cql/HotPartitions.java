@@ -3,13 +3,10 @@ package dev.weir.node.cql;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.weir.node.cql.routing.PartitionKey;
-import java.util.Collections;
+import dev.weir.node.cql.statistics.BusiestCallers;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.PriorityQueue;
-import java.util.function.ToLongFunction;
 
 /**
  * Counts the reads of the most-read partitions, and their callers. The cache keeps the partitions
@@ -33,15 +30,14 @@ final class HotPartitions {
 
   /** Returns the partitions with the most reads since the start. */
   List<CqlReport.Partition> top(int limit) {
-    return top(limit, Counts::total, count -> count.total);
+    return top(limit, false);
   }
 
   /** Ranks first, because describing all keys costs as much as serving hundreds of reads. */
-  private List<CqlReport.Partition> top(
-      int limit, ToLongFunction<Counts> reads, ToLongFunction<Count> period) {
+  private List<CqlReport.Partition> top(int limit, boolean window) {
     var best = new PriorityQueue<>(Comparator.comparingLong(Ranked::reads));
     for (var each : partitions.asMap().entrySet()) {
-      long count = reads.applyAsLong(each.getValue());
+      long count = window ? each.getValue().endWindow() : each.getValue().total();
       if (count > (best.size() < limit ? 0 : best.element().reads())) {
         best.add(new Ranked(each.getKey(), each.getValue(), count));
       }
@@ -50,42 +46,32 @@ final class HotPartitions {
       }
     }
     return best.stream()
-        .map(each -> each.counts().report(each.key(), period))
+        .map(each -> each.counts().report(each.key(), window))
         .sorted(Comparator.comparingLong(CqlReport.Partition::reads).reversed())
         .toList();
   }
 
   /** Returns the partitions with the most reads since the previous call, and only those reads. */
   List<CqlReport.Partition> endWindow(int limit) {
-    return top(limit, Counts::endWindow, count -> count.window);
+    return top(limit, true);
   }
 
   /** The counts of one partition. */
   static final class Counts {
-    private final Map<String, CallerCount> callers = new HashMap<>(2);
+    private final BusiestCallers callers = new BusiestCallers(MAX_CALLERS);
     private final Count reads = new Count();
     private final Count joined = new Count();
 
-    synchronized void countJoined() {
+    private boolean sharedByRule;
+
+    synchronized void countJoined(boolean byRule) {
+      sharedByRule = byRule;
       joined.total++;
     }
 
-    /** Space-Saving: a new caller replaces the lowest-ranked one and inherits its rank. */
     private synchronized void countRead(String caller) {
       reads.total++;
-      CallerCount count = callers.get(caller);
-      if (count == null) {
-        count = new CallerCount();
-        if (callers.size() == MAX_CALLERS) {
-          CallerCount lowest =
-              Collections.min(callers.values(), Comparator.comparingLong(each -> each.rank));
-          callers.values().remove(lowest);
-          count.rank = lowest.rank;
-        }
-        callers.put(caller, count);
-      }
-      count.rank++;
-      count.reads.total++;
+      callers.count(caller, 1);
     }
 
     private synchronized long total() {
@@ -96,28 +82,23 @@ final class HotPartitions {
     private synchronized long endWindow() {
       reads.endWindow();
       joined.endWindow();
-      callers.values().forEach(caller -> caller.reads.endWindow());
+      callers.endWindow();
       return reads.window;
     }
 
-    private synchronized CqlReport.Partition report(
-        PartitionKey key, ToLongFunction<Count> period) {
+    private synchronized CqlReport.Partition report(PartitionKey key, boolean window) {
       return new CqlReport.Partition(
           key.table(),
           key.describe(),
-          period.applyAsLong(reads),
-          period.applyAsLong(joined),
-          callers.entrySet().stream()
-              .map(each ->
-                  new CqlReport.Caller(each.getKey(), period.applyAsLong(each.getValue().reads)))
-              .sorted(Comparator.comparingLong(CqlReport.Caller::reads).reversed())
-              .toList());
+          window ? reads.window : reads.total,
+          window ? joined.window : joined.total,
+          sharedByRule,
+          (window ? callers.window() : callers.total())
+              .entrySet().stream()
+                  .map(each -> new CqlReport.Caller(each.getKey(), each.getValue()))
+                  .sorted(Comparator.comparingLong(CqlReport.Caller::reads).reversed())
+                  .toList());
     }
-  }
-
-  private static final class CallerCount {
-    private final Count reads = new Count();
-    private long rank;
   }
 
   /** A total, and its growth in the window that ended last. */

@@ -47,7 +47,10 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
   /** A new duration makes up an eighth of the moving average. */
   private static final int SMOOTHING = 8;
 
-  /** Under {@code max-age}, a slow query gets no successor before this age. */
+  /**
+   * Under {@code max-age}, a slow query gets no successor before this age, nor before half of that
+   * bound.
+   */
   private static final long STUCK_NANOS = Duration.ofMillis(100).toNanos();
 
   /** The memory of a kept answer, beside its body and its key's. */
@@ -66,6 +69,8 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
 
     /** Empty without {@code max-age}. */
     OptionalLong earliestStartNanos();
+
+    long maxAgeNanos();
 
     /** Takes a kept answer, within {@link ReadCoalescer#submit}. */
     void reuse(Frame answer);
@@ -182,7 +187,8 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
           && !last.queued
           && !last.reads.isEmpty()
           && accepts(read, last.startedNanos)
-          && ticker.nanos() - last.startedNanos < Math.max(STUCK_NANOS, 2 * group.usualNanos)) {
+          && ticker.nanos() - last.startedNanos
+              < Math.max(Math.max(STUCK_NANOS, read.maxAgeNanos() / 2), 2 * group.usualNanos)) {
         return last.lateReads.add(read);
       }
       return !group.removed && group.waiting.add(read);

@@ -66,9 +66,7 @@ final class RuleSteps {
       next.handle(request, respond);
     } else {
       context.metrics().refused(CqlMetrics.Refusal.RULE);
-      respond.accept(
-          ErrorFrames.invalid(
-              request.frame(), "blocked by " + ruling.block().orElseThrow().refuse()));
+      respond.accept(ErrorFrames.blocked(request.frame(), ruling.block().orElseThrow().refuse()));
     }
   }
 
@@ -142,11 +140,7 @@ final class RuleSteps {
               } else {
                 context.metrics().refused(CqlMetrics.Refusal.RULE);
                 (placed ? releasing : respond)
-                    .accept(
-                        ErrorFrames.shed(
-                            request.frame(),
-                            rule.refuse(),
-                            "too many statements wait at its limit"));
+                    .accept(ErrorFrames.limited(request.frame(), rule.refuse()));
               }
             }));
   }

@@ -118,12 +118,13 @@ final class SharedReads {
     private final Request request;
     private final Optional<SlowdownEstimate.Arrivals> arrivals;
     private final OptionalLong earliestStartNanos;
+    private final long maxAgeNanos;
     private boolean led;
 
     Waiter(Request request) {
       this.request = request;
       this.arrivals = slowdown.map(some -> some.arrive(request.key()));
-      long maxAgeNanos = RuleSteps.rulingOf(request.read()).maxAgeNanos();
+      this.maxAgeNanos = RuleSteps.rulingOf(request.read()).maxAgeNanos();
       this.earliestStartNanos =
           maxAgeNanos == 0
               ? OptionalLong.empty()
@@ -133,6 +134,11 @@ final class SharedReads {
     @Override
     public OptionalLong earliestStartNanos() {
       return earliestStartNanos;
+    }
+
+    @Override
+    public long maxAgeNanos() {
+      return maxAgeNanos;
     }
 
     @Override
@@ -228,8 +234,9 @@ final class SharedReads {
       // A rule's estimate must not enter a saving that the node reports as real.
       if (request.counts() != null && (source != Source.MEASURED || setting == Share.MEASURE)) {
         metrics.joined.increment();
-        request.counts().countJoined();
-        if (source != Source.MEASURED && setting != Share.ON) {
+        boolean byRule = source != Source.MEASURED && setting != Share.ON;
+        request.counts().countJoined(byRule);
+        if (byRule) {
           savedByRules.increment();
         }
       }

@@ -13,6 +13,7 @@ import com.datastax.oss.protocol.internal.request.Query;
 import com.datastax.oss.protocol.internal.request.Startup;
 import com.datastax.oss.protocol.internal.request.query.QueryOptions;
 import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.rules.Action;
 import dev.weir.node.cql.rules.Rule;
 import dev.weir.node.cql.rules.Share;
@@ -146,8 +147,9 @@ class CqlRulesIT {
     send(driver, List.of(write));
     weir.pass(Duration.ofMillis(1_001));
 
-    assertThat(driver.receive().errorText())
-        .startsWith("Weir: overloaded, not run: rule " + rule.id());
+    Frame refusal = driver.receive();
+    assertThat(CqlFailures.of(refusal, RequestKind.WRITE)).hasMessageContaining("a rule refused");
+    assertThat(refusal.errorText()).startsWith("Weir: overloaded, not run: rule " + rule.id());
     places.release();
     assertThat(RawDriver.rows(driver.call(read(40)))).isEmpty();
   }
@@ -173,6 +175,10 @@ class CqlRulesIT {
                 top().queries(),
                 weir.metric("reads.joined")))
         .containsExactly(coalesced, would, 10 - coalesced, coalesced);
+    assertThat(
+            weir.endpoint.report().partitions().stream()
+                .anyMatch(CqlReport.Partition::sharedByRule))
+        .isEqualTo(coalesced > 0);
   }
 
   @Test

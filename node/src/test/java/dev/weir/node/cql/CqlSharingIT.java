@@ -55,7 +55,12 @@ class CqlSharingIT {
       assertThat(weir.endpoint.report().partitions())
           .containsExactly(
               new CqlReport.Partition(
-                  "share_a.t", "(2)", 101, 99, List.of(new CqlReport.Caller("127.0.0.1", 101))));
+                  "share_a.t",
+                  "(2)",
+                  101,
+                  99,
+                  false,
+                  List.of(new CqlReport.Caller("127.0.0.1", 101))));
     }
   }
 

@@ -16,13 +16,13 @@ class HotPartitionsTest {
     for (int i = 0; i < times; i++) {
       var counts = partitions.countRead(new PartitionKey("k.t", key, List.of()), "shop");
       if (i % 2 == 1) {
-        counts.countJoined();
+        counts.countJoined(false);
       }
     }
   }
 
   private static Partition counted(String key, long reads) {
-    return new Partition("k.t", key, reads, reads / 2, List.of(new Caller("shop", reads)));
+    return new Partition("k.t", key, reads, reads / 2, false, List.of(new Caller("shop", reads)));
   }
 
   @Test

@@ -37,6 +37,11 @@ class ReadCoalescerTest {
     }
 
     @Override
+    public long maxAgeNanos() {
+      return Duration.ofSeconds(1).toNanos();
+    }
+
+    @Override
     public void reuse(Frame answer) {
       reused = true;
     }
@@ -132,10 +137,13 @@ class ReadCoalescerTest {
   @Test
   void stuckQuery_getsASuccessor_underMaxAgeToo() {
     List<FakeRead> early = List.of(readSince(0), readSince(0));
-    pass(100);
+    pass(499);
+    readSince(0);
+    assertThat(running).hasSize(1);
+    pass(1);
     readSince(0);
 
-    assertThat(complete(1, true)).hasSize(3).containsAll(early);
+    assertThat(complete(1, true)).hasSize(4).containsAll(early);
     assertThat(complete(0, true)).isEmpty();
   }
 

@@ -2,6 +2,7 @@ package dev.weir.node.cql.protocol;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Version;
 import com.datastax.oss.protocol.internal.ProtocolConstants.WriteType;
 import com.datastax.oss.protocol.internal.response.error.ReadTimeout;
@@ -13,6 +14,8 @@ import java.nio.ByteBuffer;
 public final class ErrorFrames {
   private static final String PREFIX = "Weir: ";
   private static final String SHED = PREFIX + "overloaded, not run: ";
+  private static final String BLOCKED = PREFIX + "blocked by rule ";
+  private static final String LIMITED = SHED + "rule ";
   private static final int MAX_TEXT = 1_000;
 
   /** Outside the range of stream ids, so no frame of a database has it. */
@@ -74,6 +77,24 @@ public final class ErrorFrames {
    */
   public static Frame shed(Frame request, String partition, String reason) {
     return error(request.version(), ErrorCode.CONFIG_ERROR, SHED + partition + ": " + reason);
+  }
+
+  /** No driver's default policy repeats a request after this error. */
+  public static Frame blocked(Frame request, String rule) {
+    return error(request.version(), ErrorCode.INVALID, BLOCKED + rule);
+  }
+
+  /** Like {@link #shed}, at a rule's limit. */
+  public static Frame limited(Frame request, String rule) {
+    return error(
+        request.version(),
+        ErrorCode.CONFIG_ERROR,
+        LIMITED + rule + ": too many statements wait at its limit");
+  }
+
+  public static boolean isRefusedByRule(Frame answer) {
+    return answer.opcode() == Opcode.ERROR
+        && (answer.errorText().startsWith(BLOCKED) || answer.errorText().startsWith(LIMITED));
   }
 
   /** Whether an answer comes from {@link #shed}, on this node or another. */

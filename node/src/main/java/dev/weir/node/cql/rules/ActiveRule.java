@@ -31,7 +31,7 @@ public final class ActiveRule {
   public String refuse() {
     refused.increment();
     String reason = ControlCharacters.escape(rule.reason());
-    return "rule " + id + (reason.isEmpty() ? "" : " (" + reason + ")");
+    return id + (reason.isEmpty() ? "" : " (" + reason + ")");
   }
 
   /** Only a limit uses them. */

@@ -7,13 +7,8 @@ import dev.weir.node.cql.rules.ActiveRule;
 import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.foundation.metrics.LatencyHistogram;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
@@ -23,14 +18,8 @@ final class Tally {
   private static final int MAX_CALLERS = 8;
   private static final int MAX_RULES = 8;
 
-  /** Its {@code rank} includes the calls of the callers that it has replaced. */
-  private static final class CallerCount {
-    long calls;
-    long rank;
-  }
-
   private final int[] latencies = new int[LatencyHistogram.BUCKETS];
-  private final Map<String, CallerCount> callers = new HashMap<>(2);
+  private final BusiestCallers callers = new BusiestCallers(MAX_CALLERS);
   private final Set<String> rules = new TreeSet<>();
   private List<ActiveRule> latestRules = List.of();
   private String text = "";
@@ -59,7 +48,7 @@ final class Tally {
     coalesced += source == Source.SHARED || source == Source.REUSED ? 1 : 0;
     reused += source == Source.REUSED ? 1 : 0;
     wouldCoalesce += source == Source.MEASURED ? 1 : 0;
-    countCaller(outcome.caller(), 1);
+    callers.count(outcome.caller(), 1);
     if (!latestRules.equals(outcome.ruling().rules())) {
       latestRules = outcome.ruling().rules();
       latestRules.forEach(rule -> addRule(rule.id()));
@@ -91,23 +80,6 @@ final class Tally {
     return next;
   }
 
-  /** Space-Saving: a new caller replaces the lowest-ranked one and inherits its rank. */
-  private void countCaller(String name, long more) {
-    CallerCount count = callers.get(name);
-    if (count == null) {
-      count = new CallerCount();
-      if (callers.size() == MAX_CALLERS) {
-        CallerCount lowest =
-            Collections.min(callers.values(), Comparator.comparingLong(each -> each.rank));
-        callers.values().remove(lowest);
-        count.rank = lowest.rank;
-      }
-      callers.put(name, count);
-    }
-    count.calls += more;
-    count.rank += more;
-  }
-
   private void addRule(String id) {
     if (rules.size() < MAX_RULES) {
       rules.add(id);
@@ -122,7 +94,7 @@ final class Tally {
         sum.tables = tables;
       }
       Arrays.setAll(sum.latencies, bucket -> sum.latencies[bucket] + latencies[bucket]);
-      callers.forEach((name, count) -> sum.countCaller(name, count.calls));
+      callers.total().forEach(sum.callers::count);
       rules.forEach(sum::addRule);
       sum.calls += calls;
       sum.queries += queries;
@@ -147,8 +119,6 @@ final class Tally {
   }
 
   synchronized StatementCounts report(String id) {
-    Map<String, Long> byCaller = new TreeMap<>();
-    callers.forEach((name, count) -> byCaller.put(name, count.calls));
     return new StatementCounts(
         id,
         id.isEmpty() ? "" : text,
@@ -164,7 +134,7 @@ final class Tally {
         wouldCoalesce,
         reused,
         tombstoneWarnings,
-        byCaller,
+        callers.total(),
         List.copyOf(rules),
         TimeUnit.NANOSECONDS.toMillis(maxAgeNanos));
   }

@@ -38,7 +38,8 @@ public final class ConfiguredRules {
     Map<String, Rule> rules = new LinkedHashMap<>();
     try {
       for (String entry : settings.entries(RULES)) {
-        for (Deque<Character> rest = characters(entry); !rest.isEmpty(); ) {
+        for (Deque<Character> rest = characters(entry.replaceAll("(?<=\\s)\\\\\\R", ""));
+            !rest.isEmpty(); ) {
           Deque<String> words = nextLine(rest);
           if (!words.isEmpty()) {
             add(RuleOptions.parse(options(words), Optional.empty()), rules);
@@ -64,11 +65,15 @@ public final class ConfiguredRules {
     return text.chars().mapToObj(c -> (char) c).collect(Collectors.toCollection(ArrayDeque::new));
   }
 
-  /** Takes the words up to a line end or semicolon outside quotes. */
+  /** Takes the words up to a line end or semicolon outside quotes, and skips a comment. */
   private static Deque<String> nextLine(Deque<Character> rest) {
     Deque<String> words = new ArrayDeque<>();
     while (!rest.isEmpty()) {
-      if (!endsWord(rest.element())) {
+      if (rest.element() == '#') {
+        while (!rest.isEmpty() && rest.element() != '\n') {
+          rest.remove();
+        }
+      } else if (!endsWord(rest.element())) {
         words.add(nextWord(rest));
       } else if (";\n".indexOf(rest.remove()) >= 0) {
         break;

@@ -64,8 +64,16 @@ record RuleLedger(long horizon, Map<String, Entry> entries) {
     entries = new TreeMap<>(Map.copyOf(entries));
   }
 
-  /** Throws {@code INVALID_ARGUMENT} if the ledger is full. */
+  /**
+   * Throws {@code INVALID_ARGUMENT} if the ledger is full, or the rule's end would also end a
+   * lasting one.
+   */
   RuleLedger with(Rule rule, String by, Instant now) {
+    if (rule.until().isPresent() && holds(rule.id(), Instant.MAX)) {
+      throw WeirException.invalid(
+          "rule %s has this target and kind of action, and no end; omit --for, or remove it first"
+              .formatted(rule.id()));
+    }
     if (!holds(rule.id(), now)
         && entries.values().stream().filter(each -> each.holds(now)).count() >= MAX_RULES) {
       throw WeirException.invalid(

@@ -40,7 +40,9 @@ final class CqlRates {
     last = traffic;
     return new Window(
         rates,
-        traffic.partitions().stream().map(growth -> hotKey(growth, measuring, seconds)).toList());
+        traffic.partitions().stream()
+            .map(growth -> hotKey(growth, measuring && !growth.sharedByRule(), seconds))
+            .toList());
   }
 
   private static HotKey hotKey(CqlReport.Partition growth, boolean measuring, double seconds) {

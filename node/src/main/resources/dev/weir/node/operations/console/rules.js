@@ -91,7 +91,7 @@ export function offers(data, regions, targetOptions, actions) {
 export function render({ rules, endpoints, regions }, now) {
   byId('rules').hidden = rules.length === 0;
   const nodes = ({ region, rule }) => {
-    const all = regions.find(each => each.region === region).nodes;
+    const all = endpoints.find(each => each.region === region).nodes;
     return rule.nodes < all ? badge('warning', `${rule.nodes} of ${all}`) : count(rule.nodes);
   };
   const columns = [

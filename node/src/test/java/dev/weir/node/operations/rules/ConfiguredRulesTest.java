@@ -29,6 +29,16 @@ class ConfiguredRulesTest {
   }
 
   @Test
+  void commentsAndContinuedLines_readAsInAShell() {
+    assertThat(
+            read(
+                "cql:\n rules: |\n  # it's nightly; slow\n  --caller a#1 \\\n   --block # why\n",
+                Map.of()))
+        .extracting(rule -> rule.target().caller())
+        .containsExactly("a#1");
+  }
+
+  @Test
   void listBlockAndVariable_keepCommasAndQuotes() {
     assertThat(read("cql:\n rules:\n  - %s\n  - %s".formatted(FIRST, SECOND), Map.of()))
         .containsExactly(

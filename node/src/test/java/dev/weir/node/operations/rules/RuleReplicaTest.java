@@ -135,11 +135,21 @@ class RuleReplicaTest {
   }
 
   @Test
+  void ruleWithAnEnd_cannotReplaceALastingOne() {
+    RuleReplica node = node(map);
+    node.add(limit(8, Optional.empty()), "");
+
+    assertThatThrownBy(() -> node.add(limit(4, Optional.of(now.plusSeconds(10))), ""))
+        .hasMessageContaining("omit --for");
+    assertThat(rules(node)).containsExactly(limit(8, Optional.empty()));
+  }
+
+  @Test
   void endedRule_givesWayToTheConfiguredOne_andNotToItsPredecessor() {
     Rule configured = limit(9, Optional.empty());
     Rule brief = limit(1, Optional.of(now.plusSeconds(10)));
     RuleReplica node = node(map, configured);
-    node.add(limit(5, Optional.empty()), "");
+    node.add(limit(5, Optional.of(now.plusSeconds(600))), "");
     node.store(database);
     node.add(brief, "");
     assertThat(rules(node)).containsExactly(brief);

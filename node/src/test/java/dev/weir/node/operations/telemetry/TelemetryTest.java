@@ -221,7 +221,7 @@ class TelemetryTest {
 
   private static CqlReport.Partition partition(String key, long reads) {
     var callers = List.of(new CqlReport.Caller("shop", reads));
-    return new CqlReport.Partition("chat.messages", key, reads, reads / 2, callers);
+    return new CqlReport.Partition("chat.messages", key, reads, reads / 2, false, callers);
   }
 
   private List<String> events() {

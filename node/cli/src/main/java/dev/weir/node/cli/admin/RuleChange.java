@@ -57,7 +57,7 @@ record RuleChange(RuleView rule, boolean added, boolean stored, RuleList confirm
     }
     RuleList confirmed = RuleList.of(replies);
     boolean stored = answer.stored() || confirmed.nodes().stream().anyMatch(RulesView::stored);
-return new RuleChange(rule, added, stored, confirmed);
+    return new RuleChange(rule, added, stored, confirmed);
   }
 
   private static boolean shows(RulesView node, RuleView rule, boolean added) {

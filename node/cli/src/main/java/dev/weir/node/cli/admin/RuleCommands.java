@@ -30,7 +30,8 @@ import picocli.CommandLine.Parameters;
 final class RuleCommands extends CommandGroup {
 
   /** Adds a rule at one node, and waits for the others. */
-@Command(name = "add",
+  @Command(
+      name = "add",
       header = "Adds a rule, or replaces the one with the same target and action.",
       description =
           "A statement must fit each of --table, --statement, --partition and --caller that you"
@@ -144,7 +145,8 @@ final class RuleCommands extends CommandGroup {
   }
 
   /** Sums the rules of all members. */
-@Command(name = "ls",
+  @Command(
+      name = "ls",
       header = "Lists the region's rules.",
       description =
           "MATCHED and REFUSED are sums over the members. Each counts from when it got the rule.",
@@ -169,7 +171,8 @@ final class RuleCommands extends CommandGroup {
   }
 
   /** Removes a rule at one node, and waits for the others. */
-@Command(name = "rm",
+  @Command(
+      name = "rm",
       header = "Removes a rule.",
       description =
           "A rule of cql.rules ends only with a change of the configuration and a restart.",

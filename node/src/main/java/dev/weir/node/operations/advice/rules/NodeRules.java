@@ -101,6 +101,7 @@ final class NodeRules {
     }
     if (finding.rule().equals(Rule.CQL_NO_SAVINGS.toString())) {
       return snapshot.held().stream().noneMatch(held -> held.cql() && held.matters())
+          && snapshot.cql().values().stream().noneMatch(cql -> cql.ruleCount() > 0)
           && snapshot.hot().stream()
               .filter(hot -> hot.kind() == HotKey.Kind.PARTITION)
               .noneMatch(hot ->

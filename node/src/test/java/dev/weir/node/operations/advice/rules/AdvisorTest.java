@@ -88,6 +88,13 @@ class AdvisorTest {
   }
 
   @Test
+  void endpointWithARule_isNotCalledUseless() {
+    us.findings = List.of(Rule.CQL_NO_SAVINGS.advice("us", "", "", ""));
+    us.rules = 1;
+    assertThat(settled()).isEmpty();
+  }
+
+  @Test
   void lostDatabase_isOneFinding_withoutItsEffects() {
     us.database = Condition.DOWN;
     us.status = Status.NOT_READY;

@@ -2,6 +2,7 @@ package dev.weir.node.operations.advice.rules;
 
 import dev.weir.node.admin.HeldView;
 import dev.weir.node.operations.advice.Advice;
+import dev.weir.node.operations.telemetry.CqlActivity;
 import dev.weir.node.operations.telemetry.DatabaseState;
 import dev.weir.node.operations.telemetry.DatabaseState.Condition;
 import dev.weir.node.operations.telemetry.DeploymentSnapshot;
@@ -26,6 +27,7 @@ final class TwoRegions {
   Freshness ownFreshness = Freshness.FRESH;
   Freshness freshness = Freshness.FRESH;
   Condition database = Condition.HEALTHY;
+  int rules;
   boolean split;
   boolean hasSecondNode;
   Rates rates = Rates.ZERO;
@@ -60,7 +62,7 @@ final class TwoRegions {
         List.of(),
         findings,
         held,
-        Map.of());
+        Map.of("us", new CqlActivity(List.of(), List.of(), rules, 1)));
   }
 
   private RegionState region(String name) {

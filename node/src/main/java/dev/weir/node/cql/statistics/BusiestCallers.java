@@ -1,0 +1,77 @@
+package dev.weir.node.cql.statistics;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+
+/**
+ * Counts a few callers by Space-Saving: a new one replaces the lowest-ranked one, and inherits its
+ * rank. The counts are lower bounds. Not thread-safe.
+ */
+public final class BusiestCallers {
+
+  /** Its {@code rank} includes the calls of the callers that it has replaced. */
+  private static final class Entry {
+    String name = "";
+    long rank;
+    long calls;
+    long callsAtWindowEnd;
+    long window;
+  }
+
+  private final int most;
+  private final List<Entry> entries = new ArrayList<>(1);
+
+  public BusiestCallers(int most) {
+    this.most = most;
+  }
+
+  public void count(String name, long calls) {
+    Entry entry = entryOf(name);
+    entry.calls += calls;
+    entry.rank += calls;
+  }
+
+  private Entry entryOf(String name) {
+    for (Entry entry : entries) {
+      if (entry.name.equals(name)) {
+        return entry;
+      }
+    }
+    if (entries.size() < most) {
+      entries.add(new Entry());
+    }
+    Entry lowest = Collections.min(entries, Comparator.comparingLong(each -> each.rank));
+    lowest.name = name;
+    lowest.calls = 0;
+    lowest.callsAtWindowEnd = 0;
+    lowest.window = 0;
+    return lowest;
+  }
+
+  public void endWindow() {
+    for (Entry entry : entries) {
+      entry.window = entry.calls - entry.callsAtWindowEnd;
+      entry.callsAtWindowEnd = entry.calls;
+    }
+  }
+
+  public Map<String, Long> total() {
+    return byName(entry -> entry.calls);
+  }
+
+  /** The calls of the window that ended last. */
+  public Map<String, Long> window() {
+    return byName(entry -> entry.window);
+  }
+
+  private Map<String, Long> byName(ToLongFunction<Entry> count) {
+    Map<String, Long> counts = new TreeMap<>();
+    entries.forEach(entry -> counts.put(entry.name, count.applyAsLong(entry)));
+    return counts;
+  }
+}
