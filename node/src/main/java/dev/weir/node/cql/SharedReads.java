@@ -48,7 +48,7 @@ final class SharedReads {
   private static final int KEPT_PARTS = 2;
 
   private final Share setting;
-  private final RecentWrites writes;
+  private final LastWrites writes;
   private final LongAdder savedByRules = new LongAdder();
   private final CqlMetrics metrics;
   private final Optional<SlowdownEstimate> slowdown;
@@ -60,7 +60,7 @@ final class SharedReads {
   SharedReads(
       CqlConfig config, CqlMetrics metrics, Optional<SlowdownEstimate> slowdown, Ticker ticker) {
     this.setting = config.share();
-    this.writes = new RecentWrites(ticker);
+    this.writes = new LastWrites(ticker);
     this.metrics = metrics;
     this.slowdown = slowdown;
     this.ticker = ticker;
@@ -95,7 +95,7 @@ final class SharedReads {
     return RuleSteps.rulingOf(request.read()).share().orElse(setting) == Share.MEASURE;
   }
 
-  /** See {@link RecentWrites#add}. */
+  /** See {@link LastWrites#add}. */
   void onWritten(Shape write, List<Partition> partitions) {
     writes.add(write, partitions);
   }

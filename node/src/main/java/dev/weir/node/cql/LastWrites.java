@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * When a write through this node has last ended, for {@code max-age}. A fixed table of times
  * serves, because a collision costs only a query. Thread-safe.
  */
-final class RecentWrites {
+final class LastWrites {
 
   private static final int SLOTS = 1 << 16;
 
@@ -26,7 +26,7 @@ final class RecentWrites {
   private final AtomicLongArray slots = new AtomicLongArray(SLOTS);
   private final AtomicLong everything = new AtomicLong();
 
-  RecentWrites(Ticker ticker) {
+  LastWrites(Ticker ticker) {
     this.ticker = ticker;
     this.originNanos = ticker.nanos();
   }
