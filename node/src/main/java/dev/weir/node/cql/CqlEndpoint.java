@@ -245,10 +245,10 @@ public final class CqlEndpoint implements AutoCloseable {
             address,
             state,
             database.rack().orElse(""));
-    List<CqlMember> others = region.others().get();
+    List<CqlMember> others = List.copyOf(region.others().get());
     tick(others);
-    List<CqlMember> remote = region.remote().get();
-    List<Database.Node> nodes = databaseNodes(address);
+    List<CqlMember> remote = List.copyOf(region.remote().get());
+    List<Database.Node> nodes = List.copyOf(databaseNodes(address));
     long nowNanos = context.ticker().nanos();
     // The second counts too, because a node that has gone stays listed for a while.
     List<Object> sources =
