@@ -150,7 +150,7 @@ public final class CqlEndpoint implements AutoCloseable {
             prepared,
             new Mirror(prepared, loops, ticker),
             new SharedReads(config, metrics, instruments.slowdown(), ticker),
-            new HotPartitions(),
+            new HotPartitions(database.ring()),
             new StatementStatistics(ticker),
             new Rules(database.ring(), wall, ticker),
             buffers,

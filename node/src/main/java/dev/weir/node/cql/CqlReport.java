@@ -20,7 +20,7 @@ public record CqlReport(
   /**
    * A partition's shareable reads.
    *
-   * @param key the partition key, or the statement if the key is not among its variables
+   * @param key the partition key, or the statement's shape if the key is not among its variables
    * @param sharedByRule whether its latest saving was real although {@code cql.share} is not {@code
    *     on}
    */

@@ -3,10 +3,15 @@ package dev.weir.node.cql;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.weir.node.cql.routing.PartitionKey;
+import dev.weir.node.cql.routing.Ring;
 import dev.weir.node.cql.statistics.BusiestCallers;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Counts the reads of the most-read partitions, and their callers. The cache keeps the partitions
@@ -20,6 +25,12 @@ final class HotPartitions {
 
   private final Cache<PartitionKey, Counts> partitions =
       Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_PARTITIONS).build();
+
+  private final Ring ring;
+
+  HotPartitions(Ring ring) {
+    this.ring = ring;
+  }
 
   /** Counts a read, and returns its partition's counts. */
   Counts countRead(PartitionKey key, String caller) {
@@ -45,8 +56,13 @@ final class HotPartitions {
         best.remove();
       }
     }
-    return best.stream()
-        .map(each -> each.counts().report(each.key(), window))
+    // Texts that differ only in hidden values have one name.
+    Map<PartitionKey, CqlReport.Partition> named = new HashMap<>();
+    for (Ranked each : best) {
+      PartitionKey name = each.key().withoutLiterals(ring);
+      named.merge(name, each.counts().report(name, window), HotPartitions::sum);
+    }
+    return named.values().stream()
         .sorted(Comparator.comparingLong(CqlReport.Partition::reads).reversed())
         .toList();
   }
@@ -54,6 +70,27 @@ final class HotPartitions {
   /** Returns the partitions with the most reads since the previous call, and only those reads. */
   List<CqlReport.Partition> endWindow(int limit) {
     return top(limit, true);
+  }
+
+  private static CqlReport.Partition sum(CqlReport.Partition one, CqlReport.Partition other) {
+    return new CqlReport.Partition(
+        one.table(),
+        one.key(),
+        one.reads() + other.reads(),
+        one.joined() + other.joined(),
+        one.sharedByRule() || other.sharedByRule(),
+        busiest(
+            Stream.concat(one.callers().stream(), other.callers().stream())
+                .collect(
+                    Collectors.toMap(CqlReport.Caller::name, CqlReport.Caller::reads, Long::sum))));
+  }
+
+  private static List<CqlReport.Caller> busiest(Map<String, Long> reads) {
+    return reads.entrySet().stream()
+        .map(each -> new CqlReport.Caller(each.getKey(), each.getValue()))
+        .sorted(Comparator.comparingLong(CqlReport.Caller::reads).reversed())
+        .limit(MAX_CALLERS)
+        .toList();
   }
 
   /** The counts of one partition. */
@@ -93,11 +130,7 @@ final class HotPartitions {
           window ? reads.window : reads.total,
           window ? joined.window : joined.total,
           sharedByRule,
-          (window ? callers.window() : callers.total())
-              .entrySet().stream()
-                  .map(each -> new CqlReport.Caller(each.getKey(), each.getValue()))
-                  .sorted(Comparator.comparingLong(CqlReport.Caller::reads).reversed())
-                  .toList());
+          busiest(window ? callers.window() : callers.total()));
     }
   }
 

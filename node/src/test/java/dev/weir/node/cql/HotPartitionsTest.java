@@ -2,14 +2,33 @@ package dev.weir.node.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.datastax.oss.driver.api.core.CqlIdentifier;
+import com.datastax.oss.driver.api.core.metadata.schema.ColumnMetadata;
+import com.datastax.oss.driver.api.core.type.DataTypes;
+import com.datastax.oss.driver.internal.core.metadata.schema.DefaultColumnMetadata;
 import dev.weir.node.cql.CqlReport.Caller;
 import dev.weir.node.cql.CqlReport.Partition;
 import dev.weir.node.cql.routing.PartitionKey;
+import dev.weir.node.cql.routing.Ring;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class HotPartitionsTest {
-  private final HotPartitions partitions = new HotPartitions();
+  private static final class FakeRing implements Ring {
+    @Override
+    public List<UUID> replicas(String keyspace, long token) {
+      return List.of();
+    }
+
+    @Override
+    public List<ColumnMetadata> partitionKey(String keyspace, String table) {
+      CqlIdentifier name = CqlIdentifier.fromInternal("id");
+      return List.of(new DefaultColumnMetadata(name, name, name, DataTypes.INT, false));
+    }
+  }
+
+  private final HotPartitions partitions = new HotPartitions(new FakeRing());
 
   /** Every second read shares a query. */
   private void read(String key, int times) {
@@ -36,6 +55,24 @@ class HotPartitionsTest {
     assertThat(partitions.endWindow(2)).containsExactly(counted("new", 50), counted("old", 10));
     assertThat(partitions.endWindow(2)).isEmpty();
     assertThat(partitions.top(2)).containsExactly(counted("old", 1_010), counted("new", 50));
+  }
+
+  @Test
+  void text_showsNoLiteralButItsPartitionKey() {
+    read("select v from t where id = 1 and c = 'secret'", 10);
+    read("select v from t where id = 1 and c = 'other' -- secret", 10);
+    read("select v from t where id = 2 and c = 'secret'", 8);
+    read("select v from t where c = 'it's secret'", 6);
+    read("%400s".formatted("select v from t where id = 12"), 4);
+    read(" ".repeat(400), 2);
+
+    assertThat(partitions.top(10))
+        .containsExactly(
+            counted("SELECT v FROM k.t WHERE id = ? AND c = ? (1)", 20),
+            counted("SELECT v FROM k.t WHERE id = ? AND c = ? (2)", 8),
+            counted("SELECT v FROM k.t WHERE c = ?…", 6),
+            counted("SELECT v FROM k.t WHERE id…", 4),
+            counted("…", 2));
   }
 
   @Test

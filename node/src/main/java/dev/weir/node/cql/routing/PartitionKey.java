@@ -3,6 +3,7 @@ package dev.weir.node.cql.routing;
 import com.datastax.oss.protocol.internal.ProtocolConstants.DataType;
 import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
 import dev.weir.node.cql.protocol.StatementFrame;
+import dev.weir.node.cql.statements.Shape;
 import dev.weir.node.cql.statements.Statement;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
@@ -11,6 +12,7 @@ import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
@@ -95,6 +97,26 @@ public record PartitionKey(String table, String statement, List<Component> compo
   /** Names a statement whose key cannot be told. */
   static PartitionKey ofText(String table, String text) {
     return new PartitionKey(table, text.substring(0, Math.min(text.length(), MAX_TEXT)), List.of());
+  }
+
+  /**
+   * Replaces a read's text with its shape, and adds the key that its literals give. It parses the
+   * text, so only reports call it.
+   */
+  public PartitionKey withoutLiterals(Ring ring) {
+    if (statement.isEmpty()) {
+      return this;
+    }
+    String keyspace = table.substring(0, table.indexOf('.'));
+    boolean complete = statement.length() < MAX_TEXT;
+    List<Component> key =
+        complete
+            ? KeyPlan.of(statement, keyspace, Optional.empty(), ring)
+                .name(List.of(), "")
+                .components()
+            : List.of();
+    return new PartitionKey(
+        table, Shape.excerpt(statement, keyspace, complete), key.isEmpty() ? components : key);
   }
 
   public String describe() {

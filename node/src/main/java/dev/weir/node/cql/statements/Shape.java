@@ -46,6 +46,19 @@ public record Shape(
         !parts.isEmpty() && parts.stream().allMatch(Shape::complete));
   }
 
+  /**
+   * Returns the shape's text for a read that the database may not have parsed.
+   *
+   * @param complete false if {@code start} may be cut
+   */
+  public static String excerpt(String start, String keyspace, boolean complete) {
+    List<String> tokens = CqlTokenizer.tokens(start, MAX_TEXT);
+    int end = ShapeParser.firstMisquoted(tokens);
+    String text =
+        end == 0 ? "" : ShapeParser.parse(tokens.subList(0, end), keyspace, complete).text();
+    return complete && end == tokens.size() ? text : text + "…";
+  }
+
   /** Hashes a text to 48 bits, with FNV-1a. */
   public static long idOf(CharSequence text) {
     long hash = FNV_BASIS;

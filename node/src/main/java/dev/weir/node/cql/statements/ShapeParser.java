@@ -14,6 +14,9 @@ final class ShapeParser {
   private static final Set<String> BEFORE_TABLE = Set.of("from", "into", "update");
   private static final Set<String> CONSTANTS = Set.of("true", "false", "null", "nan", "infinity");
 
+  private static final Set<String> AFTER_STRING =
+      Statement.words("as from and group order per limit allow bypass using");
+
   private static final Set<String> KEYWORDS =
       Statement.words(
           """
@@ -60,6 +63,19 @@ final class ShapeParser {
     // The first is the statement that was cut.
     return Shape.ofBatch(
         complete || statements.size() < 2 ? statements : statements.subList(1, statements.size()));
+  }
+
+  /** Returns the position of the first stray word after a string, or else the number of tokens. */
+  static int firstMisquoted(List<String> tokens) {
+    for (int i = 1; i < tokens.size(); i++) {
+      String token = tokens.get(i);
+      if (tokens.get(i - 1).startsWith("'")
+          && CqlTokenizer.isName(token)
+          && !AFTER_STRING.contains(token)) {
+        return i;
+      }
+    }
+    return tokens.size();
   }
 
   private Shape parse(boolean complete) {
