@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
  * Splits CQL text into tokens and drops comments. A word is in lower case. A quoted name or a
@@ -11,6 +12,14 @@ import java.util.function.IntPredicate;
  * a token of its own.
  */
 public final class CqlTokenizer {
+  /** Saves a string and its hash for each sign. */
+  private static final String[] ASCII =
+      IntStream.range(0, 128)
+          .mapToObj(each -> Character.toString(each).intern())
+          .toArray(String[]::new);
+
+  private static final int USUAL_TOKENS = 48;
+
   private final String text;
   private int position;
 
@@ -21,7 +30,7 @@ public final class CqlTokenizer {
   /** Returns the first {@code limit} tokens. */
   public static List<String> tokens(String text, int limit) {
     CqlTokenizer tokenizer = new CqlTokenizer(text);
-    List<String> tokens = new ArrayList<>();
+    List<String> tokens = new ArrayList<>(Math.min(limit, USUAL_TOKENS));
     while (tokens.size() < limit && tokenizer.skipToToken()) {
       tokens.add(tokenizer.next());
     }
@@ -47,11 +56,12 @@ public final class CqlTokenizer {
 
   private boolean skipToToken() {
     while (position < text.length()) {
-      if (text.startsWith("--", position) || text.startsWith("//", position)) {
+      char first = text.charAt(position);
+      if ((first == '-' || first == '/') && isFollowedBy(first)) {
         readWhile(each -> each != '\n' && each != '\r');
-      } else if (text.startsWith("/*", position)) {
+      } else if (first == '/' && isFollowedBy('*')) {
         readEnclosed("*/");
-      } else if (Character.isWhitespace(text.charAt(position))) {
+      } else if (Character.isWhitespace(first)) {
         position++;
       } else {
         return true;
@@ -60,15 +70,20 @@ public final class CqlTokenizer {
     return false;
   }
 
+  private boolean isFollowedBy(char second) {
+    return position + 1 < text.length() && text.charAt(position + 1) == second;
+  }
+
   private String next() {
-    if (isWordPart(text.charAt(position))) {
+    char sign = text.charAt(position);
+    if (isWordPart(sign)) {
       return readWhile(CqlTokenizer::isWordPart).toLowerCase(Locale.ROOT);
     }
-    if (text.startsWith("$$", position)) {
+    if (sign == '$' && isFollowedBy('$')) {
       return "'" + readEnclosed("$$");
     }
-    String first = text.substring(position, position + 1);
-    if (!first.equals("'") && !first.equals("\"")) {
+    String first = sign < ASCII.length ? ASCII[sign] : String.valueOf(sign);
+    if (sign != '\'' && sign != '"') {
       position++;
       return first;
     }

@@ -3,8 +3,10 @@ package dev.weir.node.cql.statements;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Replaces each value of a statement with a question mark. It checks no syntax. */
 final class ShapeParser {
@@ -17,12 +19,15 @@ final class ShapeParser {
   private static final Set<String> AFTER_STRING =
       Statement.words("as from and group order per limit allow bypass using");
 
-  private static final Set<String> KEYWORDS =
+  /** Each with its upper case. */
+  private static final Map<String, String> KEYWORDS =
       Statement.words(
-          """
-          select distinct json as from where and in contains like between not is order by asc desc
-          ann of per limit allow filtering insert into values if exists using update set delete
-          """);
+              """
+              select distinct json as from where and in contains like between not is order by asc desc
+              ann of per limit allow filtering insert into values if exists using update set delete
+              """)
+          .stream()
+          .collect(Collectors.toMap(word -> word, word -> word.toUpperCase(Locale.ROOT)));
 
   /** The durations of ISO 8601, such as P1Y2M, PT5S and the first part of P0001-02-03T04:05:06. */
   private static final Pattern DURATION = Pattern.compile("pt?(\\d+[ymwdhs]t?){1,6}|p\\d{4}");
@@ -30,10 +35,11 @@ final class ShapeParser {
   private static final Pattern EXPONENT = Pattern.compile("e\\d*");
   private static final Pattern UUID_START = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-");
   private static final int UUID_TOKENS = 9;
+  private static final int USUAL_LENGTH = 160;
 
   private final List<String> tokens;
   private final String keyspace;
-  private final StringBuilder text = new StringBuilder();
+  private final StringBuilder text = new StringBuilder(USUAL_LENGTH);
   private String table = "";
   private String previous = "(";
   private int position;
@@ -161,6 +167,8 @@ final class ShapeParser {
     char first = token.charAt(0);
     boolean duration =
         first == 'p'
+            && token.length() > 2
+            && (token.charAt(1) == 't' || Character.isDigit(token.charAt(1)))
             && DURATION.matcher(token).matches()
             && (Character.isLetter(token.charAt(token.length() - 1))
                 || peek(ahead + 1).equals("-"));
@@ -174,7 +182,7 @@ final class ShapeParser {
   }
 
   private static boolean isOperand(String token) {
-    return token.equals(")") || (CqlTokenizer.isName(token) && !KEYWORDS.contains(token));
+    return token.equals(")") || (CqlTokenizer.isName(token) && !KEYWORDS.containsKey(token));
   }
 
   private String peek(int ahead) {
@@ -192,7 +200,7 @@ final class ShapeParser {
     if (!attached && !previous.equals("(") && !previous.equals(".")) {
       text.append(' ');
     }
-    text.append(KEYWORDS.contains(token) ? token.toUpperCase(Locale.ROOT) : token);
+    text.append(KEYWORDS.getOrDefault(token, token));
     previous = token;
   }
 }
