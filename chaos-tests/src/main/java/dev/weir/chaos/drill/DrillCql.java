@@ -16,6 +16,8 @@ import dev.weir.topology.NodeAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A drill's CQL application, which knows only the affected region's endpoints. Blocking. */
@@ -47,10 +49,13 @@ final class DrillCql implements AutoCloseable {
       return;
     }
     Eventually.untilAvailable(patience, this::connect, ticker)
-        .ifPresent(connected -> {
-          application = connected;
-          load = Eventually.untilAvailable(patience, () -> newLoad(connected), ticker);
-        });
+        .ifPresent(connected -> prepare(connected, () -> newLoad(connected)));
+  }
+
+  /** Takes over an application, and closes it in the end even if its load cannot be made. */
+  void prepare(CqlApplication connected, Supplier<CqlLoad> loads) {
+    application = connected;
+    load = Eventually.untilAvailable(patience, loads, ticker);
   }
 
   private Optional<CqlApplication> connect() {
@@ -132,18 +137,32 @@ final class DrillCql implements AutoCloseable {
     if (load == null) {
       return Optional.empty();
     }
-    boolean swept = Eventually.holdsWithin(patience, load::sweep, ticker);
+    boolean swept = false;
+    try {
+      swept = Eventually.holdsWithin(patience, load::sweep, ticker);
+    } catch (WeirException | CompletionException e) {
+      log.add("cql", "no sweep: " + e.getMessage());
+      // The check needs every call in the history, and the open ones end with the driver.
+      close();
+    }
     return Optional.of(
         CqlFindings.of(context.affected().name(), history, times, failsOver, swept, stuck));
   }
 
+  /** Closes the driver first, which ends the load's calls. A failure must not cost the report. */
   @Override
   public void close() {
-    if (load != null) {
-      load.close();
-    }
     if (application != null) {
       application.close();
+    }
+    CqlLoad running = load;
+    load = null;
+    if (running != null) {
+      try {
+        running.close();
+      } catch (WeirException | CompletionException e) {
+        log.add("cql", "the load failed: " + e.getMessage());
+      }
     }
   }
 }
