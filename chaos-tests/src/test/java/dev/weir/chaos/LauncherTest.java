@@ -33,6 +33,8 @@ class LauncherTest {
 
   private static final String OPTIONS = "node/distribution/src/main/conf/jvm.options";
 
+  private static final String RUNBOOKS = "docs/operations/runbooks.md";
+
   @TempDir private Path directory;
   private Path checkout;
   private Path jdk;
@@ -52,6 +54,8 @@ class LauncherTest {
       Files.createDirectories(checkout.resolve(module, "src/main"));
       Files.writeString(checkout.resolve(module, "pom.xml"), "");
     }
+    Files.createDirectories(checkout.resolve(RUNBOOKS).getParent());
+    Files.writeString(checkout.resolve(RUNBOOKS), "");
     for (String kind : List.of("-sources", "-tests", "")) {
       Files.writeString(target.resolve("weir-chaos-tests-1%s.jar".formatted(kind)), "");
     }
@@ -97,6 +101,17 @@ class LauncherTest {
             "%1$s/weir-chaos-tests-1.jar:%1$s/lib/*"
                 .formatted(checkout.toRealPath().resolve("chaos-tests/target")))
         .endsWith("dev.weir.node.cli.Weir", "status", "two words");
+  }
+
+  @Test
+  void changedRunbooks_startABuild() throws Exception {
+    program(jdk.resolve("bin/mvn"), "echo build >>builds");
+    Instant built = Files.getLastModifiedTime(jar()).toInstant();
+    Files.setLastModifiedTime(checkout.resolve(RUNBOOKS), FileTime.from(built.plusSeconds(1)));
+
+    run(Map.of(), "status");
+
+    assertThat(checkout.resolve("builds")).exists();
   }
 
   @Test
