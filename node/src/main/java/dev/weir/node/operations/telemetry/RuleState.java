@@ -81,7 +81,7 @@ public record RuleState(
         nodes + other.nodes);
   }
 
-  boolean reusesAnswers() {
+  public boolean reusesAnswers() {
     return action.equals("max-age") && !dryRun;
   }
 

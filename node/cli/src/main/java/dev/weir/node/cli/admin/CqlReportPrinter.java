@@ -93,7 +93,7 @@ record CqlReportPrinter(CqlSummary summary, int limit) implements WatchOption.Sn
 
   void printHeld(Output output) {
     if (!held().isEmpty()) {
-      HeldTable.print(output, held(), Map.of());
+      HeldTable.print(output, held(), Map.of(), List.of());
       output.line("");
     }
   }

@@ -5,6 +5,7 @@ import dev.weir.node.admin.CqlView;
 import dev.weir.node.admin.HeldView;
 import dev.weir.node.cli.command.Output;
 import dev.weir.node.cli.command.TextTable;
+import dev.weir.node.operations.advice.MaxAgeRule;
 import dev.weir.topology.ChannelId;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,8 @@ final class HeldTable {
 
   private HeldTable() {}
 
-  static void print(Output output, List<HeldView> held, Map<ChannelId, String> names) {
+  static void print(
+      Output output, List<HeldView> held, Map<ChannelId, String> names, List<MaxAgeRule> rules) {
     boolean allMeasured = held.stream().allMatch(HeldView::measured);
     String title = allMeasured ? "WOULD HOLD BACK" : "HELD BACK";
     TextTable table =
@@ -32,6 +34,7 @@ final class HeldTable {
               each.callers().stream()
                   .map(it -> new CqlView.Caller(it.name(), it.held()))
                   .toList()));
+      table.detail(MaxAgeRule.marks(rules, each));
     }
     table.print(output);
     output.line(

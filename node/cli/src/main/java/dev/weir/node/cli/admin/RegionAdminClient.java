@@ -232,18 +232,23 @@ final class RegionAdminClient implements AutoCloseable {
 
   /** Returns the holds of the members that have answered {@code earlier}. An older one has none. */
   Stream<HeldView> held(List<MemberView> members, Map<String, ? extends Reply<?>> earlier) {
-    List<MemberView> answering =
-        members.stream()
-            .filter(
-                member -> Objects.requireNonNull(earlier.get(member.node())).answer().isPresent())
-            .toList();
     return each(
-            answering,
+            answering(members, earlier),
             member -> client.get(address(member), "/held", HeldView[].class, MEMBER_TIMEOUT))
         .values()
         .stream()
         .flatMap(reply -> reply.answer().stream())
         .flatMap(Arrays::stream);
+  }
+
+  /**
+   * Returns the members that answered an earlier call, so that a frozen one delays a command once.
+   */
+  static List<MemberView> answering(
+      List<MemberView> members, Map<String, ? extends Reply<?>> earlier) {
+    return members.stream()
+        .filter(member -> Objects.requireNonNull(earlier.get(member.node())).answer().isPresent())
+        .toList();
   }
 
   /** Returns the reads of each member's CQL endpoint, by member name. */

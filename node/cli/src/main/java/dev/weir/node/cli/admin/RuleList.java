@@ -7,6 +7,7 @@ import dev.weir.node.cli.command.Output;
 import dev.weir.node.cli.command.TextTable;
 import dev.weir.node.cli.command.WatchOption;
 import dev.weir.node.foundation.text.Durations;
+import dev.weir.node.operations.advice.MaxAgeRule;
 import dev.weir.node.operations.rules.RuleOptions;
 import dev.weir.node.operations.rules.RuleView;
 import dev.weir.node.operations.rules.RulesView;
@@ -40,6 +41,18 @@ record RuleList(List<RulesView> nodes, Map<String, String> missing)
     nodes.forEach(
         node -> node.rules().forEach(rule -> sums.merge(version(rule), rule, RuleView::plus)));
     return List.copyOf(sums.values());
+  }
+
+  List<MaxAgeRule> maxAgeRules() {
+    return rules().stream()
+        .filter(rule -> rule.action().equals("max-age") && !rule.dryRun())
+        .map(rule ->
+            new MaxAgeRule(
+                rule.target().table(),
+                rule.target().partition(),
+                !(rule.target().statement() + rule.target().caller()).isEmpty(),
+                rule.value()))
+        .toList();
   }
 
   private static String version(RuleView rule) {

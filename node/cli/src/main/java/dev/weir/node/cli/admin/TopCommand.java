@@ -13,6 +13,7 @@ import dev.weir.node.cli.command.Output;
 import dev.weir.node.cli.command.TextTable;
 import dev.weir.node.cli.command.WatchOption;
 import dev.weir.node.cli.messages.ChannelNameCache;
+import dev.weir.node.operations.advice.MaxAgeRule;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.util.Comparator;
@@ -90,7 +91,12 @@ public final class TopCommand implements CliCommand {
                         .distinct()
                         .toList(),
                     () -> adminOptions.connect(context, present, NAMES_TIMEOUT));
-            return output -> show(output, tops, hottest, held, names);
+            List<MaxAgeRule> rules =
+                held.stream().anyMatch(HeldView::cql)
+                    ? RuleList.of(region.rules(RegionAdminClient.answering(present, tops)))
+                        .maxAgeRules()
+                    : List.of();
+            return output -> show(output, tops, hottest, held, names, rules);
           });
     }
   }
@@ -104,7 +110,8 @@ public final class TopCommand implements CliCommand {
       Map<String, Reply<List<HotChannel>>> tops,
       List<HotChannel> hottest,
       List<HeldView> held,
-      Map<ChannelId, String> names) {
+      Map<ChannelId, String> names,
+      List<MaxAgeRule> rules) {
     Map<String, String> missing = new TreeMap<>();
     tops.forEach((node, reply) -> {
       if (reply.answer().isEmpty()) {
@@ -131,7 +138,7 @@ public final class TopCommand implements CliCommand {
       table.print(output);
       if (!held.isEmpty()) {
         output.line("");
-        HeldTable.print(output, held, names);
+        HeldTable.print(output, held, names, rules);
       }
     }
     missing.forEach(

@@ -12,6 +12,9 @@ import dev.weir.node.admin.http.HttpListener;
 import dev.weir.node.cli.CommandFixture;
 import dev.weir.node.cli.FakeRegion;
 import dev.weir.node.cli.command.ExitStatus;
+import dev.weir.node.cql.rules.Target;
+import dev.weir.node.operations.rules.RuleView;
+import dev.weir.node.operations.rules.RulesView;
 import dev.weir.topology.NodeAddress;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -292,6 +295,35 @@ class CqlCommandTest {
     assertThat(json().at("/held/0/mean_wait_micros").asLong()).isEqualTo(200_000);
     assertThat(fixture.run("top")).isZero();
     assertThat(fixture.out()).contains("a.b 7", "channel 42");
+  }
+
+  @Test
+  void top_marksAHeldPartitionWithMaxAge_thoughOlderNodesListNoRules() {
+    region.node("eu-1").held = List.of(held(true, "(7)", 300, 1), held(true, "(8)", 5, 1));
+    var rule =
+        new RuleView(
+            "r1",
+            new Target("a.b", "", "7", ""),
+            "max-age",
+            "100ms",
+            false,
+            "",
+            Optional.empty(),
+            Optional.empty(),
+            true,
+            "",
+            0,
+            0,
+            0,
+            Optional.empty());
+    region
+        .server("eu-2")
+        .addJson("/cql/rules", () -> new RulesView("eu-2", true, true, List.of(rule)));
+
+    assertThat(fixture.run("top")).isZero();
+    assertThat(fixture.out())
+        .containsPattern("\\(7\\).*\n +max-age 100ms\n")
+        .containsOnlyOnce("max-age");
   }
 
   private static HeldView held(boolean cql, String key, long held, long waitMicros) {

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 
 import dev.weir.node.admin.HeldView;
 import dev.weir.node.operations.advice.Advice;
+import dev.weir.node.operations.advice.MaxAgeRule;
 import dev.weir.node.operations.advice.Rule;
 import dev.weir.node.operations.telemetry.DeploymentSnapshot;
 import dev.weir.node.operations.telemetry.DeploymentSnapshot.HistoryPoint;
@@ -14,6 +15,7 @@ import dev.weir.node.operations.telemetry.NodeState;
 import dev.weir.node.operations.telemetry.Rates;
 import dev.weir.node.operations.telemetry.RegionState;
 import dev.weir.node.operations.telemetry.RegionState.Freshness;
+import dev.weir.node.operations.telemetry.RuleState;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -105,12 +107,28 @@ final class LoadRules {
             .limit(HotKey.MAX_CALLERS)
             .map(caller -> "%s (%,d)".formatted(caller.name(), caller.held()))
             .collect(joining(", "));
+    String evidence =
+        callers.isEmpty() ? counts : "%s Busiest callers: %s.".formatted(counts, callers);
+    String marks = MaxAgeRule.marks(maxAgeRules(held.region(), snapshot), held);
     return Rule.HELD_PARTITION.advice(
         held.subject(),
         "The %s of %s exceed their share of the database. %s"
             .formatted(requests, held.subject(), effect),
-        callers.isEmpty() ? counts : "%s Busiest callers: %s.".formatted(counts, callers),
+        marks.isEmpty() ? evidence : "%s Rules: %s.".formatted(evidence, marks),
         Commands.in(held.region(), snapshot, "weir top"));
+  }
+
+  private static List<MaxAgeRule> maxAgeRules(String region, DeploymentSnapshot snapshot) {
+    return Optional.ofNullable(snapshot.cql().get(region)).stream()
+        .flatMap(activity -> activity.rules().stream())
+        .filter(RuleState::reusesAnswers)
+        .map(rule ->
+            new MaxAgeRule(
+                rule.table(),
+                rule.partition(),
+                !(rule.statement() + rule.caller()).isEmpty(),
+                rule.value()))
+        .toList();
   }
 
   private static Advice hotChannel(HotKey hot, DeploymentSnapshot snapshot) {

@@ -13,6 +13,7 @@ import dev.weir.node.operations.telemetry.Rates;
 import dev.weir.node.operations.telemetry.RegionState.ActiveOverride;
 import dev.weir.node.operations.telemetry.RegionState.Freshness;
 import dev.weir.node.operations.telemetry.RegionState.Link;
+import dev.weir.node.operations.telemetry.RuleState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,6 +78,44 @@ class AdvisorTest {
           assertThat(advice.evidence()).contains("1,000 writes", "%s bot (900)");
           assertThat(advice.command()).startsWith("weir top --admin");
         });
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "a.b, '', '', false, max-age 100ms.",
+    "a.b, (7), '', false, max-age 100ms.",
+    "a.b, (0x07), '', false, max-age 100ms may apply.",
+    "'', '', shop, false, max-age 100ms may apply.",
+    "a.b, (8), '', false, passed them.",
+    "a.c, '', '', false, passed them.",
+    "a.b, '', '', true, passed them."
+  })
+  void heldPartition_namesItsMaxAge(
+      String table, String partition, String caller, boolean dryRun, String end) {
+    us.held =
+        List.of(
+            new HeldView("us", true, "a.b", "(7)", false, true, 0, 0, 1_000, 0, 9, 0, List.of()));
+    us.listedRules =
+        List.of(
+            new RuleState(
+                "r1",
+                table,
+                "",
+                partition,
+                caller,
+                "max-age",
+                "100ms",
+                dryRun,
+                "",
+                Optional.empty(),
+                0,
+                0,
+                "",
+                1));
+
+    settled();
+
+    assertThat(first().evidence()).endsWith(end);
   }
 
   @Test

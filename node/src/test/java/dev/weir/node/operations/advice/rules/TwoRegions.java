@@ -16,6 +16,7 @@ import dev.weir.node.operations.telemetry.RegionState;
 import dev.weir.node.operations.telemetry.RegionState.ActiveOverride;
 import dev.weir.node.operations.telemetry.RegionState.Freshness;
 import dev.weir.node.operations.telemetry.RegionState.Link;
+import dev.weir.node.operations.telemetry.RuleState;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,7 @@ final class TwoRegions {
   Freshness freshness = Freshness.FRESH;
   Condition database = Condition.HEALTHY;
   int rules;
+  List<RuleState> listedRules = List.of();
   boolean split;
   boolean hasSecondNode;
   Rates rates = Rates.ZERO;
@@ -62,7 +64,7 @@ final class TwoRegions {
         List.of(),
         findings,
         held,
-        Map.of("us", new CqlActivity(List.of(), List.of(), rules, 1)));
+        Map.of("us", new CqlActivity(List.of(), listedRules, rules, 1)));
   }
 
   private RegionState region(String name) {

@@ -1,0 +1,48 @@
+package dev.weir.node.operations.advice;
+
+import dev.weir.node.admin.HeldView;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * A {@code max-age} rule in force, which marks the held partitions that it may cover.
+ *
+ * @param narrowed whether it covers only some statements or callers
+ */
+public record MaxAgeRule(String table, String partition, boolean narrowed, String value) {
+  /** Reports cut a key's values at this length. */
+  private static final int MAX_KEY_BYTES = 128;
+
+  /** Returns the marks of a partition in the console's words; empty if no rule can cover it. */
+  public static String marks(List<MaxAgeRule> rules, HeldView held) {
+    return rules.stream()
+        .flatMap(rule -> rule.mark(held).stream())
+        .distinct()
+        .collect(Collectors.joining(", "));
+  }
+
+  private Optional<String> mark(HeldView held) {
+    if (!held.cql() || !(table.isEmpty() || table.equals(held.table()))) {
+      return Optional.empty();
+    }
+    boolean fits = partition.isEmpty() || partition.equals(held.key());
+    return fits || !isComparable(held.key())
+        ? Optional.of("max-age " + value + (fits && !narrowed ? "" : " may apply"))
+        : Optional.empty();
+  }
+
+  /** Only the table's types could tell whether {@code 7} and {@code 0x07} are one key. */
+  private boolean isComparable(String key) {
+    return isWholeKey(key) && isWholeKey(partition) && notation(key).equals(notation(partition));
+  }
+
+  private static boolean isWholeKey(String key) {
+    return key.startsWith("(") && key.getBytes(StandardCharsets.UTF_8).length < MAX_KEY_BYTES;
+  }
+
+  private static String notation(String key) {
+    return key.replaceAll("('[^']*')+", "'").replaceAll("(0x)?[^(), ']+", "$1");
+  }
+}
