@@ -12,14 +12,19 @@ import dev.weir.node.cql.statements.Partition;
 import dev.weir.node.cql.statements.Shape;
 import dev.weir.node.cql.upstream.Upstream;
 import io.netty.channel.EventLoop;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The steps of {@link StatementRouter} that carry out the operator's rules. They run on one
  * connection's event loop.
  */
 final class RuleSteps {
+
+  private static final Logger log = LoggerFactory.getLogger(RuleSteps.class);
 
   private final EndpointContext context;
   private final DriverSession session;
@@ -106,43 +111,113 @@ final class RuleSteps {
 
   /** Holds a place of each limit while the statement runs. */
   void limit(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
-    limit(rulingOf(request).limits(), 0, request, next, respond);
+    if (rulingOf(request).limits().isEmpty()) {
+      next.handle(request, respond);
+    } else {
+      new LimitedStatement(request, next, respond).advance();
+    }
   }
 
-  private void limit(
-      List<ActiveRule> limits,
-      int taken,
-      CqlRequest request,
-      CqlHandler next,
-      Consumer<Frame> respond) {
-    if (taken == limits.size()) {
-      next.handle(request, respond);
-      return;
+  /** Takes the places of its limits in their order, and returns them exactly once. */
+  private final class LimitedStatement {
+    private final CqlRequest request;
+    private final CqlHandler next;
+    private final Consumer<Frame> respond;
+    private final List<ActiveRule> held = new ArrayList<>(1);
+    private Ruling ruling;
+    private boolean waited;
+    private boolean answered;
+
+    LimitedStatement(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
+      this.request = request;
+      this.next = next;
+      this.respond = respond;
+      this.ruling = rulingOf(request);
     }
-    ActiveRule rule = limits.get(taken);
-    Consumer<Frame> releasing =
-        answer -> {
-          rule.places().release();
-          respond.accept(answer);
-        };
-    Runnable run = () -> limit(limits, taken + 1, request, next, releasing);
-    if (rule.places().tryTake()) {
-      run.run();
-      return;
+
+    void advance() {
+      try {
+        // Also before its own wait, because a read may have waited behind an identical one.
+        if (context.rules().isOutdated(ruling)) {
+          judgeAgain();
+        }
+        if (ruling.block().isPresent()) {
+          block(ruling.block().orElseThrow());
+        } else {
+          runOrWait();
+        }
+      } catch (RuntimeException e) {
+        if (answered) {
+          throw e;
+        }
+        log.error("a CQL request failed in the node", e);
+        answer(ErrorFrames.outcomeUnknown(request.frame(), "the request failed in the node"));
+      }
     }
-    request.progress().onQueued();
-    rule.places()
-        .await(placed ->
-            loop.execute(() -> {
-              if (placed && isAwaited(request)) {
-                request.progress().onStarted(context.ticker().nanos());
-                run.run();
-              } else {
-                context.metrics().refused(CqlMetrics.Refusal.RULE);
-                (placed ? releasing : respond)
-                    .accept(ErrorFrames.limited(request.frame(), rule.refuse()));
-              }
-            }));
+
+    private void judgeAgain() {
+      List<Partition> partitions = context.pools().partitions().allOf(request).known();
+      ruling = context.rules().judgeAgain(ruling, request.statement().shape(), partitions);
+      // Statements that took their places in different orders could wait for each other.
+      List<ActiveRule> limits = ruling.limits();
+      while (held.size() > limits.size() || !held.equals(limits.subList(0, held.size()))) {
+        held.removeLast().places().release();
+      }
+    }
+
+    /** A shared query may serve other callers, so a caller's block ends it as its limit would. */
+    private void block(ActiveRule rule) {
+      if (rule.namesCaller()
+          && request.progress() instanceof SharedQuery query
+          && query.firstReads() > 1) {
+        refuse(
+            ErrorFrames.limited(request.frame(), rulingOf(request).limits().getFirst().refuse()));
+      } else {
+        refuse(ErrorFrames.blocked(request.frame(), rule.refuse()));
+      }
+    }
+
+    private void runOrWait() {
+      while (held.size() < ruling.limits().size()) {
+        ActiveRule rule = ruling.limits().get(held.size());
+        if (!rule.places().tryTake()) {
+          waited = true;
+          request.progress().onQueued();
+          rule.places().await(placed -> loop.execute(() -> onTurn(rule, placed)));
+          return;
+        }
+        held.add(rule);
+      }
+      if (waited) {
+        request.progress().onStarted(context.ticker().nanos());
+      }
+      next.handle(request, this::answer);
+    }
+
+    private void onTurn(ActiveRule rule, boolean placed) {
+      if (placed) {
+        held.add(rule);
+      }
+      if (placed && isAwaited(request)) {
+        advance();
+      } else {
+        refuse(ErrorFrames.limited(request.frame(), rule.refuse()));
+      }
+    }
+
+    private void refuse(Frame error) {
+      context.metrics().refused(CqlMetrics.Refusal.RULE);
+      answer(error);
+    }
+
+    /** A step that has thrown may still answer. */
+    private void answer(Frame answer) {
+      if (!answered) {
+        answered = true;
+        held.reversed().forEach(rule -> rule.places().release());
+        respond.accept(answer);
+      }
+    }
   }
 
   private boolean isAwaited(CqlRequest request) {

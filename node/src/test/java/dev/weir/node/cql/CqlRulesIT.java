@@ -12,22 +12,27 @@ import com.datastax.oss.protocol.internal.request.Execute;
 import com.datastax.oss.protocol.internal.request.Query;
 import com.datastax.oss.protocol.internal.request.Startup;
 import com.datastax.oss.protocol.internal.request.query.QueryOptions;
+import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.rules.Action;
+import dev.weir.node.cql.rules.Places;
 import dev.weir.node.cql.rules.Rule;
 import dev.weir.node.cql.rules.Share;
 import dev.weir.node.cql.rules.Target;
+import dev.weir.node.cql.statements.CqlHandler;
 import dev.weir.node.cql.statements.Shape;
 import dev.weir.node.cql.statements.Statement;
 import dev.weir.node.cql.statistics.StatementCounts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -136,14 +141,7 @@ class CqlRulesIT {
   void writeThatWaitsTooLongAtALimit_isRefusedUnrun() throws IOException {
     Rule rule = set(TABLE, new Action.Limit(1));
     Execute write = driver.prepare(WRITE, key(40));
-    var places =
-        weir.endpoint
-            .rules()
-            .judge(Statement.of(WRITE, "").shape(), List.of(), List.of(), false)
-            .limits()
-            .getFirst()
-            .places();
-    assertThat(places.tryTake()).isTrue();
+    Places places = takeTablesPlace();
     send(driver, List.of(write));
     weir.pass(Duration.ofMillis(1_001));
 
@@ -152,6 +150,94 @@ class CqlRulesIT {
     assertThat(refusal.errorText()).startsWith("Weir: overloaded, not run: rule " + rule.id());
     places.release();
     assertThat(RawDriver.rows(driver.call(read(40)))).isEmpty();
+  }
+
+  @Test
+  void stepThatThrows_freesItsPlace_andAnswersOnce() throws IOException {
+    set(TABLE, new Action.Limit(1));
+    driver.call(driver.prepare(WRITE, key(41)));
+    var work = (CqlWork) weir.latest;
+    var steps =
+        new RuleSteps(work.origin.context(), null, work.origin.upstream(), work.origin.loop());
+    List<Consumer<Frame>> late = new ArrayList<>();
+    List<Frame> answers = new ArrayList<>();
+    CqlHandler throwing =
+        (_, respond) -> {
+          late.add(respond);
+          throw new IllegalStateException("planted");
+        };
+
+    work.origin
+        .loop()
+        .submit(() -> steps.limit(work.request, throwing, answers::add))
+        .awaitUninterruptibly();
+
+    Places places = takeTablesPlace();
+    late.getFirst().accept(work.request.frame());
+    assertThat(places.tryTake()).isFalse();
+    assertThat(answers).singleElement().matches(ErrorFrames::isOutcomeUnknown);
+  }
+
+  @Test
+  void block_stopsTheStatementsThatWaitAtALimit() throws IOException {
+    Rule limit = set(TABLE, new Action.Limit(1));
+    Places places = takeTablesPlace();
+    send(driver, List.of(driver.prepare(WRITE, key(42)), read(42), read(42), read(42), read(43)));
+
+    weir.endpoint
+        .rules()
+        .set(List.of(limit, rule(new Target("ruled.t", "", "0x0000002a", ""), new Action.Block())));
+    places.release();
+
+    Map<Integer, Frame> answers = driver.receive(5);
+    assertThat(answers.remove(5).errorText()).isEmpty();
+    assertThat(answers.values()).extracting(Frame::errorCode).containsOnly(ErrorCode.INVALID);
+    assertThat(places.tryTake()).isTrue();
+  }
+
+  @Test
+  void blockOfOneCaller_isNotReportedToAnotherThatSharesItsQuery() throws IOException {
+    set(TABLE, new Action.Limit(1));
+    takeTablesPlace();
+    Execute read = read(44);
+    RawDriver other = connectAs("mail");
+    send(driver, List.of(read, read));
+    send(other, List.of(read));
+
+    set(new Target("", "", "", "shop"), new Action.Block());
+
+    assertThat(driver.receive(2).values()).allMatch(ErrorFrames::isRefusedByRule);
+    assertThat(other.receive()).matches(ErrorFrames::isShed);
+  }
+
+  @Test
+  void replacedLimit_passesItsQueueToTheNewOne() throws IOException {
+    set(TABLE, new Action.Limit(1));
+    takeTablesPlace();
+    send(driver, List.of(read(45), read(46), read(47), read(48)));
+    weir.relay.hold();
+
+    set(new Target("", "", "", "shop"), new Action.Limit(2));
+    weir.relay.awaitHeldAnswer();
+    driver.sync();
+
+    assertThat(weir.admission.count()).isEqualTo(2);
+    weir.relay.release();
+    assertThat(driver.receive(4).values()).extracting(Frame::errorCode).containsOnly(Frame.NONE);
+    assertThat(weir.endpoint.rules().report().getFirst().matched()).isEqualTo(4);
+  }
+
+  private Places takeTablesPlace() {
+    Shape shape = Statement.of(WRITE, "").shape();
+    Places places =
+        weir.endpoint
+            .rules()
+            .judge(shape, List.of(), List.of(), false)
+            .limits()
+            .getFirst()
+            .places();
+    assertThat(places.tryTake()).isTrue();
+    return places;
   }
 
   @ParameterizedTest

@@ -34,6 +34,10 @@ public final class ActiveRule {
     return id + (reason.isEmpty() ? "" : " (" + reason + ")");
   }
 
+  public boolean namesCaller() {
+    return !rule.target().caller().isEmpty();
+  }
+
   /** Only a limit uses them. */
   public Places places() {
     return places;

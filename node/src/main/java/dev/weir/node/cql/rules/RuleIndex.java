@@ -40,7 +40,10 @@ final class RuleIndex {
   /** The partition key of each named table, when the rules were filed. */
   private final Map<String, String> schema = new HashMap<>();
 
-  RuleIndex(Collection<ActiveRule> rules, Ring ring) {
+  private final long version;
+
+  RuleIndex(Collection<ActiveRule> rules, Ring ring, long version) {
+    this.version = version;
     for (ActiveRule each : rules) {
       Target target = each.rule.target();
       if (!target.table().isEmpty()) {
@@ -63,6 +66,10 @@ final class RuleIndex {
 
   private static <K> void file(Map<K, List<Entry>> index, K key, Entry entry) {
     index.computeIfAbsent(key, _ -> new ArrayList<>()).add(entry);
+  }
+
+  long version() {
+    return version;
   }
 
   List<Entry> entries() {

@@ -21,7 +21,7 @@ public final class Rules {
   private final InstantSource wall;
   private final Ticker ticker;
   private final Map<String, ActiveRule> active = new TreeMap<>();
-  private volatile RuleIndex index = new RuleIndex(List.of(), Ring.UNKNOWN);
+  private volatile RuleIndex index = new RuleIndex(List.of(), Ring.UNKNOWN, 0);
   private volatile List<Rule> inForce = List.of();
   private List<ActiveRule> limits = List.of();
   private Instant nextEnd = Instant.MAX;
@@ -34,6 +34,7 @@ public final class Rules {
     this.ring = ring;
     this.wall = wall;
     this.ticker = ticker;
+    this.schemaSeenNanos = ticker.nanos();
   }
 
   /** Replaces all rules. Of those with one id, the last that has not ended counts. */
@@ -62,8 +63,9 @@ public final class Rules {
         wanted.values().stream()
             .anyMatch(rule -> rule.action() instanceof Action.MaxAge && !rule.dryRun());
     reusing |= ages;
-    index = new RuleIndex(active.values(), ring);
+    index = new RuleIndex(active.values(), ring, index.version() + 1);
     reusing = ages;
+    // After the index, so that the released statements find the limits that replace these.
     removed.forEach(each -> each.places.resize(Integer.MAX_VALUE));
   }
 
@@ -113,15 +115,34 @@ public final class Rules {
    */
   public Ruling judge(
       Shape shape, List<Partition> partitions, List<String> callerNames, boolean counted) {
-    List<RuleIndex.Entry> found = index.find(shape, partitions, callerNames);
+    RuleIndex current = index;
+    List<RuleIndex.Entry> found = current.find(shape, partitions, callerNames);
     for (int i = 0; counted && i < found.size(); i++) {
       found.get(i).active().matched.increment();
     }
-    return switch (found.size()) {
-      case 0 -> Ruling.NONE;
-      case 1 -> found.getFirst().alone();
-      default -> Ruling.of(found.stream().map(RuleIndex.Entry::active));
-    };
+    Ruling ruling =
+        switch (found.size()) {
+          case 0 -> Ruling.NONE;
+          case 1 -> found.getFirst().alone();
+          default -> Ruling.of(found.stream().map(RuleIndex.Entry::active));
+        };
+    return ruling.limits().isEmpty()
+        ? ruling
+        : ruling.withBasis(new Ruling.Basis(current.version(), callerNames));
+  }
+
+  /** Whether the rules have changed since a ruling with limits. */
+  public boolean isOutdated(Ruling ruling) {
+    return !ruling.limits().isEmpty() && ruling.basis().version() != index.version();
+  }
+
+  /** Replaces an {@link #isOutdated outdated} ruling. Only the request's new rules count it. */
+  public Ruling judgeAgain(Ruling earlier, Shape shape, List<Partition> partitions) {
+    Ruling ruling = judge(shape, partitions, earlier.basis().callerNames(), false);
+    ruling.rules().stream()
+        .filter(each -> !earlier.rules().contains(each))
+        .forEach(each -> each.matched.increment());
+    return ruling;
   }
 
   /**

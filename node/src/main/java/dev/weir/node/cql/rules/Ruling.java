@@ -15,16 +15,23 @@ import java.util.stream.Stream;
  *     one
  * @param share empty if the settings decide
  * @param maxAgeNanos 0 without that rule
+ * @param basis set only with limits, because only they make a statement wait
  */
 public record Ruling(
     List<ActiveRule> rules,
     Optional<ActiveRule> block,
     List<ActiveRule> limits,
     Optional<Share> share,
-    long maxAgeNanos) {
+    long maxAgeNanos,
+    Basis basis) {
+
+  /** The version of the rules and the caller that a ruling was made for. */
+  public record Basis(long version, List<String> callerNames) {
+    private static final Basis NONE = new Basis(0, List.of());
+  }
 
   public static final Ruling NONE =
-      new Ruling(List.of(), Optional.empty(), List.of(), Optional.empty(), 0);
+      new Ruling(List.of(), Optional.empty(), List.of(), Optional.empty(), 0, Basis.NONE);
 
   static Ruling of(Stream<ActiveRule> fitting) {
     List<ActiveRule> rules =
@@ -58,17 +65,24 @@ public record Ruling(
         Optional.ofNullable(block),
         limits,
         Optional.ofNullable(share),
-        share == Share.ON ? ageNanos : 0);
+        share == Share.ON ? ageNanos : 0,
+        Basis.NONE);
+  }
+
+  Ruling withBasis(Basis given) {
+    return new Ruling(rules, block, limits, share, maxAgeNanos, given);
   }
 
   /** For another node's read, whose own bound on the age would add to this one. */
   public Ruling withoutMaxAge() {
-    return maxAgeNanos == 0 ? this : new Ruling(rules, block, limits, share, 0);
+    return maxAgeNanos == 0 ? this : new Ruling(rules, block, limits, share, 0, basis);
   }
 
   /** For a statement that has passed the same rules at a node of this region. */
   public Ruling onlySharing() {
-    return share.isEmpty() ? NONE : new Ruling(List.of(), Optional.empty(), List.of(), share, 0);
+    return share.isEmpty()
+        ? NONE
+        : new Ruling(List.of(), Optional.empty(), List.of(), share, 0, Basis.NONE);
   }
 
   /** The rules that two reads must have in common to share a query. */

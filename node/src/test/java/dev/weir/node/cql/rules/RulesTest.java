@@ -27,6 +27,9 @@ class RulesTest {
   private static final Target TABLE = new Target("ks.t", "", "", "");
   private static final Target CALLER = new Target("", "", "", "shop");
 
+  /** A ticker may be negative. */
+  private static final long TICKER_START = -TimeUnit.DAYS.toNanos(1);
+
   private long nanos;
   private List<ColumnMetadata> partitionKey = List.of();
 
@@ -43,7 +46,7 @@ class RulesTest {
   }
 
   private final Rules rules =
-      new Rules(new FakeRing(), () -> Instant.EPOCH.plusNanos(nanos), () -> nanos);
+      new Rules(new FakeRing(), () -> Instant.EPOCH.plusNanos(nanos), () -> TICKER_START + nanos);
   private final List<Boolean> turns = new ArrayList<>();
 
   private static Rule rule(Target target, Action action) {
