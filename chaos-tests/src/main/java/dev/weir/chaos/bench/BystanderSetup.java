@@ -91,7 +91,7 @@ final class BystanderSetup implements AutoCloseable {
         crowds.computeIfAbsent(
             address, _ -> new BareConnections(NodeAddress.parse(address), CONNECTIONS));
     return () -> {
-      List<Transport> open = connections.open();
+      List<BareConnections.Connection> open = connections.open();
       return new Route(
           side == Side.SHARED
               ? n ->

@@ -64,7 +64,7 @@ final class CopyCostTrial {
     this.dsBulk = dsBulk;
     this.context = context;
     CpuTime.Meter processes = setup.through(SideBySideSetup.WEIR, node).meter();
-    sourcePid = processes.database();
+    sourcePid = processes.database().getFirst();
     weir = new Tool(SideBySideSetup.WEIR, processes.nodes().getFirst(), new ArrayList<>());
     rival = new Tool("dsbulk", dsBulk.pid(), new ArrayList<>());
     table = new CopiedTable(setup.session(), target.session(), rows);

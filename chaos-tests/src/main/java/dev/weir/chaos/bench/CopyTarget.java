@@ -61,7 +61,7 @@ final class CopyTarget implements AutoCloseable {
     database =
         EmbeddedCassandra.start(new DatabaseSpec("target", List.of(MEMBER), directory, TUNING));
     try {
-      direct = new ChatApplication(MEMBER.contactPoint(), MEMBER.dataCenter(), 1);
+      direct = new ChatApplication(List.of(MEMBER.contactPoint()), MEMBER.dataCenter(), 1, true);
     } catch (RuntimeException e) {
       database.close();
       throw e;

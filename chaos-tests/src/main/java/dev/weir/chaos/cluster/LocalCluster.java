@@ -272,7 +272,11 @@ public final class LocalCluster implements AutoCloseable {
     return database.pid(firstMember(region));
   }
 
-  public long pid(NodeId node) {
+  public List<Long> databasePids(RegionPlan region) {
+return region.databaseMembers().stream().map(member -> database.pid(member.name())).toList();
+}
+
+public long pid(NodeId node) {
     return process(node).pid();
   }
 

@@ -1,5 +1,10 @@
 package dev.weir.chaos.bench.fanout;
 
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Arrays;
+import dev.weir.topology.NodeAddress;
+import java.nio.file.Files;
 import dev.weir.chaos.bench.load.CpuTime;
 import dev.weir.chaos.bench.load.JitActivity;
 import dev.weir.chaos.cluster.JavaCommand;
@@ -13,7 +18,8 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /** A server process whose CPU time is measured. */
-final class ServerProcess implements AutoCloseable {
+public final class ServerProcess implements AutoCloseable {
+ private static final String HOST = "127.0.0.1";
 
   private static final Duration START_LIMIT = Duration.ofMinutes(1);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
@@ -30,10 +36,14 @@ final class ServerProcess implements AutoCloseable {
 
   /** Starts a main class of this package with a 512 MB heap and the optimising compiler. Blocks. */
   static ServerProcess java(Class<?> main, int bytes) throws IOException {
+return java(main, List.of(Integer.toString(bytes)));
+}
+
+static ServerProcess java(Class<?> main, List<String> arguments) throws IOException {
     ChildProcess process =
         start(
             JavaCommand.of(
-                List.of("-Xms512m", "-Xmx512m"), main.getName(), List.of(Integer.toString(bytes))));
+                List.of("-Xms512m", "-Xmx512m"), main.getName(), arguments));
     try {
       return new ServerProcess(process, ServerBootstraps.portIn(process.awaitLine(START_LIMIT)));
     } catch (IOException e) {
@@ -42,33 +52,54 @@ final class ServerProcess implements AutoCloseable {
     }
   }
 
-  /** Starts Redis without persistence. Blocks. */
-  static ServerProcess redis() throws IOException {
-    int port;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
+  /** Starts Redis without persistence; empty if it is not on the PATH. Blocks. */
+  static Optional<ServerProcess> redis() throws IOException {
+    int port = freePort();
+    return program(port, List.of("redis-server", "--port", Integer.toString(port), "--bind", HOST, "--save", "", "--appendonly", "no"));
+  }
+
+  /** Starts HAProxy in TCP mode before one server; empty if it is not on the PATH. Blocks. */
+  public static Optional<ServerProcess> haproxy(NodeAddress server) throws IOException {
+    int port = freePort();
+    Path config = Files.createTempFile("haproxy", ".cfg");
+    try {
+      Files.writeString(config,
+          """
+          listen cql
+            mode tcp
+            bind %s:%s
+            timeout connect 5s
+            timeout client 1h
+            timeout server 1h
+            server database %s
+          """.formatted(HOST, port, server));
+      return program(port, List.of("haproxy", "-db", "-f", config.toString()));
+    } finally {
+      Files.delete(config);
     }
-    ChildProcess process =
-        start(
-            List.of(
-                "redis-server",
-                "--port",
-                Integer.toString(port),
-                "--bind",
-                "127.0.0.1",
-                "--save",
-                "",
-                "--appendonly",
-                "no"));
+  }
+
+  private static int freePort() throws IOException {
+    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return free.getLocalPort();
+    }
+  }
+
+  private static Optional<ServerProcess> program(int port, List<String> command) throws IOException {
+    if (Arrays.stream(System.getenv().getOrDefault("PATH", "").split(":"))
+        .noneMatch(folder -> Files.isExecutable(Path.of(folder, command.getFirst())))) {
+      return Optional.empty();
+    }
+    ChildProcess process = start(command);
     for (int i = 0; i < TRIES; i++) {
-      try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-        return new ServerProcess(process, socket.getPort());
+      try (Socket socket = new Socket(HOST, port)) {
+        return Optional.of(new ServerProcess(process, socket.getPort()));
       } catch (IOException e) {
         LockSupport.parkNanos(PAUSE_NANOS);
       }
     }
     process.kill();
-    throw new IOException("Redis did not open its port");
+    throw new IOException(command.getFirst() + " did not open its port");
   }
 
   private static ChildProcess start(List<String> command) throws IOException {
@@ -79,7 +110,11 @@ final class ServerProcess implements AutoCloseable {
         _ -> {});
   }
 
-  int port() {
+  public NodeAddress address() { return new NodeAddress(HOST, port); }
+
+public long pid() { return process.pid(); }
+
+int port() {
     return port;
   }
 
@@ -97,7 +132,7 @@ final class ServerProcess implements AutoCloseable {
   public void close() {
     process.closeInput();
     if (!process.exitsWithin(Duration.ofSeconds(1))) {
-      // Redis ignores its input.
+      // Redis and HAProxy ignore their input.
       process.handle().destroy();
     }
     process.awaitExitOrKill(STOP_LIMIT);

@@ -90,14 +90,11 @@ public final class ServerUnderTest implements AutoCloseable {
 
   /** Starts Redis, or returns empty if it is not installed. */
   public static Optional<ServerUnderTest> redis() throws IOException {
-    boolean installed =
-        Arrays.stream(System.getenv().getOrDefault("PATH", "").split(":"))
-            .anyMatch(folder -> Files.isExecutable(Path.of(folder, "redis-server")));
-    if (!installed) {
+    ServerProcess server = ServerProcess.redis().orElse(null);
+if (server == null) {
       return Optional.empty();
     }
     RedisProtocol dialect = new RedisProtocol(BYTES);
-    ServerProcess server = ServerProcess.redis();
     dialect.store(server.port());
     return Optional.of(
         new ServerUnderTest(

@@ -19,31 +19,35 @@ public record CpuTime(long clientNanos, long nodeNanos, long databaseNanos) {
    * Reads the CPU time of the processes.
    *
    * @param nodes the process ids of the nodes, whose times are added up
-   * @param database the database's process id
+   * @param database the process ids of the database's nodes
    * @param withCompilers whether the nodes' time includes their JIT compilers; false needs Linux
    */
-  public record Meter(List<Long> nodes, long database, boolean withCompilers) {
+  public record Meter(List<Long> nodes, List<Long> database, boolean withCompilers) {
 
     public Meter {
       nodes = List.copyOf(nodes);
+database = List.copyOf(database);
     }
 
     public Meter(List<Long> nodes, long database) {
-      this(nodes, database, true);
+      this(nodes, List.of(database), true);
     }
 
     public Meter(long node, long database) {
       this(List.of(node), database);
     }
 
-    /** Returns the CPU time since each process started. */
+    /** For minutes, the JIT compilers take a fifth of a node's time, in bursts. */
+public Meter withoutCompilers() { return new Meter(nodes, database, false); }
+
+/** Returns the CPU time since each process started. */
     public CpuTime read() {
       return new CpuTime(
           nanos(ProcessHandle.current().pid()),
           nodes.stream()
               .mapToLong(node -> withCompilers ? nanos(node) : JitActivity.otherNanos(node))
               .sum(),
-          nanos(database));
+          database.stream().mapToLong(CpuTime::nanos).sum());
     }
 
     /**
@@ -61,7 +65,7 @@ public record CpuTime(long clientNanos, long nodeNanos, long databaseNanos) {
     public long compilerNanos() {
       return JitActivity.nanos(ProcessHandle.current().pid())
           + nodes.stream().mapToLong(JitActivity::nanos).sum()
-          + JitActivity.nanos(database);
+          + database.stream().mapToLong(JitActivity::nanos).sum();
     }
   }
 

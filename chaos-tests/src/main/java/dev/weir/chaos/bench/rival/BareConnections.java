@@ -1,5 +1,6 @@
 package dev.weir.chaos.bench.rival;
 
+import java.util.function.Function;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.protocol.internal.ProtocolConstants;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
@@ -31,7 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * CQL connections that execute a driver's prepared statements, and only count the rows. A driver
+ * CQL connections that execute a driver's prepared statements, and decode no rows. A driver
  * decodes every cell, so a crowd would queue in its threads instead of at the server. All
  * connections share one thread, and speak protocol version 4.
  */
@@ -57,7 +58,7 @@ public final class BareConnections implements AutoCloseable {
   }
 
   /** Returns the connections, after opening those that are missing or closed. Blocks. */
-  public List<CrowdStatements.Transport> open() {
+  public List<Connection> open() {
     connections.removeIf(each -> !each.channel.isActive());
     while (connections.size() < count) {
       Channel channel =
@@ -75,7 +76,7 @@ public final class BareConnections implements AutoCloseable {
               new IdleStateHandler(0, 0, SILENCE_SECONDS),
               new LengthFieldBasedFrameDecoder(MAX_FRAME_BYTES, LENGTH_OFFSET, Integer.BYTES),
               connection);
-      connection.send(Opcode.STARTUP, BareConnections::writeStartup).join();
+      connection.send(Opcode.STARTUP, BareConnections::writeStartup, _ -> true).join();
       connections.add(connection);
     }
     return List.copyOf(connections);
@@ -93,10 +94,18 @@ public final class BareConnections implements AutoCloseable {
     loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
   }
 
-  private static final class Connection extends SimpleChannelInboundHandler<ByteBuf>
+  /** A request, and the function that reads its answer's message. */
+private record Pending<T>(CompletableFuture<T> result, Function<ByteBuf, T> reader) {
+ void complete(ByteBuf message) {
+  try { result.complete(reader.apply(message)); } catch (RuntimeException e) { result.completeExceptionally(e); }
+ }
+}
+
+/** One connection. Any thread may send. */
+public static final class Connection extends SimpleChannelInboundHandler<ByteBuf>
       implements CrowdStatements.Transport {
     private final Channel channel;
-    private final Map<Integer, CompletableFuture<Integer>> pending = new ConcurrentHashMap<>();
+    private final Map<Integer, Pending<?>> pending = new ConcurrentHashMap<>();
 
     Connection(Channel channel) {
       this.channel = channel;
@@ -104,6 +113,11 @@ public final class BareConnections implements AutoCloseable {
 
     @Override
     public CompletionStage<Integer> execute(BoundStatement statement) {
+return execute(statement, Connection::countRows);
+}
+
+/** The {@code reader} gets the result's message, and must not keep it. */
+<T> CompletableFuture<T> execute(BoundStatement statement, Function<ByteBuf, T> reader) {
       return send(
           Opcode.EXECUTE,
           body -> {
@@ -113,14 +127,17 @@ public final class BareConnections implements AutoCloseable {
             body.writeByte(VALUES_WITHOUT_METADATA).writeShort(statement.size());
             statement
                 .getValues()
-                .forEach(value -> body.writeInt(value.remaining()).writeBytes(value.duplicate()));
-          });
-    }
+                .forEach(value -> body.writeInt(value.remaining()).writeBytes(value.duplicate()));}, reader);}
 
-    CompletableFuture<Integer> send(int opcode, Consumer<ByteBuf> body) {
-      CompletableFuture<Integer> rows = new CompletableFuture<>();
+private static int countRows(ByteBuf result) {
+// The flags and the number of columns precede the number of rows.
+return result.readInt() == ProtocolConstants.ResultKind.ROWS ? result.skipBytes(2 * Integer.BYTES).readInt() : 0;
+}
+
+    private <T> CompletableFuture<T> send(int opcode, Consumer<ByteBuf> body, Function<ByteBuf, T> reader) {
+var request = new Pending<>(new CompletableFuture<T>(), reader);
       int stream = 0;
-      while (pending.putIfAbsent(stream, rows) != null) {
+      while (pending.putIfAbsent(stream, request) != null) {
         stream++;
       }
       ByteBuf frame = channel.alloc().buffer();
@@ -136,14 +153,13 @@ public final class BareConnections implements AutoCloseable {
       if (!channel.isActive()) {
         failPending();
       }
-      return rows;
+      return request.result();
     }
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) {
       int flags = frame.skipBytes(1).readByte();
-      CompletableFuture<Integer> rows =
-          Objects.requireNonNull(pending.remove((int) frame.readShort()));
+      Pending<?> request = Objects.requireNonNull(pending.remove((int) frame.readShort()));
       int opcode = frame.readByte();
       frame.skipBytes(Integer.BYTES);
       for (int left = (flags & HAS_WARNINGS) == 0 ? 0 : frame.readShort(); left > 0; left--) {
@@ -151,14 +167,8 @@ public final class BareConnections implements AutoCloseable {
       }
       if (opcode == Opcode.ERROR) {
         int length = frame.skipBytes(Integer.BYTES).readUnsignedShort();
-        rows.completeExceptionally(
-            new IOException(frame.readString(length, StandardCharsets.UTF_8)));
-      } else if (opcode == Opcode.RESULT && frame.readInt() == ProtocolConstants.ResultKind.ROWS) {
-        // The flags and the number of columns precede the number of rows.
-        rows.complete(frame.skipBytes(2 * Integer.BYTES).readInt());
-      } else {
-        rows.complete(0);
-      }
+        request.result().completeExceptionally(new IOException(frame.readString(length, StandardCharsets.UTF_8)));
+      } else { request.complete(frame); }
     }
 
     @Override
@@ -174,9 +184,9 @@ public final class BareConnections implements AutoCloseable {
     }
 
     private void failPending() {
-      pending.forEach((stream, rows) -> {
-        pending.remove(stream, rows);
-        rows.completeExceptionally(new IOException("the connection is closed"));
+      pending.forEach((stream, request) -> {
+pending.remove(stream, request);
+request.result().completeExceptionally(new IOException("the connection is closed"));
       });
     }
   }

@@ -1,5 +1,7 @@
 package dev.weir.chaos.bench.rival;
 
+import com.datastax.oss.driver.api.core.cql.BoundStatement;
+import java.util.Set;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
@@ -58,18 +60,18 @@ public final class ChatApplication implements AutoCloseable {
   /**
    * Opens a session, and creates the table if it is missing. Blocks.
    *
-   * @throws InvalidMeasurementException if the driver finds any server besides the contact point
+   * @throws InvalidMeasurementException if the driver finds other servers
    */
-  public ChatApplication(InetSocketAddress contactPoint, String datacenter, int connections) {
+  public ChatApplication(List<InetSocketAddress> servers, String datacenter, int connections, boolean tokenAware) {
     session =
         CqlSession.builder()
-            .addContactPoint(contactPoint)
+            .addContactPoints(servers)
             .withLocalDatacenter(datacenter)
             .withConfigLoader(
                 BareDriver.settings()
                     .withString(DefaultDriverOption.REQUEST_CONSISTENCY, "LOCAL_QUORUM")
                     .withBoolean(DefaultDriverOption.REQUEST_DEFAULT_IDEMPOTENCE, true)
-                    .withInt(DefaultDriverOption.CONNECTION_POOL_LOCAL_SIZE, connections)
+                    .withInt(DefaultDriverOption.CONNECTION_POOL_LOCAL_SIZE, connections).withBoolean(DefaultDriverOption.METADATA_TOKEN_MAP_ENABLED, tokenAware)
                     // A queue in the driver would hide an overload from the server.
                     .withString(
                         DefaultDriverOption.REQUEST_THROTTLER_CLASS, "PassThroughRequestThrottler")
@@ -87,7 +89,7 @@ public final class ChatApplication implements AutoCloseable {
                     .build())
             .build();
     try {
-      requireOnly(contactPoint);
+      requireOnly(servers);
       createTable(datacenter);
       insert =
           session.prepare(
@@ -103,14 +105,14 @@ public final class ChatApplication implements AutoCloseable {
     }
   }
 
-  private void requireOnly(InetSocketAddress contactPoint) {
+  private void requireOnly(List<InetSocketAddress> servers) {
     List<SocketAddress> found =
         session.getMetadata().getNodes().values().stream()
             .map(node -> node.getEndPoint().resolve())
             .toList();
-    if (!found.equals(List.of(contactPoint))) {
+    if (!Set.copyOf(found).equals(Set.copyOf(servers))) {
       throw new InvalidMeasurementException(
-          "the driver found %s instead of %s alone".formatted(found, contactPoint));
+          "the driver found %s instead of %s".formatted(found, servers));
     }
   }
 
@@ -155,7 +157,7 @@ public final class ChatApplication implements AutoCloseable {
 
   private CompletionStage<Void> read(long channel, RowCheck rows) {
     return session
-        .executeAsync(newest.bind(channel, READ_BUCKET, PAGE))
+        .executeAsync(newestPage(channel))
         .thenAccept(page -> check(channel, page, rows));
   }
 
@@ -164,10 +166,12 @@ public final class ChatApplication implements AutoCloseable {
     return read(channel, ChatApplication::bytesMatch);
   }
 
-  /** Reads a channel that has no messages. */
+  BoundStatement newestPage(long channel) { return newest.bind(channel, READ_BUCKET, PAGE); }
+
+/** Reads a channel that has no messages. */
   public CompletionStage<Void> readEmpty(long channel) {
     return session
-        .executeAsync(newest.bind(channel, READ_BUCKET, PAGE))
+        .executeAsync(newestPage(channel))
         .thenAccept(page -> requireRows(channel, page.remaining(), 0));
   }
 

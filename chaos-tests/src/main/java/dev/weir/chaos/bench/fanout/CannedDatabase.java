@@ -1,0 +1,136 @@
+package dev.weir.chaos.bench.fanout;
+
+import io.netty.bootstrap.Bootstrap;
+import org.jspecify.annotations.Nullable;
+import io.netty.buffer.Unpooled;
+import java.util.HexFormat;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.io.IOException;
+import io.netty.buffer.ByteBuf;
+import java.util.Map;
+import io.netty.channel.EventLoopGroup;
+import java.util.concurrent.ConcurrentHashMap;
+import io.netty.channel.ChannelInitializer;
+import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import java.util.List;
+import dev.weir.topology.NodeAddress;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.buffer.ByteBufUtil;
+import com.datastax.oss.protocol.internal.ProtocolConstants.Version;
+
+/**
+ * Answers one prepared statement from a buffer, as cheaply as {@link EchoServer}. A real database
+ * gets all other requests, and all connections of another protocol version than 4.
+ */
+public final class CannedDatabase {
+  private static final int STREAM_OFFSET = 2;
+  private static final int OPCODE_OFFSET = 4;
+  private static final int LENGTH_OFFSET = 5;
+  private static final int ID_OFFSET = 11;
+  private static final int RESPONSE = 0x80;
+  private static final int MAX_FRAME_BYTES = 16 << 20;
+
+  private final NodeAddress database;
+  private final ByteBuf id;
+  private final byte[] rows;
+  private final Map<Short, ByteBuf> answerByStream = new ConcurrentHashMap<>();
+
+  private CannedDatabase(NodeAddress database, byte[] id, byte[] rows) {
+    this.database = database;
+    this.id = Unpooled.wrappedBuffer(id);
+    this.rows = rows;
+  }
+
+  /** Starts the process, which answers the statement {@code id} with the body {@code rows}. Blocks. */
+  public static ServerProcess start(NodeAddress database, byte[] id, byte[] rows) throws IOException {
+    HexFormat hex = HexFormat.of();
+    return ServerProcess.java(CannedDatabase.class, List.of(database.toString(), hex.formatHex(id), hex.formatHex(rows)));
+  }
+
+  /** Serves until standard input ends. The arguments are those of {@link #start}. */
+  public static void main(String[] arguments) throws IOException {
+    HexFormat hex = HexFormat.of();
+    new CannedDatabase(NodeAddress.parse(arguments[0]), hex.parseHex(arguments[1]), hex.parseHex(arguments[2])).serve();
+  }
+
+  private void serve() throws IOException {
+    EventLoopGroup loops = ServerBootstraps.loops(Runtime.getRuntime().availableProcessors());
+    ServerBootstraps.serve(ServerBootstraps.listen(loops, new ChannelInitializer<Channel>() {
+      @Override
+      protected void initChannel(Channel caller) {
+        relay(caller);
+      }
+    }));
+    var _ = loops.shutdownGracefully();
+  }
+
+  private void relay(Channel caller) {
+    caller.config().setAutoRead(false);
+    ChannelFuture connected = new Bootstrap().group(caller.eventLoop()).channel(ServerBootstraps.socket())
+        .handler(new Relay(caller)).connect(database.host(), database.port());
+    connected.channel().pipeline().addFirst(new Version4Frames());
+    caller.pipeline().addLast(new Version4Frames(), new Relay(connected.channel()));
+    connected.addListener(_ -> caller.config().setAutoRead(true));
+  }
+
+  private boolean isCanned(ByteBuf frame) {
+    return frame.readableBytes() > ID_OFFSET + id.capacity()
+        && frame.getByte(0) == Version.V4
+        && frame.getByte(OPCODE_OFFSET) == Opcode.EXECUTE
+        && ByteBufUtil.equals(frame, ID_OFFSET, id, 0, id.capacity());
+  }
+
+  private ByteBuf answer(short stream) {
+    return Unpooled.unreleasableBuffer(Unpooled.directBuffer().writeByte(RESPONSE | Version.V4).writeByte(0)
+        .writeShort(stream).writeByte(Opcode.RESULT).writeInt(rows.length).writeBytes(rows));
+  }
+
+  /** Leaves the pipeline at another version, which may wrap its frames in segments. */
+  private static final class Version4Frames extends LengthFieldBasedFrameDecoder {
+    Version4Frames() {
+      super(MAX_FRAME_BYTES, LENGTH_OFFSET, Integer.BYTES);
+    }
+
+    @Override
+    protected @Nullable Object decode(ChannelHandlerContext context, ByteBuf bytes) throws Exception {
+      if ((bytes.getUnsignedByte(bytes.readerIndex()) & ~RESPONSE) == Version.V4) {
+        return super.decode(context, bytes);
+      }
+      context.pipeline().remove(this);
+      return null;
+    }
+  }
+
+  private final class Relay extends ChannelInboundHandlerAdapter {
+    private final Channel other;
+
+    Relay(Channel other) {
+      this.other = other;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+      ByteBuf frame = (ByteBuf) message;
+      if (isCanned(frame)) {
+        ByteBuf answer = answerByStream.computeIfAbsent(frame.getShort(STREAM_OFFSET), CannedDatabase.this::answer);
+        frame.release();
+        var _ = context.write(answer.duplicate(), context.voidPromise());
+      } else {
+        var _ = other.writeAndFlush(frame);
+      }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+      context.flush();
+    }
+
+    @Override
+    public void channelUnregistered(ChannelHandlerContext context) {
+      var _ = other.close();
+    }
+  }
+}
