@@ -1,5 +1,6 @@
 package dev.weir.node.admission;
 
+import dev.weir.node.foundation.requests.Chain;
 import dev.weir.node.admission.AdmissionEvents.Reason;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> its answer
  */
-final class QueuedRequest<T> {
+final class QueuedRequest<T> extends Chain.Member<QueuedRequest<?>> {
 
   final Work<T> work;
   final Consumer<Reply<T>> rest;
@@ -44,10 +45,7 @@ final class QueuedRequest<T> {
   /** The places of its share that were taken when it got one, its own included. */
   int places;
 
-  /** Its neighbours in {@link StuckRequests}. */
-  @Nullable QueuedRequest<?> older;
-
-  @Nullable QueuedRequest<?> newer;
+  
 
   QueuedRequest(Work<T> work, Consumer<Reply<T>> rest, Reply<T> reply) {
     this.work = work;

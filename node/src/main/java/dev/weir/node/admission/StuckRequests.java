@@ -1,5 +1,6 @@
 package dev.weir.node.admission;
 
+import dev.weir.node.foundation.requests.Chain;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -20,10 +21,7 @@ final class StuckRequests {
 
   private static final double SMOOTHING = 0.05;
 
-  /** The ends of the list of running statements. A hash set would cost each statement more. */
-  private @Nullable QueuedRequest<?> oldest;
-
-  private @Nullable QueuedRequest<?> newest;
+  private final Chain<QueuedRequest<?>> running = new Chain<>();
 
   private double meanNanos;
 
@@ -36,34 +34,12 @@ final class StuckRequests {
 
   void onStart(QueuedRequest<?> request) {
     if (request.port == Port.CQL) {
-      link(newest, request);
-      newest = request;
+      running.add(request);
     }
-  }
-
-  private void link(@Nullable QueuedRequest<?> older, @Nullable QueuedRequest<?> newer) {
-    if (older == null) {
-      oldest = newer;
-    } else {
-      older.newer = newer;
-    }
-    if (newer == null) {
-      newest = older;
-    } else {
-      newer.older = older;
-    }
-  }
-
-  private void remove(QueuedRequest<?> request) {
-    link(request.older, request.newer);
-    request.older = null;
-    request.newer = null;
   }
 
   void onEnd(QueuedRequest<?> request, long nowNanos, boolean succeeded) {
-    if (request.older != null || request.equals(oldest)) {
-      remove(request);
-    }
+    running.remove(request);
     if (succeeded) {
       meanNanos += SMOOTHING * (nowNanos - request.startedNanos - meanNanos);
       overtakenNanos = request.startedNanos;
@@ -72,11 +48,13 @@ final class StuckRequests {
 
   /** Passes each stuck request to {@code stuck}, once. */
   void drain(long nowNanos, Consumer<QueuedRequest<?>> stuck) {
-    while (oldest != null
+    QueuedRequest<?> oldest = running.oldest();
+while (oldest != null
         && overtakenNanos - oldest.startedNanos > 0
         && nowNanos - oldest.startedNanos > Math.max(SLOW_NANOS, TIMES * meanNanos)) {
       stuck.accept(oldest);
-      remove(oldest);
+      running.remove(oldest);
+oldest = running.oldest();
     }
   }
 }

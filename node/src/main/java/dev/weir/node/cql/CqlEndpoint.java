@@ -1,5 +1,6 @@
 package dev.weir.node.cql;
 
+import java.util.stream.IntStream;
 import com.datastax.oss.protocol.internal.Message;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Ticker;
@@ -416,6 +417,8 @@ public final class CqlEndpoint implements AutoCloseable {
   }
 
   private final class Acceptor extends ChannelInitializer<Channel> {
+private final List<ConnectionTimers> timers = IntStream.range(0, loops.count()).mapToObj(index -> new ConnectionTimers(loops.loop(index), DriverConnection.TICK)).toList();
+
     @Override
     protected void initChannel(Channel channel) {
       boolean leaving = stopping || context.topology().get().isLeaving();
@@ -428,9 +431,7 @@ public final class CqlEndpoint implements AutoCloseable {
       }
       DriverConnection connection =
           new DriverConnection(
-              context,
-              channel,
-              ended -> {
+              context,channel,timers.get(loops.currentIndex()),ended -> {
                 connections.remove(ended);
                 connectionPermits.release();
               });

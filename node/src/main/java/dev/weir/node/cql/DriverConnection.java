@@ -43,7 +43,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     implements DriverCodec.Listener, Upstream.Owner {
   private static final Logger log = LoggerFactory.getLogger(DriverConnection.class);
   private static final Logger audit = LoggerFactory.getLogger("dev.weir.audit");
-  private static final Duration TICK = Duration.ofMillis(500);
+  static final Duration TICK = Duration.ofMillis(500);
   private static final int MAX_HANDSHAKE_BYTES = 64 * 1024;
 
   /**
@@ -76,7 +76,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   private final Upstream upstream;
   private final StatementRouter router;
   private final RequestQueue requests;
-  private final PeriodicTask timer;
+  private final Runnable stopTicks;
 
   /** Null unless a peer has been admitted. */
   private @Nullable PeerLink peer;
@@ -110,7 +110,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   private OptionalLong lostWriteAtNanos = OptionalLong.empty();
   private boolean finished;
 
-  DriverConnection(EndpointContext context, Channel channel, Consumer<DriverConnection> ended) {
+  DriverConnection(EndpointContext context, Channel channel, ConnectionTimers timers, Consumer<DriverConnection> ended) {
     this.context = context;
     this.channel = channel;
     this.ended = ended;
@@ -121,7 +121,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     upstream = new Upstream(context.pools(), context.regions(), channel.eventLoop(), this);
     router = new StatementRouter(context, session, upstream, channel.eventLoop());
     requests = new RequestQueue(context, session, writer, this::route, this::respond);
-    timer = PeriodicTask.schedule(channel.eventLoop(), TICK, TICK, this::tick);
+    stopTicks = timers.start(this::tick);
   }
 
   Channel channel() {
@@ -375,7 +375,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   }
 
   private void onBacklog(long bytes) {
-    if (writerBytes == 0 || writer.sentBytes() != sentBytes) {
+    if (writer.overheadBytes() > 0 && (writerBytes == 0 || writer.sentBytes() != sentBytes)) {
       sentBytes = writer.sentBytes();
       readNanos = context.ticker().nanos();
     }
@@ -402,6 +402,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   }
 
   private void tick() {
+if (finished) { return; }
     upstream.tick();
     if (peer != null) {
       peer.tick();
@@ -482,7 +483,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
       writer.closeWhenFlushed();
     } else if (!finished) {
       finished = true;
-      timer.close();
+      stopTicks.run();
       upstream.close();
       ended.accept(this);
     }

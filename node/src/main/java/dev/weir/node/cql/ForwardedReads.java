@@ -17,17 +17,21 @@ final class ForwardedReads {
   /** Each holds a key's hash, and the second of its arrival. */
   private final AtomicLongArray slots = new AtomicLongArray(SLOTS);
 
-  ForwardedReads(Ticker ticker) {
+  /** Spares a node without hops a cache miss for each read. */
+private volatile boolean used;
+
+ForwardedReads(Ticker ticker) {
     this.ticker = ticker;
   }
 
   void add(ReadKey key) {
+if (!used) { used = true; }
     slots.set(
         slotOf(key), ((long) key.hashCode() << Integer.SIZE) | Integer.toUnsignedLong(second()));
   }
 
   boolean contains(ReadKey key) {
-    long slot = slots.get(slotOf(key));
+    long slot = used ? slots.get(slotOf(key)) : 0;
     return slot != 0
         && (int) (slot >> Integer.SIZE) == key.hashCode()
         && second() - (int) slot <= MEMORY_SECONDS;

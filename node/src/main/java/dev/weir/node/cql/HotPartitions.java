@@ -1,5 +1,7 @@
 package dev.weir.node.cql;
 
+import java.util.Objects;
+import java.util.function.Supplier;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.weir.node.cql.routing.PartitionKey;
@@ -14,17 +16,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Counts the reads of the most-read partitions, and their callers. The cache keeps the partitions
- * that were read most often of late; an evicted partition starts again at zero. Thread-safe.
+ * Counts the reads of the most-read partitions, and their callers. An evicted partition starts again at zero. Thread-safe.
  */
 final class HotPartitions {
-  private static final int MAX_PARTITIONS = 2_048;
+  
   private static final int MAX_CALLERS = 16;
 
-  private record Ranked(PartitionKey key, Counts counts, long reads) {}
+  private record Ranked(Counts counts, long reads) {}
 
-  private final Cache<PartitionKey, Counts> partitions =
-      Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_PARTITIONS).build();
+  private final FrequentKeys<Counts> partitions = new FrequentKeys<>();
 
   private final Ring ring;
 
@@ -34,7 +34,8 @@ final class HotPartitions {
 
   /** Counts a read, and returns its partition's counts. */
   Counts countRead(PartitionKey key, String caller) {
-    Counts counts = partitions.get(key, _ -> new Counts());
+    Supplier<Counts> first = () -> new Counts(key);
+Counts counts = Objects.requireNonNullElseGet(partitions.use(key.fingerprint(), first), first);
     counts.countRead(caller);
     return counts;
   }
@@ -47,10 +48,10 @@ final class HotPartitions {
   /** Ranks first, because describing all keys costs as much as serving hundreds of reads. */
   private List<CqlReport.Partition> top(int limit, boolean window) {
     var best = new PriorityQueue<>(Comparator.comparingLong(Ranked::reads));
-    for (var each : partitions.asMap().entrySet()) {
-      long count = window ? each.getValue().endWindow() : each.getValue().total();
+    for (Counts each : partitions.values()) {
+      long count = window ? each.endWindow() : each.total();
       if (count > (best.size() < limit ? 0 : best.element().reads())) {
-        best.add(new Ranked(each.getKey(), each.getValue(), count));
+        best.add(new Ranked(each, count));
       }
       if (best.size() > limit) {
         best.remove();
@@ -59,7 +60,7 @@ final class HotPartitions {
     // Texts that differ only in hidden values have one name.
     Map<PartitionKey, CqlReport.Partition> named = new HashMap<>();
     for (Ranked each : best) {
-      PartitionKey name = each.key().withoutLiterals(ring);
+      PartitionKey name = each.counts().partition.withoutLiterals(ring);
       named.merge(name, each.counts().report(name, window), HotPartitions::sum);
     }
     return named.values().stream()
@@ -99,7 +100,10 @@ final class HotPartitions {
     private final Count reads = new Count();
     private final Count joined = new Count();
 
-    private boolean sharedByRule;
+    private final PartitionKey partition;
+private boolean sharedByRule;
+
+private Counts(PartitionKey partition) { this.partition = partition; }
 
     synchronized void countJoined(boolean byRule) {
       sharedByRule = byRule;

@@ -149,8 +149,8 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
   private final Ticker ticker;
   private final Map<Object, Group<R>> groups = new ConcurrentHashMap<>();
 
-  /** The average over all keys, with which a new group starts. */
-  private final AtomicLong usualNanos = new AtomicLong(FIRST_USUAL_NANOS);
+  /** The average over all keys, with which a new group starts. A race may lose a sample. */
+private final AtomicLong usualNanos = new AtomicLong(FIRST_USUAL_NANOS);
 
   private final Cache<Object, Kept> lastAnswers;
 
@@ -235,7 +235,7 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
         }
         long took = ticker.nanos() - flight.startedNanos;
         group.usualNanos = average(group.usualNanos, took);
-        usualNanos.accumulateAndGet(took, ReadCoalescer::average);
+        usualNanos.setOpaque(average(usualNanos.get(), took));
       }
       group.running.remove(flight);
       if (group.running.isEmpty() && group.waiting.isEmpty()) {

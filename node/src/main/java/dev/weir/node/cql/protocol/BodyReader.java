@@ -1,5 +1,8 @@
 package dev.weir.node.cql.protocol;
 
+import java.nio.ByteOrder;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -13,7 +16,10 @@ import java.util.Map;
  * body.
  */
 public final class BodyReader {
-  private final byte[] body;
+  private static final VarHandle SHORTS = MethodHandles.byteArrayViewVarHandle(char[].class, ByteOrder.BIG_ENDIAN);
+private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+
+private final byte[] body;
   private int position;
 
   BodyReader(byte[] body) {
@@ -40,11 +46,11 @@ public final class BodyReader {
   }
 
   int readShort() {
-    return (readByte() << Byte.SIZE) | readByte();
+    return (char) SHORTS.get(body, advance(Short.BYTES));
   }
 
   int readInt() {
-    return (readShort() << Short.SIZE) | readShort();
+    return (int) INTS.get(body, advance(Integer.BYTES));
   }
 
   /** Returns another reader of the same body. */
@@ -108,11 +114,10 @@ public final class BodyReader {
 
   private int advance(int length) {
     if (length < 0 || length > body.length - position) {
-      throw new MalformedFrameException(
-          "a field of %d bytes at offset %d does not fit into a body of %d bytes"
-              .formatted(length, position, body.length));
-    }
-    position += length;
-    return position - length;
-  }
+      throw truncated(length);}
+position += length;
+return position - length;}
+
+private MalformedFrameException truncated(int length) {
+return new MalformedFrameException("a field of %d bytes at offset %d does not fit into a body of %d bytes".formatted(length, position, body.length));}
 }

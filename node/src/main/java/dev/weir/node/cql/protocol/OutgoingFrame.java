@@ -24,7 +24,7 @@ record OutgoingFrame(int versionByte, Frame frame, byte[] head, int replaced) {
   /** Writes the bytes from {@code start} up to {@code end}. Neither lies within the header. */
   void writeTo(ByteBuf chunk, int stream, int start, int end) {
     if (start == 0) {
-      chunk.writeByte(versionByte).writeByte(frame.flags()).writeShort(stream);
+      chunk.writeInt((((versionByte << Byte.SIZE) | frame.flags()) << Short.SIZE) | (char) stream);
       chunk.writeByte(frame.opcode()).writeInt(length() - Frame.HEADER_BYTES);
     }
     int from = Math.max(0, start - Frame.HEADER_BYTES);

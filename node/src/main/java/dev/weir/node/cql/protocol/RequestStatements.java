@@ -62,7 +62,7 @@ public final class RequestStatements {
   static void readBatch(BodyReader reader, Consumer<Part> consumer) {
     reader.readByte();
     for (int left = reader.readShort(); left > 0; left--) {
-      consumer.accept(readPart(reader, reader.readByte() != 0, () -> new BatchValues(reader)));
+      consumer.accept(readPart(reader, reader.readByte() != 0, () -> new BoundValues(reader, false)));
     }
   }
 
@@ -174,32 +174,5 @@ public final class RequestStatements {
         0,
         frame.opcode(),
         bytes.toByteArray());
-  }
-
-  /**
-   * Keeps only positions, because an object per value can take 20 times the memory of the frame.
-   */
-  private static final class BatchValues extends AbstractList<StatementFrame.Value> {
-    private final BodyReader body;
-    private final int[] positions;
-
-    BatchValues(BodyReader reader) {
-      body = reader;
-      positions = new int[reader.readShort()];
-      for (int i = 0; i < positions.length; i++) {
-        positions[i] = reader.position();
-        reader.skip(Math.max(0, reader.readInt()));
-      }
-    }
-
-    @Override
-    public StatementFrame.Value get(int index) {
-      return StatementFrame.Value.read("", body.at(positions[index]));
-    }
-
-    @Override
-    public int size() {
-      return positions.length;
-    }
   }
 }

@@ -39,7 +39,8 @@ public final class StatementFrame {
   private final int consistency;
   private final int flagsAt;
   private final int flags;
-  private final int timestampAt;
+  private final List<Value> values;
+private final int timestampAt;
 
   /**
    * Parses a frame.
@@ -49,16 +50,17 @@ public final class StatementFrame {
   public StatementFrame(Frame frame) {
     this.frame = frame;
     BodyReader reader = frame.message();
-    reader.read(frame.opcode() == Opcode.QUERY ? reader.readInt() : reader.readShort());
+    reader.skip(frame.opcode() == Opcode.QUERY ? reader.readInt() : reader.readShort());
     consistency = reader.readShort();
     flagsAt = reader.position();
     flags = reader.readByte();
-    timestampAt = skipParameters(reader, flags);
+    values = readValues(reader, flags);
+timestampAt = skipParameters(reader, flags & ~VALUES);
   }
 
   /** Skips the parameters of version 4 that follow the flags, and returns the timestamp's place. */
   static int skipParameters(BodyReader reader, int flags) {
-    readValues(reader, flags, _ -> {});
+    var _ = readValues(reader, flags);
     reader.skip((flags & PAGE_SIZE) != 0 ? Integer.BYTES : 0);
     if ((flags & PAGING_STATE) != 0) {
       reader.readValue();
@@ -93,10 +95,7 @@ public final class StatementFrame {
   }
 
   public List<Value> values() {
-    BodyReader reader = new BodyReader(frame.body());
-    reader.read(flagsAt + 1);
-    List<Value> values = new ArrayList<>();
-    readValues(reader, flags, values::add);
+    
     return values;
   }
 
@@ -132,11 +131,8 @@ public final class StatementFrame {
     return new StatementFrame(frame.withBody(bytes));
   }
 
-  private static void readValues(BodyReader reader, int flags, Consumer<Value> consumer) {
-    for (int left = (flags & VALUES) != 0 ? reader.readShort() : 0; left > 0; left--) {
-      consumer.accept(Value.read((flags & NAMED_VALUES) != 0 ? reader.readString() : "", reader));
-    }
-  }
+  private static List<Value> readValues(BodyReader reader, int flags) {
+return (flags & VALUES) == 0 ? List.of() : new BoundValues(reader, (flags & NAMED_VALUES) != 0);}
 
   private int timestampBytes() {
     return has(TIMESTAMP) ? Long.BYTES : 0;

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A read counts against a node only if another node then serves it, because the statement may be
  * at fault. Runs on the event loop that creates it.
  */
-public final class Call implements DatabasePools.Running {
+public final class Call extends DatabasePools.Running {
 
   static final String NOT_TAKEN = "no database node took the request within cql.request-timeout";
 
@@ -259,13 +259,12 @@ public final class Call implements DatabasePools.Running {
   }
 
   private void onServed(Attempt attempt) {
-    attempts
-        .subList(0, attempts.indexOf(attempt))
-        .forEach(earlier -> earlier.judge(Coordinator::onFailure));
-    boolean stillSlow = request.isTimed() && attempt.node().isStillSlow(attempt.ageNanos());
+    for (int i = 0; !attempts.get(i).equals(attempt); i++) { attempts.get(i).judge(Coordinator::onFailure); }
+long tookNanos = attempt.ageNanos();
+    boolean stillSlow = request.isTimed() && attempt.node().isStillSlow(tookNanos);
     attempt.judge(stillSlow ? Coordinator::onFailure : Coordinator::onSuccess);
     if (request.isTimed()) {
-      attempt.node().time(attempt.ageNanos());
+      attempt.node().time(tookNanos);
     } else if (request.home()) {
       pool.offerHome(attempt.node());
     }
@@ -320,7 +319,7 @@ public final class Call implements DatabasePools.Running {
   }
 
   @Override
-  public void tick() {
+  void tick() {
     if (done) {
       return;
     }

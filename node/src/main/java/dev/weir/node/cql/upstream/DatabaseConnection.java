@@ -67,10 +67,10 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
   private final Listener listener;
   private final FrameDecoder decoder = new FrameDecoder(this);
 
-  /** Includes dropped exchanges, whose answers may still come. */
-  private final Map<Integer, Exchange> inFlight = new HashMap<>();
+  /** By stream. Includes dropped exchanges, whose answers may still come. */
+private final Streams inFlight = new Streams();
 
-  private final BitSet usedStreams = new BitSet();
+  
   private @Nullable Channel channel;
   private @Nullable FrameWriter writer;
   private int reservedBytes;
@@ -120,18 +120,15 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
 
   /** Counts the requests in flight whose senders have given up. */
   long orphans() {
-    return inFlight.values().stream().filter(Exchange::isDropped).count();
+    return inFlight.all().stream().filter(Exchange::isDropped).count();
   }
 
   void send(Frame frame, Exchange exchange) {
     if (inFlight.isEmpty()) {
       restartSilence();
     }
-    int stream = usedStreams.nextClearBit(1);
-    usedStreams.set(stream);
-    exchange.stream = stream;
-    inFlight.put(stream, exchange);
-    Objects.requireNonNull(writer).write(stream, frame);
+    exchange.stream = inFlight.add(exchange);
+    Objects.requireNonNull(writer).write(exchange.stream, frame);
   }
 
   /** The stream is still taken, so the peer gets this before the stream's next request. */
@@ -205,8 +202,8 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
     if (channel != null) {
       var _ = channel.close();
     }
-    List<Exchange> unanswered = List.copyOf(inFlight.values());
-    inFlight.clear();
+    List<Exchange> unanswered = inFlight.all();
+unanswered.forEach(exchange -> inFlight.remove(exchange.stream));
     listener.onClosed(reason);
     unanswered.forEach(exchange -> exchange.end(new Exchange.Lost(node + ": " + reason)));
   }
@@ -283,11 +280,7 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
 
   /** Frees a stream. An event has none. */
   private Optional<Exchange> finish(int stream) {
-    Exchange exchange = inFlight.remove(stream);
-    if (exchange != null) {
-      usedStreams.clear(stream);
-    }
-    return Optional.ofNullable(exchange);
+    return Optional.ofNullable(inFlight.remove(stream));
   }
 
   private void releaseReservation() {

@@ -1,5 +1,6 @@
 package dev.weir.node.cql.upstream;
 
+import dev.weir.node.foundation.requests.Chain;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Version;
 import com.datastax.oss.protocol.internal.request.Options;
 import dev.weir.messages.Ticker;
@@ -65,14 +66,13 @@ public final class DatabasePools implements AutoCloseable {
   public record Counts(Runnable onRepeatedRead, Runnable onLostConnection) {}
 
   /** A request that its event loop checks regularly. */
-  interface Running {
-    void tick();
+  abstract static class Running extends Chain.Member<Running> { abstract void tick();
   }
 
   /** The state of one event loop, which only that loop uses. */
-  record Local(EventLoop loop, int lane, Set<Running> calls, RandomGenerator random) {
+  record Local(EventLoop loop, int lane, Chain<Running> calls, RandomGenerator random) {
     private void tick() {
-      List.copyOf(calls).forEach(Running::tick);
+      calls.toList().forEach(Running::tick);
     }
   }
 
@@ -138,7 +138,7 @@ public final class DatabasePools implements AutoCloseable {
     var seeds = new SplittableRandom(ticker.nanos());
     for (int index = 0; index < loops.count(); index++) {
       var local =
-          new Local(loops.loop(index), index % MAX_LANES, new LinkedHashSet<>(), seeds.split());
+          new Local(loops.loop(index), index % MAX_LANES, new Chain<>(), seeds.split());
       locals.add(local);
       timers.add(PeriodicTask.schedule(local.loop(), TICK, TICK, local::tick));
     }

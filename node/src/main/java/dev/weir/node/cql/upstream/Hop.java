@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * queue. That node answers each request within its own timeouts, and heartbeats tell whether it is
  * alive. Runs on the event loop that creates it.
  */
-final class Hop implements DatabasePools.Running {
+final class Hop extends DatabasePools.Running {
 
   /** No failure is thrown, so one instance serves. */
   static final WeirException NOT_RUN =
@@ -162,7 +162,7 @@ final class Hop implements DatabasePools.Running {
 
   /** A sent write waits for its connection's end, because a frozen node may still answer. */
   @Override
-  public void tick() {
+  void tick() {
     Attempt current = attempt;
     if (current == null || !current.isRunning()) {
       return;
