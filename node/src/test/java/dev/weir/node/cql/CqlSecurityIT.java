@@ -115,10 +115,7 @@ class CqlSecurityIT {
       assertThat(as(weir, "guest").call(roles).errorCode()).isEqualTo(ErrorCode.UNAUTHORIZED);
       RawDriver admin = as(weir, "cassandra");
       link.cut();
-      // A read is repeated once, and both tries can take a connection that was just cut.
-      Frame first = admin.call(roles);
-      Frame answer = first.errorCode() == ErrorCode.IS_BOOTSTRAPPING ? admin.call(roles) : first;
-      assertThat(RawDriver.rows(answer)).isNotEmpty();
+      assertThat(RawDriver.rows(admin.call(roles))).isNotEmpty();
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.weir.node.cql;
 
+import dev.weir.node.cql.protocol.Frame;
 import static dev.weir.node.cql.RawDriver.cell;
 import static dev.weir.node.cql.TestEndpoint.direct;
 import static dev.weir.node.cql.TestEndpoint.eventually;
@@ -119,8 +120,24 @@ class OtherRegionIT {
     assertThat(RawDriver.rows(direct(count)).getFirst().getFirst().getLong()).isOne();
   }
 
-  @Test
-  void readsOfAnotherRegion_shareOnlyWithEachOther() throws IOException {
+  @ParameterizedTest
+@CsvSource({"true", "false"})
+void sessionRead_onALostLink_isRepeatedWithinTheBudget_andKeepsItsDriver(boolean budget) throws IOException {
+start(Map.of());
+near.relay.close();
+RawDriver driver = near.connect();
+driver.query(DATACENTER);
+link.hold();
+driver.send(1, new Query("SELECT keyspace_name FROM system_schema.keyspaces"));
+link.awaitHeldAnswer();
+while (!budget && near.retries.left() > 0) { var _ = near.retries.tryWithdraw(); }
+link.cut();
+
+assertThat(driver.receive(1).get(1).errorCode()).isEqualTo(budget ? Frame.NONE : ErrorCode.IS_BOOTSTRAPPING);
+assertThat(RawDriver.rows(driver.query(DATACENTER))).hasSize(1);
+}
+
+@Test void readsOfAnotherRegion_shareOnlyWithEachOther() throws IOException {
     start(Map.of());
     RawDriver local = far.connect();
     RawDriver regional = far.open();

@@ -66,6 +66,7 @@ public final class Call extends DatabasePools.Running {
   private boolean repeated;
   private boolean pinned;
   private boolean stranded;
+private boolean lost;
   private boolean done;
   private @Nullable Attempt answered;
 
@@ -143,7 +144,10 @@ public final class Call extends DatabasePools.Running {
     return stranded;
   }
 
-  /** What a database node has said against the login. */
+  /** Whether a read has ended with its connection. The next one may get a new connection. */
+boolean isLost() { return lost; }
+
+/** What a database node has said against the login. */
   Optional<String> rejection() {
     return attempts.stream().flatMap(attempt -> attempt.connection.rejection().stream()).findAny();
   }
@@ -275,6 +279,7 @@ long tookNanos = attempt.ageNanos();
       attempt.judge(Coordinator::onFailure);
       finish(ErrorFrames.outcomeUnknown(request.frame(), reason));
     } else if (!isWaiting() && !tryRepeat(another(), true) && !tryRepeat(choose(), false)) {
+lost = true;
       refuse(reason);
     }
   }

@@ -46,9 +46,10 @@ public final class PeerPools implements AutoCloseable {
       Optional<Function<InetSocketAddress, SSLEngine>> tls) {
     this.database = database;
     this.link = link;
-    this.peers =
+    // A session's reads have no other way to be repeated. Hops pay in the pipeline.
+this.peers =
         new Database(
-            "", nodes, tls, tls.isPresent(), new RetryBudget(0), Ring.UNKNOWN, Optional.empty());
+            "", nodes, tls, tls.isPresent(), link == Link.REGION ? database.retries() : new RetryBudget(0), Ring.UNKNOWN, Optional.empty());
   }
 
   /**

@@ -443,7 +443,9 @@ public final class Upstream {
         (call, answer) -> {
           boolean silent = call.connection().isEmpty();
           if (silent || isNotRun(answer)) {
-            tryRegions(left.subList(1, left.size()), remote, callback, otherwise);
+            // One lost connection does not strand a driver that has logged in.
+Runnable last = call.isLost() && pool != null ? () -> callback.accept(answer) : otherwise;
+tryRegions(left.subList(1, left.size()), remote, callback, last);
           } else {
             callback.accept(answer);
           }
