@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 final class HeldViewMapper {
 
   /** A statement's words up to its first possible literal. A key starts with a parenthesis. */
-  private static final Pattern FIRST_WORDS = Pattern.compile("(?s)^(?!\\()([\\w .,\"]*+).+");
+  private static final Pattern FIRST_WORDS = Pattern.compile("(?s)^(?!\\()([\\w .,*\"]*+).+");
 
   private HeldViewMapper() {}
 
@@ -20,10 +20,10 @@ final class HeldViewMapper {
     return HeldView.merge(partitions.stream().map(each -> view(region, each)));
   }
 
-  /** A write without a known key is named by its text, whose content no observer may see. */
+  /** A statement without a known key is named by its text, whose content no observer may see. */
   private static String keyOf(HeldPartition partition) {
     String key = partition.name().key();
-    return partition.port() == Port.CQL && partition.writes()
+    return partition.port() == Port.CQL
         ? FIRST_WORDS.matcher(key).replaceFirst("$1…")
         : key;
   }

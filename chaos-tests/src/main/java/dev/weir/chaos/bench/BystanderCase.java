@@ -20,12 +20,16 @@ enum BystanderCase {
   TOMBSTONES,
   /** All callers insert into one partition. */
   WRITERS,
-  /** All callers edit one row under a condition. */
+  /** Each caller rewrites 50 rows at once, so that the database is the bottleneck. */
+BATCHES,
+/** All callers edit one row under a condition. */
   CONDITIONS,
   /** Inserts into one partition, without a bystander. */
-  BULK;
+  BULK,
+/** The writes of {@link #BATCHES}, without a bystander. */
+BULK_BATCHES;
 
-  private static final int FEW_CALLERS = 32;
+private static final int FEW_CALLERS = 32;
 
   /** The way of the crowd and the bystander to the database. */
   enum Side {
@@ -52,10 +56,11 @@ enum BystanderCase {
   List<Side> sides() {
     return switch (this) {
       case REST -> List.of(Side.DIRECT, Side.ENDPOINT, Side.CLIENT);
-      case PAGE, TOMBSTONES -> List.of(Side.DIRECT, Side.ENDPOINT, Side.SHARED, Side.CLIENT);
+      case PAGE, TOMBSTONES, BATCHES -> List.of(Side.DIRECT, Side.ENDPOINT, Side.SHARED, Side.CLIENT);
       case CURSORS, WRITERS -> List.of(Side.values());
       case CONDITIONS -> List.of(Side.DIRECT, Side.ENDPOINT, Side.SHARED);
-      case SCAN, BULK -> List.of(Side.DIRECT, Side.ENDPOINT, Side.OFF);
+      case BULK_BATCHES -> List.of(Side.DIRECT, Side.ENDPOINT);
+case SCAN, BULK -> List.of(Side.DIRECT, Side.ENDPOINT, Side.OFF);
     };
   }
 
@@ -72,14 +77,15 @@ enum BystanderCase {
     return switch (this) {
       case REST -> 0;
       case SCAN -> 16;
-      case BULK -> 128;
-      case PAGE, CURSORS, TOMBSTONES, WRITERS, CONDITIONS -> 1_000;
+      case BULK, BULK_BATCHES -> 128;
+      case PAGE, CURSORS, TOMBSTONES, WRITERS, BATCHES, CONDITIONS -> 1_000;
     };
   }
 
   boolean isAlone() {
-    return this == SCAN || this == BULK;
-  }
+    return this == SCAN || this == BULK || this == BULK_BATCHES;}
+
+boolean hasThroughputTarget() { return isAlone() || this == CURSORS || this == WRITERS || this == BATCHES; }
 
   @Override
   public String toString() {

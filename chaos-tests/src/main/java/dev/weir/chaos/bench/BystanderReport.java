@@ -46,7 +46,7 @@ final class BystanderReport {
         judgeLatency(load, side, rounds, direct);
       }
     });
-    if (load.sides().contains(Side.OFF)) {
+    if (load.hasThroughputTarget()) {
       judgeThroughput(load, Side.DIRECT, results);
       judgeThroughput(load, Side.FEW, results);
       judgeThroughput(load, Side.OFF, results);

@@ -32,9 +32,12 @@ final class BystanderScenario {
   private static final double BYSTANDER_RATE = 200;
   private static final Duration DRAIN_LIMIT = Duration.ofSeconds(15);
 
-  /** Syncs its commit log periodically, as Cassandra and ScyllaDB do by default. */
+  /** Makes full garbage collections rare. */
+private static final int DATABASE_MEGABYTES = 4_096;
+
+/** Syncs its commit log periodically, as Cassandra and ScyllaDB do by default. */
   private static final DatabaseTuning DATABASE =
-      ClusterTuning.FAST.database().disposable(ClusterTuning.FAST.database().heapMegabytes());
+      ClusterTuning.FAST.database().disposable(DATABASE_MEGABYTES);
 
   private final BystanderReport report = new BystanderReport();
   private final CqlSetup processes;

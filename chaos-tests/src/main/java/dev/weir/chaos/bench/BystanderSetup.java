@@ -112,7 +112,9 @@ final class BystanderSetup implements AutoCloseable {
       case WRITERS -> _ -> crowd.store(via, channel, written.incrementAndGet(), TEXT);
       case CONDITIONS -> n -> crowd.editIf(via, channel, firstId, FilledChannels.content(n));
       case BULK -> _ -> crowd.store(crowd.driver(), channel, written.incrementAndGet(), TEXT);
-      case SCAN -> crowd::scan;
+      case BATCHES -> n -> crowd.storeAll(via, channel, rewritten(n), TEXT);
+case BULK_BATCHES -> n -> crowd.storeAll(crowd.driver(), channel, rewritten(n), TEXT);
+case SCAN -> crowd::scan;
     };
   }
 
@@ -142,7 +144,8 @@ final class BystanderSetup implements AutoCloseable {
 
   private RequestSender requests(WeirClient client, BystanderCase load) {
     Channel channel = client.channel(channel(load));
-    if (load == BystanderCase.WRITERS) {
+    if (load == BystanderCase.BATCHES) { return n -> channel.appendAllAsync(messages(rewritten(n))); }
+if (load == BystanderCase.WRITERS) {
       return _ -> channel.appendAsync(FilledChannels.AUTHOR, TEXT);
     }
     return n ->
@@ -156,7 +159,17 @@ final class BystanderSetup implements AutoCloseable {
             });
   }
 
-  private static long channel(BystanderCase load) {
+  /** The rows repeat, because a partition would otherwise grow by gigabytes in one run. */
+private List<Long> rewritten(long number) {
+long first = firstId + number * PAGE % CURSORS;
+return LongStream.range(first, first + PAGE).boxed().toList();
+}
+
+private static List<Message> messages(List<Long> ids) {
+return ids.stream().map(id -> Message.created(new MessageId(id), FilledChannels.AUTHOR, Body.of(TEXT))).toList();
+}
+
+private static long channel(BystanderCase load) {
     return QUIET_CHANNELS + load.ordinal();
   }
 
@@ -181,10 +194,7 @@ final class BystanderSetup implements AutoCloseable {
     if (!clients.isEmpty()) {
       Channel own = clients.getFirst().channel(channel);
       for (List<Long> ids : batches(0, kept + deleted(load))) {
-        own.appendAll(
-            ids.stream()
-                .map(id -> Message.created(new MessageId(id), FilledChannels.AUTHOR, Body.of(TEXT)))
-                .toList());
+        own.appendAll(messages(ids));
       }
       deletions.forEach(ids -> own.deleteAll(ids.stream().map(MessageId::new).toList()));
     }

@@ -70,7 +70,7 @@ new Case("measure", Run::measureMode),
   
 
   /** For two nodes under load at once, whose difference is smaller than the machine's drift. */
-  private static final RoundPlan TOGETHER = new RoundPlan(30, Duration.ofSeconds(2), 60);
+  private static final RoundPlan TOGETHER = new RoundPlan(20, Duration.ofSeconds(2), 60);
 
   private static final int HEAP_SAMPLES = 5;
   private static final int READERS = 1_000;

@@ -30,13 +30,13 @@ import dev.weir.chaos.bench.rival.CheckedReads;
  * server's CPU time leaves out its JIT compilers.
  */
 final class ProxyTrial implements AutoCloseable {
-  private static final RoundPlan SATURATED = new RoundPlan(12, Duration.ofSeconds(1), 40);
+  private static final RoundPlan SATURATED = new RoundPlan(12, Duration.ofSeconds(1), 30);
   private static final RoundPlan PACED = new RoundPlan(12, Duration.ofSeconds(2), 1);
   private static final RoundPlan TOGETHER = new RoundPlan(12, Duration.ofSeconds(2), 15);
   private static final int CHANNELS = 2_000;
   private static final int IN_FLIGHT = 64;
 
-  /** A TCP proxy pays for each packet, so its cost falls with the number of connections. */
+  /** A TCP proxy pays for each packet, so few busy connections cost it least. */
   private static final List<Integer> CONNECTIONS = List.of(8, 1, IN_FLIGHT);
 
   private static final int HOT_READERS = 1_000;

@@ -23,7 +23,7 @@ import dev.weir.chaos.bench.rival.ChatApplication;
  * coordinator's, which a driver without token awareness pays for two reads in three.
  */
 final class RingTrial {
-  private static final RoundPlan PLAN = new RoundPlan(12, Duration.ofSeconds(2), 30);
+  private static final RoundPlan PLAN = new RoundPlan(12, Duration.ofSeconds(2), 25);
   private static final List<String> HOSTS = List.of(SideBySideSetup.DATABASE, "127.0.1.11", "127.0.1.12");
   private static final int CHANNELS = 2_000;
   private static final int READERS = 128;

@@ -1,0 +1,41 @@
+package dev.weir.node.cql;
+
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicLong;
+import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.Test;
+import java.util.stream.IntStream;
+import java.util.List;
+import dev.weir.node.cql.routing.PartitionKey;
+class FrequentKeysTest {
+  private final FrequentKeys<AtomicLong> keys = new FrequentKeys<>();
+
+  private long use(long key) {
+    AtomicLong uses = keys.use(key, AtomicLong::new);
+    return uses == null ? 0 : uses.incrementAndGet();
+  }
+
+  private static long fingerprint(long channel) {
+    var value = new PartitionKey.Component(0, ByteBuffer.allocate(Long.BYTES).putLong(0, channel));
+    return new PartitionKey("k.t", "", List.of(value)).fingerprint();
+  }
+
+  @Test
+  void floodOfSingleUses_fillsAllBuckets_andLeavesAFrequentKeyWhole() {
+    for (int channel = 0; channel < 200_000; channel++) {
+      assertThat(use(fingerprint(channel))).isLessThan(2);
+      if (channel % 200 == 0) {
+        use(fingerprint(-1));
+      }
+    }
+    assertThat(use(fingerprint(-1))).isEqualTo(1_001);
+    assertThat(keys.values()).hasSize(2_048);
+  }
+
+  @Test
+  void newKey_replacesKeysThatHaveCooled() {
+    IntStream.range(0, 8_000).forEach(n -> use(n % 8));
+    IntStream.range(0, FrequentKeys.MAX_CREDIT).forEach(_ -> assertThat(use(8)).isZero());
+    assertThat(use(8)).isOne();
+  }
+}
