@@ -23,9 +23,7 @@ final class HeldViewMapper {
   /** A statement without a known key is named by its text, whose content no observer may see. */
   private static String keyOf(HeldPartition partition) {
     String key = partition.name().key();
-    return partition.port() == Port.CQL
-        ? FIRST_WORDS.matcher(key).replaceFirst("$1…")
-        : key;
+    return partition.port() == Port.CQL ? FIRST_WORDS.matcher(key).replaceFirst("$1…") : key;
   }
 
   private static HeldView view(String region, HeldPartition partition) {

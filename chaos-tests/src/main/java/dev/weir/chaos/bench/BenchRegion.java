@@ -77,7 +77,9 @@ record BenchRegion(RegionPlan plan, LocalCluster cluster, Ticker ticker, Consume
   /** Measures the CPU time of this process, these nodes and the database. */
   CpuTime.Meter meter(List<NodePlan> nodes) {
     return new CpuTime.Meter(
-        nodes.stream().map(node -> cluster.pid(node.id())).toList(), cluster.databasePids(plan), true);
+        nodes.stream().map(node -> cluster.pid(node.id())).toList(),
+        cluster.databasePids(plan),
+        true);
   }
 
   /** Configures a client whose timeout and limits stay out of the measurement. */

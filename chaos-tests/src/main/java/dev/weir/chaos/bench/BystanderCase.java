@@ -21,15 +21,15 @@ enum BystanderCase {
   /** All callers insert into one partition. */
   WRITERS,
   /** Each caller rewrites 50 rows at once, so that the database is the bottleneck. */
-BATCHES,
-/** All callers edit one row under a condition. */
+  REWRITES,
+  /** All callers edit one row under a condition. */
   CONDITIONS,
   /** Inserts into one partition, without a bystander. */
   BULK,
-/** The writes of {@link #BATCHES}, without a bystander. */
-BULK_BATCHES;
+  /** The writes of {@link #REWRITES}, without a bystander. */
+  BULK_REWRITES;
 
-private static final int FEW_CALLERS = 32;
+  private static final int FEW_CALLERS = 32;
 
   /** The way of the crowd and the bystander to the database. */
   enum Side {
@@ -56,11 +56,12 @@ private static final int FEW_CALLERS = 32;
   List<Side> sides() {
     return switch (this) {
       case REST -> List.of(Side.DIRECT, Side.ENDPOINT, Side.CLIENT);
-      case PAGE, TOMBSTONES, BATCHES -> List.of(Side.DIRECT, Side.ENDPOINT, Side.SHARED, Side.CLIENT);
+      case PAGE, TOMBSTONES, REWRITES ->
+          List.of(Side.DIRECT, Side.ENDPOINT, Side.SHARED, Side.CLIENT);
       case CURSORS, WRITERS -> List.of(Side.values());
       case CONDITIONS -> List.of(Side.DIRECT, Side.ENDPOINT, Side.SHARED);
-      case BULK_BATCHES -> List.of(Side.DIRECT, Side.ENDPOINT);
-case SCAN, BULK -> List.of(Side.DIRECT, Side.ENDPOINT, Side.OFF);
+      case BULK_REWRITES -> List.of(Side.DIRECT, Side.ENDPOINT);
+      case SCAN, BULK -> List.of(Side.DIRECT, Side.ENDPOINT, Side.OFF);
     };
   }
 
@@ -77,15 +78,18 @@ case SCAN, BULK -> List.of(Side.DIRECT, Side.ENDPOINT, Side.OFF);
     return switch (this) {
       case REST -> 0;
       case SCAN -> 16;
-      case BULK, BULK_BATCHES -> 128;
-      case PAGE, CURSORS, TOMBSTONES, WRITERS, BATCHES, CONDITIONS -> 1_000;
+      case BULK, BULK_REWRITES -> 128;
+      case PAGE, CURSORS, TOMBSTONES, WRITERS, REWRITES, CONDITIONS -> 1_000;
     };
   }
 
   boolean isAlone() {
-    return this == SCAN || this == BULK || this == BULK_BATCHES;}
+    return this == SCAN || this == BULK || this == BULK_REWRITES;
+  }
 
-boolean hasThroughputTarget() { return isAlone() || this == CURSORS || this == WRITERS || this == BATCHES; }
+  boolean hasThroughputTarget() {
+    return isAlone() || this == CURSORS || this == WRITERS || this == REWRITES;
+  }
 
   @Override
   public String toString() {

@@ -33,9 +33,9 @@ final class BystanderScenario {
   private static final Duration DRAIN_LIMIT = Duration.ofSeconds(15);
 
   /** Makes full garbage collections rare. */
-private static final int DATABASE_MEGABYTES = 4_096;
+  private static final int DATABASE_MEGABYTES = 4_096;
 
-/** Syncs its commit log periodically, as Cassandra and ScyllaDB do by default. */
+  /** Syncs its commit log periodically, as Cassandra and ScyllaDB do by default. */
   private static final DatabaseTuning DATABASE =
       ClusterTuning.FAST.database().disposable(DATABASE_MEGABYTES);
 

@@ -112,9 +112,9 @@ final class BystanderSetup implements AutoCloseable {
       case WRITERS -> _ -> crowd.store(via, channel, written.incrementAndGet(), TEXT);
       case CONDITIONS -> n -> crowd.editIf(via, channel, firstId, FilledChannels.content(n));
       case BULK -> _ -> crowd.store(crowd.driver(), channel, written.incrementAndGet(), TEXT);
-      case BATCHES -> n -> crowd.storeAll(via, channel, rewritten(n), TEXT);
-case BULK_BATCHES -> n -> crowd.storeAll(crowd.driver(), channel, rewritten(n), TEXT);
-case SCAN -> crowd::scan;
+      case REWRITES -> n -> crowd.storeAll(via, channel, rewritten(n), TEXT);
+      case BULK_REWRITES -> n -> crowd.storeAll(crowd.driver(), channel, rewritten(n), TEXT);
+      case SCAN -> crowd::scan;
     };
   }
 
@@ -144,8 +144,10 @@ case SCAN -> crowd::scan;
 
   private RequestSender requests(WeirClient client, BystanderCase load) {
     Channel channel = client.channel(channel(load));
-    if (load == BystanderCase.BATCHES) { return n -> channel.appendAllAsync(messages(rewritten(n))); }
-if (load == BystanderCase.WRITERS) {
+    if (load == BystanderCase.REWRITES) {
+      return n -> channel.appendAllAsync(messages(rewritten(n)));
+    }
+    if (load == BystanderCase.WRITERS) {
       return _ -> channel.appendAsync(FilledChannels.AUTHOR, TEXT);
     }
     return n ->
@@ -160,16 +162,18 @@ if (load == BystanderCase.WRITERS) {
   }
 
   /** The rows repeat, because a partition would otherwise grow by gigabytes in one run. */
-private List<Long> rewritten(long number) {
-long first = firstId + number * PAGE % CURSORS;
-return LongStream.range(first, first + PAGE).boxed().toList();
-}
+  private List<Long> rewritten(long number) {
+    long first = firstId + number * PAGE % CURSORS;
+    return LongStream.range(first, first + PAGE).boxed().toList();
+  }
 
-private static List<Message> messages(List<Long> ids) {
-return ids.stream().map(id -> Message.created(new MessageId(id), FilledChannels.AUTHOR, Body.of(TEXT))).toList();
-}
+  private static List<Message> messages(List<Long> ids) {
+    return ids.stream()
+        .map(id -> Message.created(new MessageId(id), FilledChannels.AUTHOR, Body.of(TEXT)))
+        .toList();
+  }
 
-private static long channel(BystanderCase load) {
+  private static long channel(BystanderCase load) {
     return QUIET_CHANNELS + load.ordinal();
   }
 

@@ -1,7 +1,5 @@
 package dev.weir.chaos.bench;
 
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Stream;
 import static dev.weir.chaos.bench.report.Threshold.atLeast;
 import static dev.weir.chaos.bench.report.Threshold.atMost;
 
@@ -16,7 +14,6 @@ import dev.weir.chaos.bench.load.OpenLoopLoad;
 import dev.weir.chaos.bench.load.RequestSender;
 import dev.weir.chaos.bench.load.RoundPlan;
 import dev.weir.chaos.bench.load.RoundResult;
-import dev.weir.chaos.bench.report.BenchReport;
 import dev.weir.chaos.bench.report.MeasuredRatio;
 import dev.weir.chaos.bench.report.ResultTable;
 import dev.weir.chaos.bench.rival.ChatApplication;
@@ -29,7 +26,8 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Compares one application's requests through the CQL endpoint with its direct requests. */
 final class CqlScenario implements BenchScenario {
@@ -37,10 +35,12 @@ final class CqlScenario implements BenchScenario {
   /** A part of the scenario that can run alone. */
   private record Case(String name, Body<Run> body) {}
 
-private interface Body<T> { void run(T trial) throws IOException; }
+  private interface Body<T> {
+    void run(T trial) throws IOException;
+  }
 
-/** The case with a database of its own. */
-private static final String RING = "ring";
+  /** The case with a database of its own. */
+  private static final String RING = "ring";
 
   /**
    * Unshared reads come first and warm the database. A cold one would inflate the gain of sharing.
@@ -51,10 +51,10 @@ private static final String RING = "ring";
           new Case("hot", Run::hot),
           new Case("writes", Run::writes),
           new Case("proxy", run -> run.withoutDriver(ProxyTrial::proxy)),
-new Case("canned", run -> run.withoutDriver(ProxyTrial::canned)),
-new Case("echo", run -> run.withoutDriver(ProxyTrial::echo)),
-new Case("connections", run -> run.withoutDriver(ProxyTrial::connections)),
-new Case("measure", Run::measureMode),
+          new Case("canned", run -> run.withoutDriver(ProxyTrial::canned)),
+          new Case("echo", run -> run.withoutDriver(ProxyTrial::echo)),
+          new Case("connections", run -> run.withoutDriver(ProxyTrial::connections)),
+          new Case("measure", Run::measureMode),
           new Case("protect", Run::protect),
           new Case("rules", Run::rules),
           new Case("partitions", Run::partitions),
@@ -66,8 +66,6 @@ new Case("measure", Run::measureMode),
 
   /** For a load whose code an earlier load has warmed. */
   private static final RoundPlan WARM = new RoundPlan(6, Duration.ofSeconds(2), 1);
-
-  
 
   /** For two nodes under load at once, whose difference is smaller than the machine's drift. */
   private static final RoundPlan TOGETHER = new RoundPlan(20, Duration.ofSeconds(2), 60);
@@ -84,17 +82,25 @@ new Case("measure", Run::measureMode),
 
   @Override
   public int run(CommandContext context, BenchOptions options) throws IOException {
-    List<String> names = options.casesOf(Stream.concat(CASES.stream().map(Case::name), Stream.of(RING)).toList(), name -> name);
-List<Case> cases = CASES.stream().filter(each -> names.contains(each.name())).toList();
-var report = new ReportBuilder("cql");
-if (!cases.isEmpty()) {
-try (CqlSetup setup = new CqlSetup(context, options)) {
-Run run = new Run(context, options, setup, report);
-for (Case each : cases) { each.body().run(run); }
-run.reportQueries();
-}}
-if (names.contains(RING)) { RingTrial.run(context, options, report); }
-return BenchScenario.report(context, options, report.build());}
+    List<String> names =
+        options.casesOf(
+            Stream.concat(CASES.stream().map(Case::name), Stream.of(RING)).toList(), name -> name);
+    List<Case> cases = CASES.stream().filter(each -> names.contains(each.name())).toList();
+    var report = new ReportBuilder("cql");
+    if (!cases.isEmpty()) {
+      try (CqlSetup setup = new CqlSetup(context, options)) {
+        Run run = new Run(context, options, setup, report);
+        for (Case each : cases) {
+          each.body().run(run);
+        }
+        run.reportQueries();
+      }
+    }
+    if (names.contains(RING)) {
+      RingTrial.run(context, options, report);
+    }
+    return BenchScenario.report(context, options, report.build());
+  }
 
   /** The requests that both sides send, when they send them and for how long. */
   private record Load(
@@ -113,22 +119,30 @@ return BenchScenario.report(context, options, report.build());}
     private final CqlSetup setup;
     private @Nullable Endpoint sharing;
 
-    Run(CommandContext context, BenchOptions options, CqlSetup setup, ReportBuilder report) { this.context = context;
+    Run(CommandContext context, BenchOptions options, CqlSetup setup, ReportBuilder report) {
+      this.context = context;
       this.options = options;
       this.setup = setup;
-      this.report = report;}
+      this.report = report;
+    }
 
-/** Returns the node that several cases use, and starts it for the first. */
-private Endpoint sharing() {
-if (sharing == null) { sharing = setup.start("on"); }
-return sharing;
-}
+    /** Returns the node that several cases use, and starts it for the first. */
+    private Endpoint sharing() {
+      if (sharing == null) {
+        sharing = setup.start("on");
+      }
+      return sharing;
+    }
 
-private Side weir() { return setup.through(SideBySideSetup.WEIR, sharing()); }
+    private Side weir() {
+      return setup.through(SideBySideSetup.WEIR, sharing());
+    }
 
-void withoutDriver(Body<ProxyTrial> body) throws IOException {
-try (var trial = new ProxyTrial(context, options, setup, report)) { body.run(trial); }
-}
+    void withoutDriver(Body<ProxyTrial> body) throws IOException {
+      try (var trial = new ProxyTrial(context, options, setup, report)) {
+        body.run(trial);
+      }
+    }
 
     /** The endpoint's overhead when concurrent reads all differ. */
     void unshared() {
@@ -206,7 +220,8 @@ try (var trial = new ProxyTrial(context, options, setup, report)) { body.run(tri
       setup.fill(CHANNELS);
       Endpoint off = setup.start(Map.of("cql.protect", "off"));
       Endpoint on = setup.start(Map.of("cql.protect", "on"));
-      judgeCost("protect_cost", withoutCompilers("protect off", off), withoutCompilers("protect on", on));
+      judgeCost(
+          "protect_cost", withoutCompilers("protect off", off), withoutCompilers("protect on", on));
       setup.stop(off, on);
     }
 
@@ -218,11 +233,11 @@ try (var trial = new ProxyTrial(context, options, setup, report)) { body.run(tri
       Side baseline =
           withoutCompilers(options.baseline().isPresent() ? "baseline build" : "no rules", plain);
       judgeCost("rules_cost", baseline, withoutCompilers("100 rules", ruled));
-HundredRules.requireApplied(ruled.node());
-setup.stop(plain, ruled);
-}
+      HundredRules.requireApplied(ruled.node());
+      setup.stop(plain, ruled);
+    }
 
-private void judgeCost(String id, Side baseline, Side candidate) {
+    private void judgeCost(String id, Side baseline, Side candidate) {
       Load reads = unsharedReads();
       String label = reads.label() + " on both nodes";
       var results =
@@ -232,31 +247,23 @@ private void judgeCost(String id, Side baseline, Side candidate) {
                   reads.generator(),
                   baseline.sending(reads.request()),
                   candidate.sending(reads.request()));
-      
+
       report
           .add(label, results)
           .divide(candidate.name(), baseline.name())
-          .judge(id,
-              "node CPU per read, compilers aside",
-              ReportBuilder::nodeMicros,
-              atMost(1.05));
-      
+          .judge(id, "node CPU per read, compilers aside", ReportBuilder::nodeMicros, atMost(1.05));
     }
 
-    
     private Side withoutCompilers(String name, Endpoint endpoint) {
       CpuTime.Meter all = setup.through(name, endpoint).meter();
-      return new Side(
-          name,
-          List.of(endpoint.application()),
-          all.withoutCompilers());
+      return new Side(name, List.of(endpoint.application()), all.withoutCompilers());
     }
 
     /** The node's heap while it reads distinct partitions. The first fifth fills its buffers. */
     void partitions() {
       AtomicLong read = new AtomicLong();
       ChatApplication application = sharing().application();
-RequestSender reads = _ -> application.readEmpty(-read.incrementAndGet());
+      RequestSender reads = _ -> application.readEmpty(-read.incrementAndGet());
       List<Double> heap = new ArrayList<>();
       List<List<Object>> rows = new ArrayList<>();
       for (int sample = 0; sample <= HEAP_SAMPLES; sample++) {
@@ -284,7 +291,8 @@ RequestSender reads = _ -> application.readEmpty(-read.incrementAndGet());
      */
     void hop() {
       setup.fill(1);
-      Side local = setup.through("3 nodes, no hop", sharing(), setup.start("on"), setup.start("on"));
+      Side local =
+          setup.through("3 nodes, no hop", sharing(), setup.start("on"), setup.start("on"));
       Endpoint second = setup.start("on", sharing().address());
       Endpoint third = setup.start("on", sharing().address());
       Side hop = setup.through("3 nodes, hop to owner", sharing(), second, third);

@@ -1,6 +1,5 @@
 package dev.weir.chaos.bench;
 
-import java.util.Optional;
 import com.datastax.oss.driver.api.core.CqlSession;
 import dev.weir.chaos.bench.load.Contender;
 import dev.weir.chaos.bench.load.CpuTime;
@@ -27,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -75,14 +75,18 @@ final class CqlSetup implements AutoCloseable {
   CqlSetup(CommandContext context, BenchOptions options, DatabaseTuning database)
       throws IOException {
     this(context, options, database, List.of(SideBySideSetup.DATABASE));
-}
+  }
 
-/** Starts a database node at each of the hosts. */
-CqlSetup(CommandContext context, BenchOptions options, DatabaseTuning database, List<String> hosts) throws IOException {
-var plan = new RegionPlan(PLAN.region(), PLAN.number(), hosts, Optional.empty(), PLAN.nodes(), Map.of());
-region = BenchRegion.startDatabase(plan, database, context, options);
-try {
-direct = connectDirectly(true);
+  /** Starts a database node at each of the hosts. */
+  CqlSetup(
+      CommandContext context, BenchOptions options, DatabaseTuning database, List<String> hosts)
+      throws IOException {
+    var plan =
+        new RegionPlan(
+            PLAN.region(), PLAN.number(), hosts, Optional.empty(), PLAN.nodes(), Map.of());
+    region = BenchRegion.startDatabase(plan, database, context, options);
+    try {
+      direct = connectDirectly(true);
     } catch (RuntimeException e) {
       region.close();
       throw e;
@@ -90,15 +94,23 @@ direct = connectDirectly(true);
   }
 
   /** Opens an application that goes past Weir. The caller closes it. Blocks. */
-ChatApplication connectDirectly(boolean tokenAware) {
-List<InetSocketAddress> nodes = region.plan().databaseAddresses().stream().map(host -> new InetSocketAddress(host, CassandraMember.CQL_PORT)).toList();
-return new ChatApplication(nodes, PLAN.region().name(), 1, tokenAware);
-}
+  ChatApplication connectDirectly(boolean tokenAware) {
+    List<InetSocketAddress> nodes =
+        region.plan().databaseAddresses().stream()
+            .map(host -> new InetSocketAddress(host, CassandraMember.CQL_PORT))
+            .toList();
+    return new ChatApplication(nodes, PLAN.region().name(), 1, tokenAware);
+  }
 
-/** Opens an application at HOST:PORT. The caller closes it. Blocks. */
-static ChatApplication connect(String address, int connections) {
-NodeAddress server = NodeAddress.parse(address);
-return new ChatApplication(List.of(new InetSocketAddress(server.host(), server.port())), PLAN.region().name(), connections, true);}
+  /** Opens an application at HOST:PORT. The caller closes it. Blocks. */
+  static ChatApplication connect(String address, int connections) {
+    NodeAddress server = NodeAddress.parse(address);
+    return new ChatApplication(
+        List.of(new InetSocketAddress(server.host(), server.port())),
+        PLAN.region().name(),
+        connections,
+        true);
+  }
 
   /** Returns the lib directory of this build. */
   static Path ownJars() {
@@ -173,9 +185,11 @@ return new ChatApplication(List.of(new InetSocketAddress(server.host(), server.p
     return new Side(name, all.stream().map(Endpoint::application).toList(), meter(all));
   }
 
-  long pid(Endpoint endpoint) { return region.cluster().pid(endpoint.node().id()); }
+  long pid(Endpoint endpoint) {
+    return region.cluster().pid(endpoint.node().id());
+  }
 
-/** Covers every node. */
+  /** Covers every node. */
   CpuTime.Meter meter() {
     return meter(endpoints);
   }

@@ -1,29 +1,30 @@
 package dev.weir.chaos.bench;
 
-import java.nio.file.Path;
-import dev.weir.chaos.bench.load.LoadGenerator;
-import dev.weir.chaos.bench.rival.BareConnections;
-import dev.weir.chaos.bench.load.CpuTime;
-import java.util.Deque;
-import dev.weir.chaos.bench.load.ClosedLoopLoad;
-import java.io.IOException;
-import java.util.Optional;
-import java.util.Map;
-import java.util.ArrayList;
-import java.util.ArrayDeque;
-import dev.weir.chaos.bench.load.OpenLoopLoad;
-import java.time.Duration;
-import dev.weir.chaos.bench.load.Contender;
-import dev.weir.chaos.bench.load.RoundPlan;
-import dev.weir.chaos.bench.load.AlternatingRounds;
-import java.util.List;
-import dev.weir.node.cli.command.CommandContext;
-import dev.weir.topology.NodeAddress;
 import static dev.weir.chaos.bench.report.Threshold.atLeast;
 import static dev.weir.chaos.bench.report.Threshold.atMost;
+
 import dev.weir.chaos.bench.fanout.CannedDatabase;
 import dev.weir.chaos.bench.fanout.ServerProcess;
+import dev.weir.chaos.bench.load.AlternatingRounds;
+import dev.weir.chaos.bench.load.ClosedLoopLoad;
+import dev.weir.chaos.bench.load.Contender;
+import dev.weir.chaos.bench.load.CpuTime;
+import dev.weir.chaos.bench.load.LoadGenerator;
+import dev.weir.chaos.bench.load.OpenLoopLoad;
+import dev.weir.chaos.bench.load.RoundPlan;
+import dev.weir.chaos.bench.rival.BareConnections;
 import dev.weir.chaos.bench.rival.CheckedReads;
+import dev.weir.node.cli.command.CommandContext;
+import dev.weir.topology.NodeAddress;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * Compares the endpoint with servers that only move bytes. The client decodes nothing, and a
@@ -46,6 +47,7 @@ final class ProxyTrial implements AutoCloseable {
   private static final double MANY_CONNECTIONS_RATE = 4_000;
   private static final NodeAddress DATABASE = NodeAddress.parse(CqlSetup.DATABASE);
   private static final String HAPROXY = "haproxy";
+  private static final String ECHO = "netty echo";
 
   /** A side, and the process whose CPU time it reports as the node's. */
   private record Server(String name, NodeAddress address, long pid) {}
@@ -71,10 +73,21 @@ final class ProxyTrial implements AutoCloseable {
     for (int connections : CONNECTIONS) {
       String label = "%d reads in flight over %s".formatted(IN_FLIGHT, count(connections));
       compare(label, SATURATED, new ClosedLoopLoad(IN_FLIGHT), reads, connections, servers)
-          .ifPresent(pair -> pair.judge("proxy_cost_" + connections, "server CPU per read", ReportBuilder::nodeMicros, atMost(1.2)));
+          .ifPresent(pair ->
+              pair.judge(
+                  "proxy_cost_" + connections,
+                  "server CPU per read",
+                  ReportBuilder::nodeMicros,
+                  atMost(1.2)));
     }
     double rate = options.perSecond().orElse(READ_RATE);
-    compare("%.0f reads/s".formatted(rate), PACED, new OpenLoopLoad(rate), reads, CONNECTIONS.getFirst(), servers)
+    compare(
+            "%.0f reads/s".formatted(rate),
+            PACED,
+            new OpenLoopLoad(rate),
+            reads,
+            CONNECTIONS.getFirst(),
+            servers)
         .ifPresent(pair -> {
           pair.judgePercentileFromSend("proxy_p50", 50, atMost(1.05));
           pair.judgePercentileFromSend("proxy_p99", 99, atMost(1.1));
@@ -89,7 +102,12 @@ final class ProxyTrial implements AutoCloseable {
     for (int connections : CONNECTIONS) {
       String label = "%d canned reads in flight over %s".formatted(IN_FLIGHT, count(connections));
       compare(label, SATURATED, new ClosedLoopLoad(IN_FLIGHT), reads, connections, servers)
-          .ifPresent(pair -> pair.judge("canned_" + connections, "reads per server CPU second", round -> 1 / ReportBuilder.nodeMicros(round), atLeast(0.8)));
+          .ifPresent(pair ->
+              pair.judge(
+                  "canned_" + connections,
+                  "reads per server CPU second",
+                  round -> 1 / ReportBuilder.nodeMicros(round),
+                  atLeast(0.8)));
     }
   }
 
@@ -101,7 +119,8 @@ final class ProxyTrial implements AutoCloseable {
     servers.add(echo);
     String label = "%d hot readers over %s".formatted(HOT_READERS, count(HOT_CONNECTIONS));
     compare(label, SATURATED, new ClosedLoopLoad(HOT_READERS), reads, HOT_CONNECTIONS, servers)
-        .orElseThrow().judge("echo_cost", "server CPU per answer", ReportBuilder::nodeMicros, atMost(1.2));
+        .orElseThrow()
+        .judge("echo_cost", "server CPU per answer", ReportBuilder::nodeMicros, atMost(1.2));
   }
 
   /** Two nodes take the same reads at once, and one of them has ten times the connections. */
@@ -112,9 +131,16 @@ final class ProxyTrial implements AutoCloseable {
     Server many = startNode(count(MANY_CONNECTIONS), CqlSetup.ownJars(), canned);
     double rate = options.perSecond().orElse(MANY_CONNECTIONS_RATE);
     String label = "%.0f canned reads/s".formatted(rate);
-    var results = rounds(TOGETHER, List.of(few, many)).runTogether(label, new OpenLoopLoad(rate),
-        connect(few, reads, MANY_CONNECTIONS / 10), connect(many, reads, MANY_CONNECTIONS));
-    report.add(label, results).divide(many.name(), few.name())
+    var results =
+        rounds(TOGETHER, List.of(few, many))
+            .runTogether(
+                label,
+                new OpenLoopLoad(rate),
+                connect(few, reads, MANY_CONNECTIONS / 10),
+                connect(many, reads, MANY_CONNECTIONS));
+    report
+        .add(label, results)
+        .divide(many.name(), few.name())
         .judge("connections_cost", "node CPU per read", ReportBuilder::nodeMicros, atMost(1.2));
   }
 
@@ -122,19 +148,38 @@ final class ProxyTrial implements AutoCloseable {
     return connections + (connections == 1 ? " connection" : " connections");
   }
 
-  /** Runs the rounds. Returns the first server and the last, if there are two. */
-  private Optional<ReportBuilder.Pair> compare(String label, RoundPlan plan, LoadGenerator load, CheckedReads reads, int connections, List<Server> servers) {
+  /** Runs the rounds. Returns Weir and its rival, if that has run. */
+  private Optional<ReportBuilder.Pair> compare(
+      String label,
+      RoundPlan plan,
+      LoadGenerator load,
+      CheckedReads reads,
+      int connections,
+      List<Server> servers) {
     AlternatingRounds rounds = rounds(plan, servers);
-    List<Contender> sides = servers.stream().map(server -> connect(server, reads, connections)).toList();
+    List<Contender> sides =
+        servers.stream().map(server -> connect(server, reads, connections)).toList();
     ReportBuilder.Load results = report.add(label, rounds.run(label, load, sides));
     report.warn(rounds.warnings());
-    return servers.size() < 2 ? Optional.empty() : Optional.of(results.divide(servers.getFirst().name(), servers.getLast().name()));
+    return !List.of(HAPROXY, ECHO).contains(servers.getLast().name())
+        ? Optional.empty()
+        : Optional.of(results.divide(servers.getFirst().name(), servers.getLast().name()));
   }
 
   private AlternatingRounds rounds(RoundPlan plan, List<Server> servers) {
-    return new AlternatingRounds(options.plan(plan),
-        side -> new CpuTime.Meter(servers.stream().filter(each -> each.name().equals(side.name())).map(Server::pid).toList(), setup.bare().meter().database(), false),
-        setup::databaseQueries, context.ticker(), BenchScenario.progress(context));
+    return new AlternatingRounds(
+        options.plan(plan),
+        side ->
+            new CpuTime.Meter(
+                servers.stream()
+                    .filter(each -> each.name().equals(side.name()))
+                    .map(Server::pid)
+                    .toList(),
+                setup.bare().meter().database(),
+                false),
+        setup::databaseQueries,
+        context.ticker(),
+        BenchScenario.progress(context));
   }
 
   private Contender connect(Server server, CheckedReads reads, int count) {
@@ -145,8 +190,10 @@ final class ProxyTrial implements AutoCloseable {
 
   private List<Server> withHaproxy(NodeAddress database) throws IOException {
     List<Server> servers = startWeir(database);
-    ServerProcess.haproxy(database).ifPresentOrElse(process -> servers.add(keep(HAPROXY, process)),
-        () -> report.warn(List.of("haproxy is not on the PATH, so its side is skipped")));
+    ServerProcess.haproxy(database)
+        .ifPresentOrElse(
+            process -> servers.add(keep(HAPROXY, process)),
+            () -> report.warn(List.of("haproxy is not on the PATH, so its side is skipped")));
     return servers;
   }
 
@@ -158,7 +205,14 @@ final class ProxyTrial implements AutoCloseable {
   }
 
   private Server startNode(String name, Path jars, NodeAddress database) {
-    CqlSetup.Endpoint endpoint = setup.start(jars, Map.of("database.contact-points", database.toString(), "cql.connections", Integer.toString(2 * MANY_CONNECTIONS)));
+    CqlSetup.Endpoint endpoint =
+        setup.start(
+            jars,
+            Map.of(
+                "database.contact-points",
+                database.toString(),
+                "cql.connections",
+                Integer.toString(2 * MANY_CONNECTIONS)));
     started.push(() -> setup.stop(endpoint));
     return new Server(name, NodeAddress.parse(endpoint.address()), setup.pid(endpoint));
   }
@@ -166,7 +220,7 @@ final class ProxyTrial implements AutoCloseable {
   private Server startCanned() throws IOException {
     setup.fill(1);
     var page = new CheckedReads(setup.direct(), DATABASE, 1);
-    return keep("netty echo", CannedDatabase.start(DATABASE, page.statementId(), page.firstPage()));
+    return keep(ECHO, CannedDatabase.start(DATABASE, page.statementId(), page.firstPage()));
   }
 
   private Server keep(String name, ServerProcess process) {

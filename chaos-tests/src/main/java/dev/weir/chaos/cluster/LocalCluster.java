@@ -273,10 +273,10 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   public List<Long> databasePids(RegionPlan region) {
-return region.databaseMembers().stream().map(member -> database.pid(member.name())).toList();
-}
+    return region.databaseMembers().stream().map(member -> database.pid(member.name())).toList();
+  }
 
-public long pid(NodeId node) {
+  public long pid(NodeId node) {
     return process(node).pid();
   }
 

@@ -1,6 +1,5 @@
 package dev.weir.node.admin;
 
-import java.util.concurrent.TimeUnit;
 import dev.weir.messages.WeirException;
 import dev.weir.node.foundation.metrics.LatencyHistogram;
 import dev.weir.node.foundation.metrics.Metric;
@@ -119,7 +118,7 @@ public final class RequestMetrics implements AnswerListener {
     }
 
     void add(long nanos, @Nullable Throwable failure) {
-      timers.computeIfAbsent(outcome(failure), registering).record(nanos, TimeUnit.NANOSECONDS);
+      timers.computeIfAbsent(outcome(failure), registering).record(Duration.ofNanos(nanos));
     }
 
     private Timer register(String outcome) {

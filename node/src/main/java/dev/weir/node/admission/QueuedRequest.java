@@ -1,7 +1,7 @@
 package dev.weir.node.admission;
 
-import dev.weir.node.foundation.requests.Chain;
 import dev.weir.node.admission.AdmissionEvents.Reason;
+import dev.weir.node.foundation.requests.Chain;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -44,8 +44,6 @@ final class QueuedRequest<T> extends Chain.Member<QueuedRequest<?>> {
 
   /** The places of its share that were taken when it got one, its own included. */
   int places;
-
-  
 
   QueuedRequest(Work<T> work, Consumer<Reply<T>> rest, Reply<T> reply) {
     this.work = work;

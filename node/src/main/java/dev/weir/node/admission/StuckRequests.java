@@ -3,7 +3,6 @@ package dev.weir.node.admission;
 import dev.weir.node.foundation.requests.Chain;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the CQL requests that are slow while later ones are fast. They wait for a frozen replica,
@@ -49,12 +48,12 @@ final class StuckRequests {
   /** Passes each stuck request to {@code stuck}, once. */
   void drain(long nowNanos, Consumer<QueuedRequest<?>> stuck) {
     QueuedRequest<?> oldest = running.oldest();
-while (oldest != null
+    while (oldest != null
         && overtakenNanos - oldest.startedNanos > 0
         && nowNanos - oldest.startedNanos > Math.max(SLOW_NANOS, TIMES * meanNanos)) {
       stuck.accept(oldest);
       running.remove(oldest);
-oldest = running.oldest();
+      oldest = running.oldest();
     }
   }
 }

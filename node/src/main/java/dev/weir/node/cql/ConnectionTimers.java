@@ -1,14 +1,14 @@
 package dev.weir.node.cql;
 
-import java.util.List;
-import java.util.Set;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
-import java.util.concurrent.ScheduledExecutorService;
 import java.time.Duration;
 import java.util.ArrayList;
-import org.slf4j.LoggerFactory;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.ScheduledExecutorService;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Ticks the connections of one event loop in groups. With a timer for each, idle connections would
@@ -33,7 +33,11 @@ final class ConnectionTimers {
 
   /** Repeats {@code tick} until the returned task runs. The first pause may be shorter. */
   Runnable start(Runnable tick) {
-    Group group = groups.stream().filter(each -> each.ticks().size() < GROUP_SIZE).findFirst().orElseGet(this::addGroup);
+    Group group =
+        groups.stream()
+            .filter(each -> each.ticks().size() < GROUP_SIZE)
+            .findFirst()
+            .orElseGet(this::addGroup);
     group.ticks().add(tick);
     return () -> {
       group.ticks().remove(tick);
@@ -46,7 +50,10 @@ final class ConnectionTimers {
 
   private Group addGroup() {
     Set<Runnable> ticks = new CopyOnWriteArraySet<>();
-    groups.add(new Group(ticks, PeriodicTask.schedule(loop, pause, pause, () -> ticks.forEach(ConnectionTimers::run))));
+    groups.add(
+        new Group(
+            ticks,
+            PeriodicTask.schedule(loop, pause, pause, () -> ticks.forEach(ConnectionTimers::run))));
     return groups.getLast();
   }
 

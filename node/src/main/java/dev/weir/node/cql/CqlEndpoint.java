@@ -1,6 +1,5 @@
 package dev.weir.node.cql;
 
-import java.util.stream.IntStream;
 import com.datastax.oss.protocol.internal.Message;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Ticker;
@@ -46,6 +45,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -417,7 +417,10 @@ public final class CqlEndpoint implements AutoCloseable {
   }
 
   private final class Acceptor extends ChannelInitializer<Channel> {
-private final List<ConnectionTimers> timers = IntStream.range(0, loops.count()).mapToObj(index -> new ConnectionTimers(loops.loop(index), DriverConnection.TICK)).toList();
+    private final List<ConnectionTimers> timers =
+        IntStream.range(0, loops.count())
+            .mapToObj(index -> new ConnectionTimers(loops.loop(index), DriverConnection.TICK))
+            .toList();
 
     @Override
     protected void initChannel(Channel channel) {
@@ -431,7 +434,10 @@ private final List<ConnectionTimers> timers = IntStream.range(0, loops.count()).
       }
       DriverConnection connection =
           new DriverConnection(
-              context,channel,timers.get(loops.currentIndex()),ended -> {
+              context,
+              channel,
+              timers.get(loops.currentIndex()),
+              ended -> {
                 connections.remove(ended);
                 connectionPermits.release();
               });

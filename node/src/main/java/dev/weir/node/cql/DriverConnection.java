@@ -16,7 +16,6 @@ import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.protocol.MalformedFrameException;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.upstream.Upstream;
-import dev.weir.node.foundation.eventloops.PeriodicTask;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -110,7 +109,11 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   private OptionalLong lostWriteAtNanos = OptionalLong.empty();
   private boolean finished;
 
-  DriverConnection(EndpointContext context, Channel channel, ConnectionTimers timers, Consumer<DriverConnection> ended) {
+  DriverConnection(
+      EndpointContext context,
+      Channel channel,
+      ConnectionTimers timers,
+      Consumer<DriverConnection> ended) {
     this.context = context;
     this.channel = channel;
     this.ended = ended;
@@ -402,7 +405,9 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   }
 
   private void tick() {
-if (finished) { return; }
+    if (finished) {
+      return;
+    }
     upstream.tick();
     if (peer != null) {
       peer.tick();

@@ -18,14 +18,16 @@ final class ForwardedReads {
   private final AtomicLongArray slots = new AtomicLongArray(SLOTS);
 
   /** Spares a node without hops a cache miss for each read. */
-private volatile boolean used;
+  private volatile boolean used;
 
-ForwardedReads(Ticker ticker) {
+  ForwardedReads(Ticker ticker) {
     this.ticker = ticker;
   }
 
   void add(ReadKey key) {
-if (!used) { used = true; }
+    if (!used) {
+      used = true;
+    }
     slots.set(
         slotOf(key), ((long) key.hashCode() << Integer.SIZE) | Integer.toUnsignedLong(second()));
   }

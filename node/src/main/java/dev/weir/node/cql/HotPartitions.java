@@ -1,9 +1,5 @@
 package dev.weir.node.cql;
 
-import java.util.Objects;
-import java.util.function.Supplier;
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.weir.node.cql.routing.PartitionKey;
 import dev.weir.node.cql.routing.Ring;
 import dev.weir.node.cql.statistics.BusiestCallers;
@@ -11,15 +7,18 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Counts the reads of the most-read partitions, and their callers. An evicted partition starts again at zero. Thread-safe.
+ * Counts the reads of the most-read partitions, and their callers. An evicted partition starts
+ * again at zero. Thread-safe.
  */
 final class HotPartitions {
-  
+
   private static final int MAX_CALLERS = 16;
 
   private record Ranked(Counts counts, long reads) {}
@@ -35,7 +34,7 @@ final class HotPartitions {
   /** Counts a read, and returns its partition's counts. */
   Counts countRead(PartitionKey key, String caller) {
     Supplier<Counts> first = () -> new Counts(key);
-Counts counts = Objects.requireNonNullElseGet(partitions.use(key.fingerprint(), first), first);
+    Counts counts = Objects.requireNonNullElseGet(partitions.use(key.fingerprint(), first), first);
     counts.countRead(caller);
     return counts;
   }
@@ -101,9 +100,11 @@ Counts counts = Objects.requireNonNullElseGet(partitions.use(key.fingerprint(), 
     private final Count joined = new Count();
 
     private final PartitionKey partition;
-private boolean sharedByRule;
+    private boolean sharedByRule;
 
-private Counts(PartitionKey partition) { this.partition = partition; }
+    private Counts(PartitionKey partition) {
+      this.partition = partition;
+    }
 
     synchronized void countJoined(boolean byRule) {
       sharedByRule = byRule;

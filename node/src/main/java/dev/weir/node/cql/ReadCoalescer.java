@@ -150,7 +150,7 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
   private final Map<Object, Group<R>> groups = new ConcurrentHashMap<>();
 
   /** The average over all keys, with which a new group starts. A race may lose a sample. */
-private final AtomicLong usualNanos = new AtomicLong(FIRST_USUAL_NANOS);
+  private final AtomicLong usualNanos = new AtomicLong(FIRST_USUAL_NANOS);
 
   private final Cache<Object, Kept> lastAnswers;
 

@@ -29,7 +29,9 @@ final class WriteClock {
   /** Gives such a write the time of its arrival, and a later one than the write before it. */
   void stamp(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
     RequestStatements write =
-        request.kind() == RequestKind.WRITE ? new RequestStatements(request.frame(), request.parameters()) : null;
+        request.kind() == RequestKind.WRITE
+            ? new RequestStatements(request.frame(), request.parameters())
+            : null;
     if (write == null || write.hasTimestamp()) {
       next.handle(request, respond);
       return;

@@ -22,9 +22,13 @@ record CassandraLauncher(Path jar, Optional<Path> startupCache, Optional<Path> j
     command.add(
         java11.orElse(Path.of(System.getProperty("java.home"))).resolve("bin/java").toString());
     String heap = tuning.heapMegabytes() + "m";
-command.addAll(List.of("-Xmx" + heap, "-XX:+UseSerialGC", "-Xss512k"));
-// A growing heap or a large young generation would put long pauses into a benchmark's percentiles.
-command.addAll(tuning.fullCompiler() ? List.of("-Xms" + heap, "-Xmn64m", "-XX:MaxTenuringThreshold=1") : List.of("-Xms64m", "-XX:TieredStopAtLevel=1"));
+    command.addAll(List.of("-Xmx" + heap, "-XX:+UseSerialGC", "-Xss512k"));
+    // A growing heap or a large young generation would put long pauses into a benchmark's
+    // percentiles.
+    command.addAll(
+        tuning.fullCompiler()
+            ? List.of("-Xms" + heap, "-Xmn64m", "-XX:MaxTenuringThreshold=1")
+            : List.of("-Xms64m", "-XX:TieredStopAtLevel=1"));
     if (java11.isEmpty()) {
       command.add("--sun-misc-unsafe-memory-access=allow");
     }

@@ -8,8 +8,8 @@ import java.util.Map;
  * Sizes, limits and settings that apply to every member of an embedded database.
  *
  * @param heapMegabytes each member's heap limit, 256 to 31,000; a JVM takes about 60 MB on top
- * @param fullCompiler enables the optimising compiler and a fixed heap, for benchmarks: slower starts, but higher
- *     and steadier throughput
+ * @param fullCompiler enables the optimising compiler and a fixed heap, for benchmarks: slower
+ *     starts, but higher and steadier throughput
  * @param startLimit the start fails if the cluster is not ready within this time
  * @param stopLimit a member is killed if its graceful stop takes longer
  * @param yaml overrides for cassandra.yaml, with values in YAML syntax; an empty value removes the

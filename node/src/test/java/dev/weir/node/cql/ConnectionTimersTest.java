@@ -1,13 +1,14 @@
 package dev.weir.node.cql;
 
-import java.util.concurrent.TimeUnit;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.ArrayList;
-import org.junit.jupiter.api.Test;
-import java.util.stream.IntStream;
-import java.time.Duration;
-import java.util.List;
+
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 
 class ConnectionTimersTest {
   private final EmbeddedChannel clock = new EmbeddedChannel();
@@ -25,10 +26,11 @@ class ConnectionTimersTest {
     clock.freezeTime();
     var timers = new ConnectionTimers(clock.eventLoop(), Duration.ofSeconds(1));
     List<Runnable> stops = new ArrayList<>();
-    stops.add(timers.start(() -> {
-      stops.removeFirst().run();
-      throw new IllegalStateException("planted");
-    }));
+    stops.add(
+        timers.start(() -> {
+          stops.removeFirst().run();
+          throw new IllegalStateException("planted");
+        }));
     List<Integer> all = IntStream.range(0, 2 * ConnectionTimers.GROUP_SIZE).boxed().toList();
     all.forEach(each -> stops.add(timers.start(() -> ticked.add(each))));
 

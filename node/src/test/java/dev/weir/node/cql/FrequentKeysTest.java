@@ -1,12 +1,14 @@
 package dev.weir.node.cql;
 
-import java.nio.ByteBuffer;
-import java.util.concurrent.atomic.AtomicLong;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
-import java.util.stream.IntStream;
-import java.util.List;
+
 import dev.weir.node.cql.routing.PartitionKey;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
 class FrequentKeysTest {
   private final FrequentKeys<AtomicLong> keys = new FrequentKeys<>();
 
@@ -33,7 +35,15 @@ class FrequentKeysTest {
   }
 
   @Test
-  void newKey_replacesKeysThatHaveCooled() {
+  void pastBurst_outlastsAFlood() {
+    use(1);
+    IntStream.range(0, 1_000).forEach(_ -> use(0));
+    IntStream.range(1, 1_000).forEach(this::use);
+    assertThat(use(0)).isEqualTo(1_001);
+  }
+
+  @Test
+  void newKey_replacesUnusedKeys() {
     IntStream.range(0, 8_000).forEach(n -> use(n % 8));
     IntStream.range(0, FrequentKeys.MAX_CREDIT).forEach(_ -> assertThat(use(8)).isZero());
     assertThat(use(8)).isOne();

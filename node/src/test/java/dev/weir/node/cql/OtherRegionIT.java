@@ -1,6 +1,5 @@
 package dev.weir.node.cql;
 
-import dev.weir.node.cql.protocol.Frame;
 import static dev.weir.node.cql.RawDriver.cell;
 import static dev.weir.node.cql.TestEndpoint.direct;
 import static dev.weir.node.cql.TestEndpoint.eventually;
@@ -15,6 +14,7 @@ import com.datastax.oss.protocol.internal.request.Register;
 import com.datastax.oss.protocol.internal.request.Startup;
 import com.datastax.oss.protocol.internal.response.Supported;
 import dev.weir.messages.WeirException;
+import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.upstream.PeerPools;
 import dev.weir.node.foundation.auth.TestCertificateAuthority;
@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -121,23 +122,33 @@ class OtherRegionIT {
   }
 
   @ParameterizedTest
-@CsvSource({"true", "false"})
-void sessionRead_onALostLink_isRepeatedWithinTheBudget_andKeepsItsDriver(boolean budget) throws IOException {
-start(Map.of());
-near.relay.close();
-RawDriver driver = near.connect();
-driver.query(DATACENTER);
-link.hold();
-driver.send(1, new Query("SELECT keyspace_name FROM system_schema.keyspaces"));
-link.awaitHeldAnswer();
-while (!budget && near.retries.left() > 0) { var _ = near.retries.tryWithdraw(); }
-link.cut();
+  @CsvSource({"true", "false"})
+  void sessionRead_onALostLink_isRepeatedOnce_andKeepsItsDriver(boolean lostAgain)
+      throws IOException {
+    start(Map.of());
+    near.relay.close();
+    RawDriver driver = near.connect();
+    driver.query(DATACENTER);
+    link.hold();
+    driver.send(1, new Query("SELECT keyspace_name FROM system_schema.keyspaces"));
+    link.awaitHeldAnswer();
+    var results = new AtomicInteger();
+    link.replace(opcode -> {
+      // The first result is the held one.
+      if (lostAgain && opcode == Opcode.RESULT && results.incrementAndGet() == 2) {
+        throw new IllegalStateException("ends this connection");
+      }
+      return Optional.empty();
+    });
+    link.cut();
 
-assertThat(driver.receive(1).get(1).errorCode()).isEqualTo(budget ? Frame.NONE : ErrorCode.IS_BOOTSTRAPPING);
-assertThat(RawDriver.rows(driver.query(DATACENTER))).hasSize(1);
-}
+    assertThat(driver.receive(1).get(1).errorCode())
+        .isEqualTo(lostAgain ? ErrorCode.IS_BOOTSTRAPPING : Frame.NONE);
+    assertThat(RawDriver.rows(driver.query(DATACENTER))).hasSize(1);
+  }
 
-@Test void readsOfAnotherRegion_shareOnlyWithEachOther() throws IOException {
+  @Test
+  void readsOfAnotherRegion_shareOnlyWithEachOther() throws IOException {
     start(Map.of());
     RawDriver local = far.connect();
     RawDriver regional = far.open();

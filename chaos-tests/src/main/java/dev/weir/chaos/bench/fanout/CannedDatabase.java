@@ -1,25 +1,25 @@
 package dev.weir.chaos.bench.fanout;
 
-import io.netty.bootstrap.Bootstrap;
-import org.jspecify.annotations.Nullable;
-import io.netty.buffer.Unpooled;
-import java.util.HexFormat;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import java.io.IOException;
-import io.netty.buffer.ByteBuf;
-import java.util.Map;
-import io.netty.channel.EventLoopGroup;
-import java.util.concurrent.ConcurrentHashMap;
-import io.netty.channel.ChannelInitializer;
-import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
-import java.util.List;
+import com.datastax.oss.protocol.internal.ProtocolConstants.Version;
 import dev.weir.topology.NodeAddress;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.buffer.ByteBufUtil;
-import com.datastax.oss.protocol.internal.ProtocolConstants.Version;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoopGroup;
+import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
+import java.io.IOException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers one prepared statement from a buffer, as cheaply as {@link EchoServer}. A real database
@@ -44,33 +44,46 @@ public final class CannedDatabase {
     this.rows = rows;
   }
 
-  /** Starts the process, which answers the statement {@code id} with the body {@code rows}. Blocks. */
-  public static ServerProcess start(NodeAddress database, byte[] id, byte[] rows) throws IOException {
+  /**
+   * Starts the process, which answers the statement {@code id} with the body {@code rows}. Blocks.
+   */
+  public static ServerProcess start(NodeAddress database, byte[] id, byte[] rows)
+      throws IOException {
     HexFormat hex = HexFormat.of();
-    return ServerProcess.java(CannedDatabase.class, List.of(database.toString(), hex.formatHex(id), hex.formatHex(rows)));
+    return ServerProcess.java(
+        CannedDatabase.class, List.of(database.toString(), hex.formatHex(id), hex.formatHex(rows)));
   }
 
   /** Serves until standard input ends. The arguments are those of {@link #start}. */
   public static void main(String[] arguments) throws IOException {
     HexFormat hex = HexFormat.of();
-    new CannedDatabase(NodeAddress.parse(arguments[0]), hex.parseHex(arguments[1]), hex.parseHex(arguments[2])).serve();
+    new CannedDatabase(
+            NodeAddress.parse(arguments[0]), hex.parseHex(arguments[1]), hex.parseHex(arguments[2]))
+        .serve();
   }
 
   private void serve() throws IOException {
     EventLoopGroup loops = ServerBootstraps.loops(Runtime.getRuntime().availableProcessors());
-    ServerBootstraps.serve(ServerBootstraps.listen(loops, new ChannelInitializer<Channel>() {
-      @Override
-      protected void initChannel(Channel caller) {
-        relay(caller);
-      }
-    }));
+    ServerBootstraps.serve(
+        ServerBootstraps.listen(
+            loops,
+            new ChannelInitializer<Channel>() {
+              @Override
+              protected void initChannel(Channel caller) {
+                relay(caller);
+              }
+            }));
     var _ = loops.shutdownGracefully();
   }
 
   private void relay(Channel caller) {
     caller.config().setAutoRead(false);
-    ChannelFuture connected = new Bootstrap().group(caller.eventLoop()).channel(ServerBootstraps.socket())
-        .handler(new Relay(caller)).connect(database.host(), database.port());
+    ChannelFuture connected =
+        new Bootstrap()
+            .group(caller.eventLoop())
+            .channel(ServerBootstraps.socket())
+            .handler(new Relay(caller))
+            .connect(database.host(), database.port());
     connected.channel().pipeline().addFirst(new Version4Frames());
     caller.pipeline().addLast(new Version4Frames(), new Relay(connected.channel()));
     connected.addListener(_ -> caller.config().setAutoRead(true));
@@ -84,8 +97,14 @@ public final class CannedDatabase {
   }
 
   private ByteBuf answer(short stream) {
-    return Unpooled.unreleasableBuffer(Unpooled.directBuffer().writeByte(RESPONSE | Version.V4).writeByte(0)
-        .writeShort(stream).writeByte(Opcode.RESULT).writeInt(rows.length).writeBytes(rows));
+    return Unpooled.unreleasableBuffer(
+        Unpooled.directBuffer()
+            .writeByte(RESPONSE | Version.V4)
+            .writeByte(0)
+            .writeShort(stream)
+            .writeByte(Opcode.RESULT)
+            .writeInt(rows.length)
+            .writeBytes(rows));
   }
 
   /** Leaves the pipeline at another version, which may wrap its frames in segments. */
@@ -95,7 +114,8 @@ public final class CannedDatabase {
     }
 
     @Override
-    protected @Nullable Object decode(ChannelHandlerContext context, ByteBuf bytes) throws Exception {
+    protected @Nullable Object decode(ChannelHandlerContext context, ByteBuf bytes)
+        throws Exception {
       if ((bytes.getUnsignedByte(bytes.readerIndex()) & ~RESPONSE) == Version.V4) {
         return super.decode(context, bytes);
       }
@@ -115,7 +135,9 @@ public final class CannedDatabase {
     public void channelRead(ChannelHandlerContext context, Object message) {
       ByteBuf frame = (ByteBuf) message;
       if (isCanned(frame)) {
-        ByteBuf answer = answerByStream.computeIfAbsent(frame.getShort(STREAM_OFFSET), CannedDatabase.this::answer);
+        ByteBuf answer =
+            answerByStream.computeIfAbsent(
+                frame.getShort(STREAM_OFFSET), CannedDatabase.this::answer);
         frame.release();
         var _ = context.write(answer.duplicate(), context.voidPromise());
       } else {

@@ -1,25 +1,25 @@
 package dev.weir.chaos.bench.fanout;
 
-import java.nio.file.Path;
-import java.util.Optional;
-import java.util.Arrays;
-import dev.weir.topology.NodeAddress;
-import java.nio.file.Files;
 import dev.weir.chaos.bench.load.CpuTime;
 import dev.weir.chaos.bench.load.JitActivity;
 import dev.weir.chaos.cluster.JavaCommand;
 import dev.weir.node.embedded.ChildProcess;
+import dev.weir.topology.NodeAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
 /** A server process whose CPU time is measured. */
 public final class ServerProcess implements AutoCloseable {
- private static final String HOST = "127.0.0.1";
+  private static final String HOST = "127.0.0.1";
 
   private static final Duration START_LIMIT = Duration.ofMinutes(1);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
@@ -36,14 +36,12 @@ public final class ServerProcess implements AutoCloseable {
 
   /** Starts a main class of this package with a 512 MB heap and the optimising compiler. Blocks. */
   static ServerProcess java(Class<?> main, int bytes) throws IOException {
-return java(main, List.of(Integer.toString(bytes)));
-}
+    return java(main, List.of(Integer.toString(bytes)));
+  }
 
-static ServerProcess java(Class<?> main, List<String> arguments) throws IOException {
+  static ServerProcess java(Class<?> main, List<String> arguments) throws IOException {
     ChildProcess process =
-        start(
-            JavaCommand.of(
-                List.of("-Xms512m", "-Xmx512m"), main.getName(), arguments));
+        start(JavaCommand.of(List.of("-Xms512m", "-Xmx512m"), main.getName(), arguments));
     try {
       return new ServerProcess(process, ServerBootstraps.portIn(process.awaitLine(START_LIMIT)));
     } catch (IOException e) {
@@ -55,15 +53,27 @@ static ServerProcess java(Class<?> main, List<String> arguments) throws IOExcept
   /** Starts Redis without persistence; empty if it is not on the PATH. Blocks. */
   static Optional<ServerProcess> redis() throws IOException {
     int port = freePort();
-    return program(port, List.of("redis-server", "--port", Integer.toString(port), "--bind", HOST, "--save", "", "--appendonly", "no"));
+    return program(
+        port,
+        List.of(
+            "redis-server",
+            "--port",
+            Integer.toString(port),
+            "--bind",
+            HOST,
+            "--save",
+            "",
+            "--appendonly",
+            "no"));
   }
 
-  /** Starts HAProxy in TCP mode before one server; empty if it is not on the PATH. Blocks. */
+  /** Starts HAProxy in TCP mode in front of one server; empty if it is not on the PATH. Blocks. */
   public static Optional<ServerProcess> haproxy(NodeAddress server) throws IOException {
     int port = freePort();
     Path config = Files.createTempFile("haproxy", ".cfg");
     try {
-      Files.writeString(config,
+      Files.writeString(
+          config,
           """
           listen cql
             mode tcp
@@ -72,7 +82,8 @@ static ServerProcess java(Class<?> main, List<String> arguments) throws IOExcept
             timeout client 1h
             timeout server 1h
             server database %s
-          """.formatted(HOST, port, server));
+          """
+              .formatted(HOST, port, server));
       return program(port, List.of("haproxy", "-db", "-f", config.toString()));
     } finally {
       Files.delete(config);
@@ -85,7 +96,8 @@ static ServerProcess java(Class<?> main, List<String> arguments) throws IOExcept
     }
   }
 
-  private static Optional<ServerProcess> program(int port, List<String> command) throws IOException {
+  private static Optional<ServerProcess> program(int port, List<String> command)
+      throws IOException {
     if (Arrays.stream(System.getenv().getOrDefault("PATH", "").split(":"))
         .noneMatch(folder -> Files.isExecutable(Path.of(folder, command.getFirst())))) {
       return Optional.empty();
@@ -110,11 +122,15 @@ static ServerProcess java(Class<?> main, List<String> arguments) throws IOExcept
         _ -> {});
   }
 
-  public NodeAddress address() { return new NodeAddress(HOST, port); }
+  public NodeAddress address() {
+    return new NodeAddress(HOST, port);
+  }
 
-public long pid() { return process.pid(); }
+  public long pid() {
+    return process.pid();
+  }
 
-int port() {
+  int port() {
     return port;
   }
 

@@ -5,10 +5,7 @@ import dev.weir.chaos.bench.load.JitActivity;
 import dev.weir.chaos.cluster.Eventually;
 import dev.weir.messages.Ticker;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
@@ -91,7 +88,7 @@ public final class ServerUnderTest implements AutoCloseable {
   /** Starts Redis, or returns empty if it is not installed. */
   public static Optional<ServerUnderTest> redis() throws IOException {
     ServerProcess server = ServerProcess.redis().orElse(null);
-if (server == null) {
+    if (server == null) {
       return Optional.empty();
     }
     RedisProtocol dialect = new RedisProtocol(BYTES);

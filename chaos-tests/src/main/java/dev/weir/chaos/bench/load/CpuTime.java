@@ -26,7 +26,7 @@ public record CpuTime(long clientNanos, long nodeNanos, long databaseNanos) {
 
     public Meter {
       nodes = List.copyOf(nodes);
-database = List.copyOf(database);
+      database = List.copyOf(database);
     }
 
     public Meter(List<Long> nodes, long database) {
@@ -38,9 +38,11 @@ database = List.copyOf(database);
     }
 
     /** For minutes, the JIT compilers take a fifth of a node's time, in bursts. */
-public Meter withoutCompilers() { return new Meter(nodes, database, false); }
+    public Meter withoutCompilers() {
+      return new Meter(nodes, database, false);
+    }
 
-/** Returns the CPU time since each process started. */
+    /** Returns the CPU time since each process started. */
     public CpuTime read() {
       return new CpuTime(
           nanos(ProcessHandle.current().pid()),

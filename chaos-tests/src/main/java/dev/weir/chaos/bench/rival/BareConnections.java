@@ -1,6 +1,5 @@
 package dev.weir.chaos.bench.rival;
 
-import java.util.function.Function;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.protocol.internal.ProtocolConstants;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
@@ -30,11 +29,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
- * CQL connections that execute a driver's prepared statements, and decode no rows. A driver
- * decodes every cell, so a crowd would queue in its threads instead of at the server. All
- * connections share one thread, and speak protocol version 4.
+ * CQL connections that execute a driver's prepared statements, and decode no rows. A driver decodes
+ * every cell, so a crowd would queue in its threads instead of at the server. All connections share
+ * one thread, and speak protocol version 4.
  */
 public final class BareConnections implements AutoCloseable {
 
@@ -95,14 +95,18 @@ public final class BareConnections implements AutoCloseable {
   }
 
   /** A request, and the function that reads its answer's message. */
-private record Pending<T>(CompletableFuture<T> result, Function<ByteBuf, T> reader) {
- void complete(ByteBuf message) {
-  try { result.complete(reader.apply(message)); } catch (RuntimeException e) { result.completeExceptionally(e); }
- }
-}
+  private record Pending<T>(CompletableFuture<T> result, Function<ByteBuf, T> reader) {
+    void complete(ByteBuf message) {
+      try {
+        result.complete(reader.apply(message));
+      } catch (RuntimeException e) {
+        result.completeExceptionally(e);
+      }
+    }
+  }
 
-/** One connection. Any thread may send. */
-public static final class Connection extends SimpleChannelInboundHandler<ByteBuf>
+  /** One connection. Any thread may send. */
+  public static final class Connection extends SimpleChannelInboundHandler<ByteBuf>
       implements CrowdStatements.Transport {
     private final Channel channel;
     private final Map<Integer, Pending<?>> pending = new ConcurrentHashMap<>();
@@ -113,11 +117,11 @@ public static final class Connection extends SimpleChannelInboundHandler<ByteBuf
 
     @Override
     public CompletionStage<Integer> execute(BoundStatement statement) {
-return execute(statement, Connection::countRows);
-}
+      return execute(statement, Connection::countRows);
+    }
 
-/** The {@code reader} gets the result's message, and must not keep it. */
-<T> CompletableFuture<T> execute(BoundStatement statement, Function<ByteBuf, T> reader) {
+    /** The {@code reader} gets the result's message, and must not keep it. */
+    <T> CompletableFuture<T> execute(BoundStatement statement, Function<ByteBuf, T> reader) {
       return send(
           Opcode.EXECUTE,
           body -> {
@@ -127,15 +131,21 @@ return execute(statement, Connection::countRows);
             body.writeByte(VALUES_WITHOUT_METADATA).writeShort(statement.size());
             statement
                 .getValues()
-                .forEach(value -> body.writeInt(value.remaining()).writeBytes(value.duplicate()));}, reader);}
+                .forEach(value -> body.writeInt(value.remaining()).writeBytes(value.duplicate()));
+          },
+          reader);
+    }
 
-private static int countRows(ByteBuf result) {
-// The flags and the number of columns precede the number of rows.
-return result.readInt() == ProtocolConstants.ResultKind.ROWS ? result.skipBytes(2 * Integer.BYTES).readInt() : 0;
-}
+    private static int countRows(ByteBuf result) {
+      // The flags and the number of columns precede the number of rows.
+      return result.readInt() == ProtocolConstants.ResultKind.ROWS
+          ? result.skipBytes(2 * Integer.BYTES).readInt()
+          : 0;
+    }
 
-    private <T> CompletableFuture<T> send(int opcode, Consumer<ByteBuf> body, Function<ByteBuf, T> reader) {
-var request = new Pending<>(new CompletableFuture<T>(), reader);
+    private <T> CompletableFuture<T> send(
+        int opcode, Consumer<ByteBuf> body, Function<ByteBuf, T> reader) {
+      var request = new Pending<>(new CompletableFuture<T>(), reader);
       int stream = 0;
       while (pending.putIfAbsent(stream, request) != null) {
         stream++;
@@ -167,8 +177,13 @@ var request = new Pending<>(new CompletableFuture<T>(), reader);
       }
       if (opcode == Opcode.ERROR) {
         int length = frame.skipBytes(Integer.BYTES).readUnsignedShort();
-        request.result().completeExceptionally(new IOException(frame.readString(length, StandardCharsets.UTF_8)));
-      } else { request.complete(frame); }
+        request
+            .result()
+            .completeExceptionally(
+                new IOException(frame.readString(length, StandardCharsets.UTF_8)));
+      } else {
+        request.complete(frame);
+      }
     }
 
     @Override
@@ -185,8 +200,8 @@ var request = new Pending<>(new CompletableFuture<T>(), reader);
 
     private void failPending() {
       pending.forEach((stream, request) -> {
-pending.remove(stream, request);
-request.result().completeExceptionally(new IOException("the connection is closed"));
+        pending.remove(stream, request);
+        request.result().completeExceptionally(new IOException("the connection is closed"));
       });
     }
   }

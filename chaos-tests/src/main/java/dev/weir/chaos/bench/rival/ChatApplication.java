@@ -1,22 +1,22 @@
 package dev.weir.chaos.bench.rival;
 
-import com.datastax.oss.driver.api.core.cql.BoundStatement;
-import java.util.Set;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.BatchStatement;
 import com.datastax.oss.driver.api.core.cql.BatchStatementBuilder;
 import com.datastax.oss.driver.api.core.cql.BatchType;
+import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import dev.weir.chaos.bench.load.InvalidMeasurementException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +62,8 @@ public final class ChatApplication implements AutoCloseable {
    *
    * @throws InvalidMeasurementException if the driver finds other servers
    */
-  public ChatApplication(List<InetSocketAddress> servers, String datacenter, int connections, boolean tokenAware) {
+  public ChatApplication(
+      List<InetSocketAddress> servers, String datacenter, int connections, boolean tokenAware) {
     session =
         CqlSession.builder()
             .addContactPoints(servers)
@@ -71,7 +72,8 @@ public final class ChatApplication implements AutoCloseable {
                 BareDriver.settings()
                     .withString(DefaultDriverOption.REQUEST_CONSISTENCY, "LOCAL_QUORUM")
                     .withBoolean(DefaultDriverOption.REQUEST_DEFAULT_IDEMPOTENCE, true)
-                    .withInt(DefaultDriverOption.CONNECTION_POOL_LOCAL_SIZE, connections).withBoolean(DefaultDriverOption.METADATA_TOKEN_MAP_ENABLED, tokenAware)
+                    .withInt(DefaultDriverOption.CONNECTION_POOL_LOCAL_SIZE, connections)
+                    .withBoolean(DefaultDriverOption.METADATA_TOKEN_MAP_ENABLED, tokenAware)
                     // A queue in the driver would hide an overload from the server.
                     .withString(
                         DefaultDriverOption.REQUEST_THROTTLER_CLASS, "PassThroughRequestThrottler")
@@ -156,9 +158,7 @@ public final class ChatApplication implements AutoCloseable {
   }
 
   private CompletionStage<Void> read(long channel, RowCheck rows) {
-    return session
-        .executeAsync(newestPage(channel))
-        .thenAccept(page -> check(channel, page, rows));
+    return session.executeAsync(newestPage(channel)).thenAccept(page -> check(channel, page, rows));
   }
 
   /** As {@link #read(long)}, but compares each cell's bytes without the driver's codecs. */
@@ -166,9 +166,11 @@ public final class ChatApplication implements AutoCloseable {
     return read(channel, ChatApplication::bytesMatch);
   }
 
-  BoundStatement newestPage(long channel) { return newest.bind(channel, READ_BUCKET, PAGE); }
+  BoundStatement newestPage(long channel) {
+    return newest.bind(channel, READ_BUCKET, PAGE);
+  }
 
-/** Reads a channel that has no messages. */
+  /** Reads a channel that has no messages. */
   public CompletionStage<Void> readEmpty(long channel) {
     return session
         .executeAsync(newestPage(channel))
@@ -218,13 +220,22 @@ public final class ChatApplication implements AutoCloseable {
 
   /** Returns Cassandra's own count of the table's reads. Blocks. */
   public long databaseQueries() {
-    Row row =
-        session
-            .execute(
-                "SELECT count FROM system_views.local_read_latency"
-                    + " WHERE keyspace_name = 'chat' AND table_name = 'messages'")
-            .one();
-    return Objects.requireNonNull(row).getLong(0);
+    return sumOverNodes(
+        "SELECT count FROM system_views.local_read_latency"
+            + " WHERE keyspace_name = 'chat' AND table_name = 'messages'");
+  }
+
+  /** Returns the messages that Cassandra's nodes have sent to each other. Blocks. */
+  public long internodeMessages() {
+    return sumOverNodes("SELECT sent_count FROM system_views.internode_outbound");
+  }
+
+  private long sumOverNodes(String query) {
+    return session.getMetadata().getNodes().values().stream()
+        .flatMap(node ->
+            session.execute(SimpleStatement.newInstance(query).setNode(node)).all().stream())
+        .mapToLong(row -> row.getLong(0))
+        .sum();
   }
 
   @Override

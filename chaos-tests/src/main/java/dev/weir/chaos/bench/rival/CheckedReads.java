@@ -1,15 +1,15 @@
 package dev.weir.chaos.bench.rival;
 
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import java.util.zip.CRC32C;
-import java.util.concurrent.CompletionStage;
-import java.util.List;
 import dev.weir.chaos.bench.load.RequestSender;
 import dev.weir.topology.NodeAddress;
-import java.util.stream.IntStream;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
 
 /**
  * Reads the newest pages of a {@link ChatApplication} without decoding them. Each answer must have
@@ -25,13 +25,17 @@ public final class CheckedReads {
     reads = IntStream.range(0, channels).mapToObj(application::newestPage).toList();
     try (var direct = new BareConnections(database, 1)) {
       BareConnections.Connection connection = direct.open().getFirst();
-      checksums = reads.stream().mapToLong(read -> connection.execute(read, CheckedReads::checksum).join()).toArray();
+      checksums =
+          reads.stream()
+              .mapToLong(read -> connection.execute(read, CheckedReads::checksum).join())
+              .toArray();
       firstPage = connection.execute(reads.getFirst(), ByteBufUtil::getBytes).join();
     }
   }
 
   public byte[] statementId() {
-    return ByteBufUtil.getBytes(Unpooled.wrappedBuffer(reads.getFirst().getPreparedStatement().getId()));
+    return ByteBufUtil.getBytes(
+        Unpooled.wrappedBuffer(reads.getFirst().getPreparedStatement().getId()));
   }
 
   /** Returns the body of the answer for channel 0. */
@@ -41,16 +45,22 @@ public final class CheckedReads {
 
   /** Returns reads that take the channels in turns, spread over the connections. Blocks. */
   public RequestSender over(BareConnections connections) {
-    return RequestSender.spreadOver(connections.open().stream().<RequestSender>map(via -> n -> read(via, (int) (n % reads.size()))).toList());
+    return RequestSender.spreadOver(
+        connections.open().stream()
+            .<RequestSender>map(via -> n -> read(via, (int) (n % reads.size())))
+            .toList());
   }
 
   private CompletionStage<Boolean> read(BareConnections.Connection via, int channel) {
-    return via.execute(reads.get(channel), page -> {
-      if (checksum(page) != checksums[channel]) {
-        throw new IllegalStateException("channel %d returned other bytes than the database's".formatted(channel));
-      }
-      return true;
-    });
+    return via.execute(
+        reads.get(channel),
+        page -> {
+          if (checksum(page) != checksums[channel]) {
+            throw new IllegalStateException(
+                "channel %d returned other bytes than the database's".formatted(channel));
+          }
+          return true;
+        });
   }
 
   private static long checksum(ByteBuf page) {

@@ -25,7 +25,7 @@ public final class CrowdStatements {
   private final CqlSession session;
   private final PreparedStatement store;
   private final PreparedStatement storeAll;
-private final PreparedStatement delete;
+  private final PreparedStatement delete;
   private final PreparedStatement before;
   private final PreparedStatement condition;
   private final PreparedStatement range;
@@ -36,8 +36,9 @@ private final PreparedStatement delete;
     String select = "SELECT message_id, author_id, content FROM chat.messages";
     String update = "UPDATE chat.messages SET author_id = 7, content = ?" + ROW + " = ?";
     store = session.prepare(update);
-    storeAll = session.prepare("UPDATE chat.messages SET author_id = 7, content = ?" + ROW + " IN ?");
-condition = session.prepare(update + " IF author_id = 7");
+    storeAll =
+        session.prepare("UPDATE chat.messages SET author_id = 7, content = ?" + ROW + " IN ?");
+    condition = session.prepare(update + " IF author_id = 7");
     delete = session.prepare("DELETE FROM chat.messages" + ROW + " IN ?");
     before = session.prepare(select + ROW + " < ? LIMIT ?");
     range =
@@ -54,10 +55,12 @@ condition = session.prepare(update + " IF author_id = 7");
     return via.execute(store.bind(content, channel, id));
   }
 
-  public CompletionStage<Integer> storeAll(Transport via, long channel, List<Long> ids, String content) {
-return via.execute(storeAll.bind(content, channel, ids));}
+  public CompletionStage<Integer> storeAll(
+      Transport via, long channel, List<Long> ids, String content) {
+    return via.execute(storeAll.bind(content, channel, ids));
+  }
 
-/** Leaves a tombstone for each id. */
+  /** Leaves a tombstone for each id. */
   public CompletionStage<AsyncResultSet> delete(long channel, List<Long> ids) {
     return session.executeAsync(delete.bind(channel, ids));
   }

@@ -1,9 +1,9 @@
 package dev.weir.node.cql.protocol;
 
-import java.nio.ByteOrder;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,10 +16,12 @@ import java.util.Map;
  * body.
  */
 public final class BodyReader {
-  private static final VarHandle SHORTS = MethodHandles.byteArrayViewVarHandle(char[].class, ByteOrder.BIG_ENDIAN);
-private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+  private static final VarHandle SHORTS =
+      MethodHandles.byteArrayViewVarHandle(char[].class, ByteOrder.BIG_ENDIAN);
+  private static final VarHandle INTS =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
-private final byte[] body;
+  private final byte[] body;
   private int position;
 
   BodyReader(byte[] body) {
@@ -114,10 +116,15 @@ private final byte[] body;
 
   private int advance(int length) {
     if (length < 0 || length > body.length - position) {
-      throw truncated(length);}
-position += length;
-return position - length;}
+      throw truncated(length);
+    }
+    position += length;
+    return position - length;
+  }
 
-private MalformedFrameException truncated(int length) {
-return new MalformedFrameException("a field of %d bytes at offset %d does not fit into a body of %d bytes".formatted(length, position, body.length));}
+  private MalformedFrameException truncated(int length) {
+    return new MalformedFrameException(
+        "a field of %d bytes at offset %d does not fit into a body of %d bytes"
+            .formatted(length, position, body.length));
+  }
 }

@@ -1,6 +1,7 @@
 package dev.weir.node.cql.protocol;
 
 import java.util.AbstractList;
+
 /**
  * A statement's values. It keeps only their positions, because an object per value can take 20
  * times the memory of the frame.

@@ -55,10 +55,12 @@ public final class FrameDecoder {
   }
 
   private void readHeader(ByteBuf bytes) {
-    if (header.position() == 0 && bytes.readableBytes() >= Frame.HEADER_BYTES && bytes.getUnsignedByte(bytes.readerIndex()) >= Frame.LOWEST_VERSION) {
-header.putLong(bytes.readLong());
-}
-while (header.hasRemaining() && bytes.isReadable()) {
+    if (header.position() == 0
+        && bytes.readableBytes() >= Frame.HEADER_BYTES
+        && bytes.getUnsignedByte(bytes.readerIndex()) >= Frame.LOWEST_VERSION) {
+      header.putLong(bytes.readLong());
+    }
+    while (header.hasRemaining() && bytes.isReadable()) {
       header.put(bytes.readByte());
       if (header.position() == 2 && Byte.toUnsignedInt(header.get(0)) < Frame.LOWEST_VERSION) {
         // Versions 1 and 2 have a one-byte stream id. Their drivers need a refusal too.

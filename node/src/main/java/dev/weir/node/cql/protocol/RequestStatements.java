@@ -5,7 +5,6 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
-import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -62,7 +61,8 @@ public final class RequestStatements {
   static void readBatch(BodyReader reader, Consumer<Part> consumer) {
     reader.readByte();
     for (int left = reader.readShort(); left > 0; left--) {
-      consumer.accept(readPart(reader, reader.readByte() != 0, () -> new BoundValues(reader, false)));
+      consumer.accept(
+          readPart(reader, reader.readByte() != 0, () -> new BoundValues(reader, false)));
     }
   }
 

@@ -3,10 +3,9 @@ package dev.weir.node.cql.protocol;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A QUERY or EXECUTE frame, with the positions of its parameters. */
 public final class StatementFrame {
@@ -18,6 +17,9 @@ public final class StatementFrame {
   static final int TIMESTAMP = 0x20;
   private static final int NAMED_VALUES = 0x40;
   private static final int UNKNOWN_FLAGS = 0x80;
+
+  /** Bounds memory that {@code cql.buffer} does not count. */
+  private static final int MAX_KEPT_VALUES = 16;
 
   /**
    * A bound value.
@@ -39,8 +41,11 @@ public final class StatementFrame {
   private final int consistency;
   private final int flagsAt;
   private final int flags;
-  private final List<Value> values;
-private final int timestampAt;
+
+  /** Null if there are too many to keep. */
+  private final @Nullable List<Value> values;
+
+  private final int timestampAt;
 
   /**
    * Parses a frame.
@@ -54,8 +59,9 @@ private final int timestampAt;
     consistency = reader.readShort();
     flagsAt = reader.position();
     flags = reader.readByte();
-    values = readValues(reader, flags);
-timestampAt = skipParameters(reader, flags & ~VALUES);
+    List<Value> all = readValues(reader, flags);
+    values = all.size() <= MAX_KEPT_VALUES ? all : null;
+    timestampAt = skipParameters(reader, flags & ~VALUES);
   }
 
   /** Skips the parameters of version 4 that follow the flags, and returns the timestamp's place. */
@@ -95,8 +101,10 @@ timestampAt = skipParameters(reader, flags & ~VALUES);
   }
 
   public List<Value> values() {
-    
-    return values;
+
+    return values != null
+        ? values
+        : readValues(new BodyReader(frame.body()).at(flagsAt + 1), flags);
   }
 
   /**
@@ -132,7 +140,8 @@ timestampAt = skipParameters(reader, flags & ~VALUES);
   }
 
   private static List<Value> readValues(BodyReader reader, int flags) {
-return (flags & VALUES) == 0 ? List.of() : new BoundValues(reader, (flags & NAMED_VALUES) != 0);}
+    return (flags & VALUES) == 0 ? List.of() : new BoundValues(reader, (flags & NAMED_VALUES) != 0);
+  }
 
   private int timestampBytes() {
     return has(TIMESTAMP) ? Long.BYTES : 0;

@@ -27,8 +27,8 @@ public record PartitionKey(String table, String statement, List<Component> compo
   private static final int MAX_VALUE_BYTES = 128;
   private static final int MAX_VALUES = 8;
 
-/** 2^64 divided by the golden ratio. */
-private static final long MIXER = 0x9e3779b97f4a7c15L;
+  /** 2^64 divided by the golden ratio. */
+  private static final long MIXER = 0x9e3779b97f4a7c15L;
 
   /**
    * A bound value.
@@ -80,9 +80,10 @@ private static final long MIXER = 0x9e3779b97f4a7c15L;
       Statement statement, List<ColumnSpec> variables, List<StatementFrame.Value> values) {
     List<Component> components = new ArrayList<>(variables.size());
     for (ColumnSpec variable : variables) {
-      StatementFrame.Value value = variable.index < values.size() ? values.get(variable.index) : null;
-if (value != null && value.name().isEmpty()) {
-components.add(Component.of(variable.type.id, value.bytes()));
+      StatementFrame.Value value =
+          variable.index < values.size() ? values.get(variable.index) : null;
+      if (value != null && value.name().isEmpty()) {
+        components.add(Component.of(variable.type.id, value.bytes()));
       }
     }
     if (!components.isEmpty()) {
@@ -99,24 +100,30 @@ components.add(Component.of(variable.type.id, value.bytes()));
   }
 
   /** Returns a hash of 64 bits, which can stand for the key in a report's counts. */
-public long fingerprint() {
-long hash = mix(mix(1, table), statement);
-for (Component component : components) {
-hash = mix(hash, component.bytes().capacity());
-for (byte each : component.bytes().array()) { hash = mix(hash, each); }
-}
-return hash * MIXER;
-}
+  public long fingerprint() {
+    long hash = mix(mix(1, table), statement);
+    for (Component component : components) {
+      hash = mix(hash, component.bytes().capacity());
+      for (byte each : component.bytes().array()) {
+        hash = mix(hash, each);
+      }
+    }
+    return hash * MIXER;
+  }
 
-private static long mix(long before, String text) {
-long hash = mix(before, text.length());
-for (int i = 0; i < text.length(); i++) { hash = mix(hash, text.charAt(i)); }
-return hash;
-}
+  private static long mix(long before, String text) {
+    long hash = mix(before, text.length());
+    for (int i = 0; i < text.length(); i++) {
+      hash = mix(hash, text.charAt(i));
+    }
+    return hash;
+  }
 
-private static long mix(long before, int value) { return Long.rotateLeft((before ^ value) * MIXER, Integer.SIZE); }
+  private static long mix(long before, int value) {
+    return Long.rotateLeft((before ^ value) * MIXER, Integer.SIZE);
+  }
 
-/** Names a statement whose key cannot be told. */
+  /** Names a statement whose key cannot be told. */
   static PartitionKey ofText(String table, String text) {
     return new PartitionKey(table, text.substring(0, Math.min(text.length(), MAX_TEXT)), List.of());
   }

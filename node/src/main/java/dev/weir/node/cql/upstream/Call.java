@@ -66,7 +66,7 @@ public final class Call extends DatabasePools.Running {
   private boolean repeated;
   private boolean pinned;
   private boolean stranded;
-private boolean lost;
+  private boolean lost;
   private boolean done;
   private @Nullable Attempt answered;
 
@@ -144,10 +144,12 @@ private boolean lost;
     return stranded;
   }
 
-  /** Whether a read has ended with its connection. The next one may get a new connection. */
-boolean isLost() { return lost; }
+  /** Whether a read has failed because its connection was lost. */
+  boolean isLost() {
+    return lost;
+  }
 
-/** What a database node has said against the login. */
+  /** What a database node has said against the login. */
   Optional<String> rejection() {
     return attempts.stream().flatMap(attempt -> attempt.connection.rejection().stream()).findAny();
   }
@@ -263,8 +265,10 @@ boolean isLost() { return lost; }
   }
 
   private void onServed(Attempt attempt) {
-    for (int i = 0; !attempts.get(i).equals(attempt); i++) { attempts.get(i).judge(Coordinator::onFailure); }
-long tookNanos = attempt.ageNanos();
+    for (int i = 0; !attempts.get(i).equals(attempt); i++) {
+      attempts.get(i).judge(Coordinator::onFailure);
+    }
+    long tookNanos = attempt.ageNanos();
     boolean stillSlow = request.isTimed() && attempt.node().isStillSlow(tookNanos);
     attempt.judge(stillSlow ? Coordinator::onFailure : Coordinator::onSuccess);
     if (request.isTimed()) {
@@ -279,7 +283,7 @@ long tookNanos = attempt.ageNanos();
       attempt.judge(Coordinator::onFailure);
       finish(ErrorFrames.outcomeUnknown(request.frame(), reason));
     } else if (!isWaiting() && !tryRepeat(another(), true) && !tryRepeat(choose(), false)) {
-lost = true;
+      lost = true;
       refuse(reason);
     }
   }

@@ -15,10 +15,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
-import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -68,9 +65,8 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
   private final FrameDecoder decoder = new FrameDecoder(this);
 
   /** By stream. Includes dropped exchanges, whose answers may still come. */
-private final Streams inFlight = new Streams();
+  private final Streams inFlight = new Streams();
 
-  
   private @Nullable Channel channel;
   private @Nullable FrameWriter writer;
   private int reservedBytes;
@@ -203,7 +199,7 @@ private final Streams inFlight = new Streams();
       var _ = channel.close();
     }
     List<Exchange> unanswered = inFlight.all();
-unanswered.forEach(exchange -> inFlight.remove(exchange.stream));
+    unanswered.forEach(exchange -> inFlight.remove(exchange.stream));
     listener.onClosed(reason);
     unanswered.forEach(exchange -> exchange.end(new Exchange.Lost(node + ": " + reason)));
   }

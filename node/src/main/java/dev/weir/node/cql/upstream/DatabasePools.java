@@ -1,6 +1,5 @@
 package dev.weir.node.cql.upstream;
 
-import dev.weir.node.foundation.requests.Chain;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Version;
 import com.datastax.oss.protocol.internal.request.Options;
 import dev.weir.messages.Ticker;
@@ -11,13 +10,13 @@ import dev.weir.node.cql.routing.Partitions;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
+import dev.weir.node.foundation.requests.Chain;
 import dev.weir.node.foundation.requests.RetryBudget;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,7 +65,8 @@ public final class DatabasePools implements AutoCloseable {
   public record Counts(Runnable onRepeatedRead, Runnable onLostConnection) {}
 
   /** A request that its event loop checks regularly. */
-  abstract static class Running extends Chain.Member<Running> { abstract void tick();
+  abstract static class Running extends Chain.Member<Running> {
+    abstract void tick();
   }
 
   /** The state of one event loop, which only that loop uses. */
@@ -137,8 +137,7 @@ public final class DatabasePools implements AutoCloseable {
     partitions = new Partitions(database.ring(), prepared);
     var seeds = new SplittableRandom(ticker.nanos());
     for (int index = 0; index < loops.count(); index++) {
-      var local =
-          new Local(loops.loop(index), index % MAX_LANES, new Chain<>(), seeds.split());
+      var local = new Local(loops.loop(index), index % MAX_LANES, new Chain<>(), seeds.split());
       locals.add(local);
       timers.add(PeriodicTask.schedule(local.loop(), TICK, TICK, local::tick));
     }

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerPools implements AutoCloseable {
 
+  /** For the reads of drivers' sessions in another region. The pipeline charges a hop's retries. */
+  private static final int SESSION_RETRIES = 100;
+
   private final DatabasePools database;
   private final Database peers;
   private final Link link;
@@ -46,10 +49,16 @@ public final class PeerPools implements AutoCloseable {
       Optional<Function<InetSocketAddress, SSLEngine>> tls) {
     this.database = database;
     this.link = link;
-    // A session's reads have no other way to be repeated. Hops pay in the pipeline.
-this.peers =
+
+    this.peers =
         new Database(
-            "", nodes, tls, tls.isPresent(), link == Link.REGION ? database.retries() : new RetryBudget(0), Ring.UNKNOWN, Optional.empty());
+            "",
+            nodes,
+            tls,
+            tls.isPresent(),
+            new RetryBudget(link == Link.REGION ? SESSION_RETRIES : 0),
+            Ring.UNKNOWN,
+            Optional.empty());
   }
 
   /**

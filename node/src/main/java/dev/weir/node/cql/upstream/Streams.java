@@ -1,10 +1,11 @@
 package dev.weir.node.cql.upstream;
 
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.BitSet;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
 /** The exchanges in flight on one connection. Each gets the lowest free stream, from 1 on. */
 final class Streams {
   private final BitSet used = new BitSet();
@@ -23,7 +24,7 @@ final class Streams {
     return stream;
   }
 
-  /** Takes any number, because the database chooses it. */
+  /** Returns null for an event or an unknown stream. */
   @Nullable Exchange get(int stream) {
     return stream > 0 && stream < exchanges.length ? exchanges[stream] : null;
   }

@@ -444,8 +444,9 @@ public final class Upstream {
           boolean silent = call.connection().isEmpty();
           if (silent || isNotRun(answer)) {
             // One lost connection does not strand a driver that has logged in.
-Runnable last = call.isLost() && pool != null ? () -> callback.accept(answer) : otherwise;
-tryRegions(left.subList(1, left.size()), remote, callback, last);
+            Runnable last =
+                call.isLost() && pool != null ? () -> callback.accept(answer) : otherwise;
+            tryRegions(left.subList(1, left.size()), remote, callback, last);
           } else {
             callback.accept(answer);
           }

@@ -1,8 +1,9 @@
 package dev.weir.node.foundation.requests;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import java.util.ArrayList;
+
 /**
  * An ordered set whose members hold their own links. Unlike a hash set, it costs a request no
  * allocation and no identity hash. Not thread-safe.

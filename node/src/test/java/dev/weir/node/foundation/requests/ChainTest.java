@@ -1,9 +1,11 @@
 package dev.weir.node.foundation.requests;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
+
 import java.util.LinkedHashSet;
 import java.util.List;
+import org.junit.jupiter.api.Test;
+
 class ChainTest {
   private static final class Item extends Chain.Member<Item> {}
 
