@@ -3,6 +3,7 @@ package dev.weir.node;
 import dev.weir.node.admin.HeldView;
 import dev.weir.node.admission.HeldPartition;
 import dev.weir.node.admission.Port;
+import dev.weir.node.cql.statements.Shape;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -10,8 +11,8 @@ import java.util.regex.Pattern;
 /** Maps held partitions to their form in the admin API and in telemetry. */
 final class HeldViewMapper {
 
-  /** A statement's words up to its first possible literal. A key starts with a parenthesis. */
-  private static final Pattern FIRST_WORDS = Pattern.compile("(?s)^(?!\\()([\\w .,*\"]*+).+");
+  /** A statement's words up to its first possible literal. */
+  private static final Pattern FIRST_WORDS = Pattern.compile("(?s)^([\\w .,\"]*+).+");
 
   private HeldViewMapper() {}
 
@@ -23,7 +24,12 @@ final class HeldViewMapper {
   /** A statement without a known key is named by its text, whose content no observer may see. */
   private static String keyOf(HeldPartition partition) {
     String key = partition.name().key();
-    return partition.port() == Port.CQL ? FIRST_WORDS.matcher(key).replaceFirst("$1…") : key;
+    if (partition.port() != Port.CQL || key.isEmpty() || key.startsWith("(")) {
+      return key;
+    }
+    return partition.writes()
+        ? FIRST_WORDS.matcher(key).replaceFirst("$1…")
+        : Shape.excerpt(key, "", !key.endsWith("…"));
   }
 
   private static HeldView view(String region, HeldPartition partition) {

@@ -21,9 +21,18 @@ class HeldViewMapperTest {
     assertThat(shown("/* a */ UPDATE t SET v = 'secret'")).isEqualTo("…");
   }
 
+  @Test
+  void heldRead_showsItsShape() {
+    assertThat(shown("SELECT * FROM a.t WHERE phones CONTAINS 4915 ALLOW FILTERING"))
+        .startsWith("SELECT * FROM a.t WHERE phones")
+        .doesNotContain("4915");
+  }
+
   private static String shown(String key) {
     Work.Name name = new Work.Name("a.t", key);
-    var held = new HeldPartition(Port.CQL, name, true, false, ZERO, 4, 0, 1, 0, 0, ZERO, Map.of());
+    var held =
+        new HeldPartition(
+            Port.CQL, name, !key.startsWith("SELECT"), false, ZERO, 4, 0, 1, 0, 0, ZERO, Map.of());
     return HeldViewMapper.of("eu", List.of(held)).getFirst().key();
   }
 }

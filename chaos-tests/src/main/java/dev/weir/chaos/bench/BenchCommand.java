@@ -185,8 +185,10 @@ public final class BenchCommand extends CommandGroup {
         paramLabel = "CASE",
         split = ",",
         description =
-            "Cases of cql: unshared, hot, writes, measure, protect, rules, partitions, hop. Of"
-                + " bystander: rest, scan, page, cursors, tombstones, writers, conditions, bulk. Of"
+            "Cases of cql: unshared, hot, writes, proxy, canned, echo, connections, measure,"
+                + " protect, rules, partitions, hop, ring. Of"
+                + " bystander: rest, scan, page, cursors, tombstones, writers, rewrites,"
+                + " conditions, bulk, bulk_rewrites. Of"
                 + " overload: native, ports (default: all).")
     private List<String> cases = List.of();
 
@@ -216,8 +218,8 @@ public final class BenchCommand extends CommandGroup {
         names = "--baseline",
         paramLabel = "DIRECTORY",
         description =
-            "For the case rules: the lib directory of the build that runs without rules (default:"
-                + " this build).")
+            "The lib directory of another build, as a side of the cases rules, proxy, canned and"
+                + " echo.")
     private @Nullable Path baseline;
 
     @Option(

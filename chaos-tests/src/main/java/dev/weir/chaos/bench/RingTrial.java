@@ -39,7 +39,7 @@ final class RingTrial {
     try (var setup = new CqlSetup(context, options, ClusterTuning.FAST.database(), HOSTS);
         ChatApplication unaware = setup.connectDirectly(false)) {
       setup.fill(CHANNELS);
-      CpuTime.Meter withoutNode = setup.bare().meter();
+      CpuTime.Meter withoutNode = setup.bare().meter().withoutCompilers();
       Side weir = setup.through(SideBySideSetup.WEIR, setup.start(Map.of()));
       Side aware = new Side("token-aware driver", List.of(setup.direct()), withoutNode);
       Side blind = new Side("driver without tokens", List.of(unaware), withoutNode);

@@ -59,7 +59,11 @@ public record ClusterTuning(
       new ClusterTuning(
           DatabaseTuning.DEFAULT.forBenchmarks(BENCH_DATABASE_MEGABYTES),
           List.of(
-              "-Xms512m", "-Xmx512m", "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining"));
+              "-Xms512m",
+              "-Xmx512m",
+              "-XX:MaxTenuringThreshold=1",
+              "-XX:+UnlockDiagnosticVMOptions",
+              "-XX:-AOTReplayTraining"));
 
   public ClusterTuning {
     nodeJvm = List.copyOf(nodeJvm);

@@ -22,25 +22,27 @@ final class DatabaseRelay implements AutoCloseable {
   private final ServerSocket listener =
       new ServerSocket(0, 1_024, InetAddress.getLoopbackAddress());
   private final Set<Socket> accepted = ConcurrentHashMap.newKeySet();
+  private final Thread acceptor;
   private final AtomicInteger held = new AtomicInteger();
   private volatile CompletableFuture<Boolean> gate = CompletableFuture.completedFuture(true);
 
   private volatile UnaryOperator<byte[]> rewrite = bytes -> bytes;
 
   DatabaseRelay(InetSocketAddress database) throws IOException {
-    Thread.startVirtualThread(() -> {
-      try {
-        while (true) {
-          Socket near = listener.accept();
-          accepted.add(near);
-          Socket far = new Socket(database.getAddress(), database.getPort());
-          Thread.startVirtualThread(() -> copy(near, far, false));
-          Thread.startVirtualThread(() -> copy(far, near, true));
-        }
-      } catch (IOException _) {
-        // The relay is closed.
-      }
-    });
+    acceptor =
+        Thread.startVirtualThread(() -> {
+          try {
+            while (true) {
+              Socket near = listener.accept();
+              accepted.add(near);
+              Socket far = new Socket(database.getAddress(), database.getPort());
+              Thread.startVirtualThread(() -> copy(near, far, false));
+              Thread.startVirtualThread(() -> copy(far, near, true));
+            }
+          } catch (IOException _) {
+            // The relay is closed.
+          }
+        });
   }
 
   private void copy(Socket from, Socket to, boolean answers) {
@@ -112,6 +114,8 @@ final class DatabaseRelay implements AutoCloseable {
   @Override
   public void close() throws IOException {
     listener.close();
+    // A blocked accept keeps the port open, and can return one more connection.
+    TestEndpoint.eventually(() -> !acceptor.isAlive());
     cut();
   }
 }

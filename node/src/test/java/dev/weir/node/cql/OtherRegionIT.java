@@ -14,7 +14,6 @@ import com.datastax.oss.protocol.internal.request.Register;
 import com.datastax.oss.protocol.internal.request.Startup;
 import com.datastax.oss.protocol.internal.response.Supported;
 import dev.weir.messages.WeirException;
-import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.upstream.PeerPools;
 import dev.weir.node.foundation.auth.TestCertificateAuthority;
@@ -128,22 +127,17 @@ class OtherRegionIT {
     start(Map.of());
     near.relay.close();
     RawDriver driver = near.connect();
-    driver.query(DATACENTER);
-    link.hold();
-    driver.send(1, new Query("SELECT keyspace_name FROM system_schema.keyspaces"));
-    link.awaitHeldAnswer();
-    var results = new AtomicInteger();
+    var losses = new AtomicInteger(lostAgain ? 2 : 1);
     link.replace(opcode -> {
-      // The first result is the held one.
-      if (lostAgain && opcode == Opcode.RESULT && results.incrementAndGet() == 2) {
+      // The error tells this read's answer from those of the node's own reads.
+      if (opcode == Opcode.ERROR && losses.getAndDecrement() > 0) {
         throw new IllegalStateException("ends this connection");
       }
       return Optional.empty();
     });
-    link.cut();
 
-    assertThat(driver.receive(1).get(1).errorCode())
-        .isEqualTo(lostAgain ? ErrorCode.IS_BOOTSTRAPPING : Frame.NONE);
+    assertThat(driver.call(new Query("SELECT missing FROM system_schema.keyspaces")).errorCode())
+        .isEqualTo(lostAgain ? ErrorCode.IS_BOOTSTRAPPING : ErrorCode.INVALID);
     assertThat(RawDriver.rows(driver.query(DATACENTER))).hasSize(1);
   }
 

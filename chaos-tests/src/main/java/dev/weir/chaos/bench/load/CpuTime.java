@@ -20,7 +20,7 @@ public record CpuTime(long clientNanos, long nodeNanos, long databaseNanos) {
    *
    * @param nodes the process ids of the nodes, whose times are added up
    * @param database the process ids of the database's nodes
-   * @param withCompilers whether the nodes' time includes their JIT compilers; false needs Linux
+   * @param withCompilers whether the servers' time includes their JIT compilers; false needs Linux
    */
   public record Meter(List<Long> nodes, List<Long> database, boolean withCompilers) {
 
@@ -49,7 +49,9 @@ public record CpuTime(long clientNanos, long nodeNanos, long databaseNanos) {
           nodes.stream()
               .mapToLong(node -> withCompilers ? nanos(node) : JitActivity.otherNanos(node))
               .sum(),
-          database.stream().mapToLong(CpuTime::nanos).sum());
+          database.stream()
+              .mapToLong(node -> nanos(node) - (withCompilers ? 0 : JitActivity.nanos(node)))
+              .sum());
     }
 
     /**

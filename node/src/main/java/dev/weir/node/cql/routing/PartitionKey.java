@@ -125,7 +125,8 @@ public record PartitionKey(String table, String statement, List<Component> compo
 
   /** Names a statement whose key cannot be told. */
   static PartitionKey ofText(String table, String text) {
-    return new PartitionKey(table, text.substring(0, Math.min(text.length(), MAX_TEXT)), List.of());
+    return new PartitionKey(
+        table, text.length() > MAX_TEXT ? text.substring(0, MAX_TEXT) + "…" : text, List.of());
   }
 
   /**
