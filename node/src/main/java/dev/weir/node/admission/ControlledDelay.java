@@ -10,6 +10,8 @@ import java.util.concurrent.TimeUnit;
  *   <li>A request may queue if it is expected to start in time. All may queue during the first
  *       second and the first thousand dequeues, because a cold node or database speeds up many
  *       times over.
+ *   <li>All may queue for ten seconds after other nodes begin to hand a partition over. Their own
+ *       queues still use the database, so this queue's rate is only a part of its next one.
  *   <li>A queue that has stood for five seconds and refuses requests is overloaded. A longer queue
  *       then adds latency but no throughput. The expected wait must be within one second and a
  *       quarter of the request's remaining time. CQL statements that have waited much longer are
@@ -84,6 +86,11 @@ final class ControlledDelay {
 
   private long lastDequeueNanos;
 
+  /** Whether this burst has had a handover, which began at {@link #handoverNanos}. */
+  private boolean handedOver;
+
+  private long handoverNanos;
+
   /** Dequeues since the burst began. */
   private long count;
 
@@ -106,6 +113,7 @@ final class ControlledDelay {
       if (!known || nowNanos - emptiedNanos > CALM_NANOS) {
         known = true;
         sinceNanos = nowNanos;
+        handedOver = false;
         count = 0;
         refusals = 0;
         recent.clear();
@@ -129,6 +137,18 @@ final class ControlledDelay {
     }
   }
 
+  /** Records a queued request from a node that may have a queue for the same partition. */
+  void handedOver(long nowNanos) {
+    if (!handedOver) {
+      handedOver = true;
+      handoverNanos = nowNanos;
+    }
+  }
+
+  private boolean isInHandover(long nowNanos) {
+    return handedOver && nowNanos - handoverNanos < LONGEST_IN_BURST_NANOS && !isRefusing();
+  }
+
   /** Records a request that could not queue. */
   void refused() {
     refusals++;
@@ -142,7 +162,8 @@ final class ControlledDelay {
    * The time between two dequeues if the queue got twice as fast; 0 while it is too early to say.
    */
   long shortestGapNanos(long nowNanos) {
-    return nonEmpty && count >= GAP_DEQUEUES && nowNanos - sinceNanos > 2 * WARM_UP_NANOS
+    boolean warm = nonEmpty && count >= GAP_DEQUEUES && nowNanos - sinceNanos > 2 * WARM_UP_NANOS;
+    return warm && !isInHandover(nowNanos)
         ? (long) Math.min(lasting.gapNanos(0), recent.gapNanos(0)) / 2
         : 0;
   }
@@ -155,7 +176,8 @@ final class ControlledDelay {
   boolean mayWait(long nowNanos, int ahead, long leftNanos) {
     long nonEmptyNanos = nonEmpty ? nowNanos - sinceNanos : 0;
     if (nonEmptyNanos <= WARM_UP_NANOS
-        || nonEmptyNanos <= BURST_NANOS && count < WARM_UP_DEQUEUES) {
+        || nonEmptyNanos <= BURST_NANOS && count < WARM_UP_DEQUEUES
+        || isInHandover(nowNanos)) {
       return leftNanos > 0;
     }
     long idleNanos = nowNanos - lastDequeueNanos;

@@ -121,6 +121,9 @@ final class PartitionQueue {
     }
     request.queuedNanos = nowNanos;
     delay.waiting(nowNanos, size());
+    if (request.work.hasBystanders()) {
+      delay.handedOver(nowNanos);
+    }
     return true;
   }
 

@@ -61,7 +61,13 @@ class HotPartitionTest {
   }
 
   private record FakeWork(
-      Port port, long key, String caller, long deadlineNanos, boolean isDryRun, int roundTrips)
+      Port port,
+      long key,
+      String caller,
+      long deadlineNanos,
+      boolean isDryRun,
+      int roundTrips,
+      boolean hasBystanders)
       implements Work<Object> {
     @Override
     public Name name() {
@@ -122,6 +128,7 @@ class HotPartitionTest {
         () -> database.handle(GET, CALL).handle((_, _) -> "any answer");
     private int started;
     private boolean stopped;
+    private boolean forwarded;
 
     Load(String connection, LongSupplier keys) {
       this.connection = connection;
@@ -135,7 +142,13 @@ class HotPartitionTest {
       long begun = database.nowNanos();
       var work =
           new FakeWork(
-              port, keys.getAsLong(), connection, begun + 10_000_000_000L, dryRun, roundTrips);
+              port,
+              keys.getAsLong(),
+              connection,
+              begun + 10_000_000_000L,
+              dryRun,
+              roundTrips,
+              forwarded);
       stages.run(
           work,
           reply -> {
@@ -278,6 +291,43 @@ class HotPartitionTest {
     assertThat(crowd.refusedMillis).isNotEmpty().allMatch(millis -> millis == 0);
     assertThat(crowd.started).isEqualTo(crowd.millis.size()).isGreaterThan(13_000);
     assertThat(crowd.millis.getLast()).as("overload shortens the queue").isLessThan(1_500);
+    assertThat(bystander.refusedMillis.size()).isZero();
+  }
+
+  /** Two other nodes each work off 400 reads, whose callers then come to this owner. */
+  @Test
+  void crowdThatMovesToItsOwner_hasNoErrors() {
+    database(2, 10);
+    bystander(5);
+    Load own = hot().closedLoop(400);
+    Load moved = hot();
+    moved.forwarded = true;
+    for (int place = 0; place < 2 * PartitionShare.LEAST_PLACES; place++) {
+      runAtOtherNode(100, moved);
+    }
+    database.pass(30);
+
+    assertThat(own.refusedMillis.size() + moved.refusedMillis.size()).isZero();
+    assertThat(moved.millis.size()).isGreaterThan(2_000);
+  }
+
+  private void runAtOtherNode(int reads, Load afterwards) {
+    if (reads > 0) {
+      var _ =
+          afterwards.query.get().thenRun(() -> runAtOtherNode(reads - 1, afterwards.closedLoop(1)));
+    }
+  }
+
+  @Test
+  void overloadFromOtherNodes_isRefusedAtOnce_afterTheHandover() {
+    database(2, 10);
+    Load bystander = bystander(5);
+    Load crowd = hot().perSecond(450);
+    crowd.forwarded = true;
+    database.pass(25);
+
+    assertThat(crowd.refusedMillis.getLast()).isZero();
+    assertThat(crowd.millis.getLast()).isLessThan(1_500);
     assertThat(bystander.refusedMillis.size()).isZero();
   }
 
