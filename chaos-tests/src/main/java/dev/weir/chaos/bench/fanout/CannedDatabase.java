@@ -11,8 +11,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.EventLoopGroup;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import java.io.IOException;
 import java.util.HexFormat;
@@ -63,17 +61,7 @@ public final class CannedDatabase {
   }
 
   private void serve() throws IOException {
-    EventLoopGroup loops = ServerBootstraps.loops(Runtime.getRuntime().availableProcessors());
-    ServerBootstraps.serve(
-        ServerBootstraps.listen(
-            loops,
-            new ChannelInitializer<Channel>() {
-              @Override
-              protected void initChannel(Channel caller) {
-                relay(caller);
-              }
-            }));
-    var _ = loops.shutdownGracefully();
+    ServerBootstraps.serve(this::relay);
   }
 
   private void relay(Channel caller) {

@@ -2,11 +2,8 @@ package dev.weir.chaos.bench.fanout;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 
 /**
@@ -25,17 +22,8 @@ public final class EchoServer {
             Unpooled.directBuffer(size)
                 .writeInt(size - LengthPrefixDecoder.LENGTH_BYTES)
                 .writeZero(size - LengthPrefixDecoder.LENGTH_BYTES));
-    EventLoopGroup loops = ServerBootstraps.loops(Runtime.getRuntime().availableProcessors());
     ServerBootstraps.serve(
-        ServerBootstraps.listen(
-            loops,
-            new ChannelInitializer<Channel>() {
-              @Override
-              protected void initChannel(Channel channel) {
-                channel.pipeline().addLast(new LengthPrefixDecoder(), new Echo(answer));
-              }
-            }));
-    var _ = loops.shutdownGracefully();
+        channel -> channel.pipeline().addLast(new LengthPrefixDecoder(), new Echo(answer)));
   }
 
   private static final class Echo extends ChannelInboundHandlerAdapter {

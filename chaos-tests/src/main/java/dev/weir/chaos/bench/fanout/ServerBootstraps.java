@@ -2,7 +2,7 @@ package dev.weir.chaos.bench.fanout;
 
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -16,6 +16,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.function.Consumer;
 
 /** Netty transports and the start-up protocol shared by this package's servers and clients. */
 final class ServerBootstraps {
@@ -38,17 +39,25 @@ final class ServerBootstraps {
     return Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
   }
 
-  /** Binds a free port and returns it. */
-  static int listen(EventLoopGroup loops, ChannelHandler connections) {
+  /** Serves on a free port until standard input ends. */
+  static void serve(Consumer<Channel> onConnection) throws IOException {
+    EventLoopGroup loops = loops(Runtime.getRuntime().availableProcessors());
     Channel listener =
         new ServerBootstrap()
             .group(loops)
             .channel(listener())
-            .childHandler(connections)
+            .childHandler(
+                new ChannelInitializer<Channel>() {
+                  @Override
+                  protected void initChannel(Channel channel) {
+                    onConnection.accept(channel);
+                  }
+                })
             .bind("127.0.0.1", 0)
             .syncUninterruptibly()
             .channel();
-    return ((InetSocketAddress) listener.localAddress()).getPort();
+    serve(((InetSocketAddress) listener.localAddress()).getPort());
+    var _ = loops.shutdownGracefully();
   }
 
   /** Prints the port for the parent process, then blocks until standard input ends. */
