@@ -6,6 +6,7 @@ public sealed interface Observation
         CrossRegionCounts,
         FinalContents,
         FlightStart,
+        GeneratorStall,
         HotChannelStorm,
         IdTimestampDrift,
         LimitUsage,
