@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
  *   <li>A request may queue if it is expected to start in time. All may queue during the first
  *       second and the first thousand dequeues, because a cold node or database speeds up many
  *       times over.
- *   <li>All may queue for ten seconds after other nodes begin to hand a partition over. Their own
- *       queues still use the database, so this queue's rate is only a part of its next one.
+ *   <li>A limited number may queue during a handover, when other nodes begin to forward a
+ *       partition. Their queues still use the database, so this one speeds up once they are empty.
  *   <li>A queue that has stood for five seconds and refuses requests is overloaded. A longer queue
  *       then adds latency but no throughput. The expected wait must be within one second and a
  *       quarter of the request's remaining time. CQL statements that have waited much longer are
@@ -37,6 +37,15 @@ final class ControlledDelay {
 
   /** Exceeds {@link #LONGEST_NANOS}, because later arrivals of other clients may go first. */
   private static final long STALE_NANOS = TimeUnit.MILLISECONDS.toNanos(1_750);
+
+  /** The other nodes' queues are empty after their longest wait. */
+  private static final long HANDOVER_NANOS = LONGEST_IN_BURST_NANOS;
+
+  /** A forwarded request after this pause begins another handover. */
+  private static final long HANDOVER_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  /** A longer queue is judged by its rate, because an overload also begins with a handover. */
+  private static final int MAX_IN_HANDOVER = 1_500;
 
   /** An overload ends once the queue moves this many times faster than at its worst. */
   private static final double RECOVERED = 1.5;
@@ -86,10 +95,12 @@ final class ControlledDelay {
 
   private long lastDequeueNanos;
 
-  /** Whether this burst has had a handover, which began at {@link #handoverNanos}. */
+  /** Whether the two times below are set. */
   private boolean handedOver;
 
   private long handoverNanos;
+  private long forwardedNanos;
+  private int length;
 
   /** Dequeues since the burst began. */
   private long count;
@@ -102,6 +113,7 @@ final class ControlledDelay {
 
   /** Records the current queue length. */
   void waiting(long nowNanos, int requests) {
+    length = requests;
     if (requests == 0) {
       if (nonEmpty) {
         nonEmpty = false;
@@ -113,7 +125,6 @@ final class ControlledDelay {
       if (!known || nowNanos - emptiedNanos > CALM_NANOS) {
         known = true;
         sinceNanos = nowNanos;
-        handedOver = false;
         count = 0;
         refusals = 0;
         recent.clear();
@@ -138,15 +149,19 @@ final class ControlledDelay {
   }
 
   /** Records a queued request from a node that may have a queue for the same partition. */
-  void handedOver(long nowNanos) {
-    if (!handedOver) {
+  void forwarded(long nowNanos) {
+    if (!handedOver || nowNanos - forwardedNanos > HANDOVER_PAUSE_NANOS) {
       handedOver = true;
       handoverNanos = nowNanos;
     }
+    forwardedNanos = nowNanos;
   }
 
   private boolean isInHandover(long nowNanos) {
-    return handedOver && nowNanos - handoverNanos < LONGEST_IN_BURST_NANOS && !isRefusing();
+    return handedOver
+        && nowNanos - handoverNanos < HANDOVER_NANOS
+        && length < MAX_IN_HANDOVER
+        && !isRefusing();
   }
 
   /** Records a request that could not queue. */

@@ -121,8 +121,8 @@ final class PartitionQueue {
     }
     request.queuedNanos = nowNanos;
     delay.waiting(nowNanos, size());
-    if (request.work.hasBystanders()) {
-      delay.handedOver(nowNanos);
+    if (request.work.isForwarded()) {
+      delay.forwarded(nowNanos);
     }
     return true;
   }

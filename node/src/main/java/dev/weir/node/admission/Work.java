@@ -57,6 +57,11 @@ public interface Work<T> {
     return 1;
   }
 
+  /** Whether it is a CQL statement that another node has sent to its partition's owner. */
+  default boolean isForwarded() {
+    return false;
+  }
+
   /** Whether it comes from a node that serves other partitions, which this node does not see. */
   default boolean hasBystanders() {
     return false;

@@ -67,7 +67,7 @@ class HotPartitionTest {
       long deadlineNanos,
       boolean isDryRun,
       int roundTrips,
-      boolean hasBystanders)
+      boolean isForwarded)
       implements Work<Object> {
     @Override
     public Name name() {
@@ -294,16 +294,19 @@ class HotPartitionTest {
     assertThat(bystander.refusedMillis.size()).isZero();
   }
 
-  /** Two other nodes each work off 400 reads, whose callers then come to this owner. */
+  /** Four other nodes each drain 200 reads, whose callers then come to this owner. */
   @Test
   void crowdThatMovesToItsOwner_hasNoErrors() {
     database(2, 10);
     bystander(5);
-    Load own = hot().closedLoop(400);
+    Load own = hot().closedLoop(200);
     Load moved = hot();
     moved.forwarded = true;
-    for (int place = 0; place < 2 * PartitionShare.LEAST_PLACES; place++) {
-      runAtOtherNode(100, moved);
+    // An early stray request must leave the handover its time.
+    moved.ask(_ -> {});
+    database.pass(12);
+    for (int place = 0; place < 4 * PartitionShare.LEAST_PLACES; place++) {
+      runAtOtherNode(50, moved);
     }
     database.pass(30);
 
@@ -319,14 +322,14 @@ class HotPartitionTest {
   }
 
   @Test
-  void overloadFromOtherNodes_isRefusedAtOnce_afterTheHandover() {
+  void overloadFromOtherNodes_isRefusedAtOnce() {
     database(2, 10);
     Load bystander = bystander(5);
     Load crowd = hot().perSecond(450);
     crowd.forwarded = true;
     database.pass(25);
 
-    assertThat(crowd.refusedMillis.getLast()).isZero();
+    assertThat(crowd.refusedMillis).isNotEmpty().allMatch(millis -> millis == 0);
     assertThat(crowd.millis.getLast()).isLessThan(1_500);
     assertThat(bystander.refusedMillis.size()).isZero();
   }

@@ -10,9 +10,6 @@ public interface RoutedWork<T> extends Work<T> {
   /** Whether another node may serve it. */
   boolean mayHop();
 
-  /** Whether it serves another node's request, and so has to stay here. */
-  boolean isForwarded();
-
   /** The number of requests that wait for its answer. */
   int requests();
 
