@@ -42,13 +42,18 @@ class HotPartitionTest {
 
   private void database(int servers, double millis) {
     database = new SimulatedDatabase(servers, millis * 1e6, new SplittableRandom(1));
-    admission =
+    admission = startNode();
+    stages = new InFlightLimitHandler(admission, 4_096).then(admission);
+  }
+
+  private AdmissionControl startNode() {
+    AdmissionControl node =
         AdmissionControl.withoutNativePort(
             new AdmissionLimits(4_096, true, 32, 1, 0),
             Duration.ofSeconds(2),
             new AdmissionControl.Dependencies(database::nowNanos, new Random(1), (_, _) -> {}));
-    stages = new InFlightLimitHandler(admission, 4_096).then(admission);
-    every(20, admission::tick);
+    every(20, node::tick);
+    return node;
   }
 
   private void every(double millis, Runnable task) {
@@ -126,6 +131,7 @@ class HotPartitionTest {
     private final List<Double> refusedMillis = new ArrayList<>();
     private Supplier<CompletionStage<Object>> query =
         () -> database.handle(GET, CALL).handle((_, _) -> "any answer");
+    private SharedStage node = stages;
     private int started;
     private boolean stopped;
     private boolean forwarded;
@@ -149,7 +155,7 @@ class HotPartitionTest {
               dryRun,
               roundTrips,
               forwarded);
-      stages.run(
+      node.run(
           work,
           reply -> {
             started++;
@@ -294,31 +300,35 @@ class HotPartitionTest {
     assertThat(bystander.refusedMillis.size()).isZero();
   }
 
-  /** Four other nodes each drain 200 reads, whose callers then come to this owner. */
+  /** Two other nodes each drain 333 reads, whose callers then come to this owner. */
   @Test
   void crowdThatMovesToItsOwner_hasNoErrors() {
     database(2, 10);
     bystander(5);
-    Load own = hot().closedLoop(200);
+    Load own = hot().closedLoop(333);
     Load moved = hot();
     moved.forwarded = true;
     // An early stray request must leave the handover its time.
     moved.ask(_ -> {});
     database.pass(12);
-    for (int place = 0; place < 4 * PartitionShare.LEAST_PLACES; place++) {
-      runAtOtherNode(50, moved);
-    }
+    List<Load> others = List.of(atOtherNode(333, moved), atOtherNode(333, moved));
     database.pass(30);
 
     assertThat(own.refusedMillis.size() + moved.refusedMillis.size()).isZero();
+    assertThat(others).allMatch(other -> other.millis.size() == 333);
     assertThat(moved.millis.size()).isGreaterThan(2_000);
   }
 
-  private void runAtOtherNode(int reads, Load afterwards) {
-    if (reads > 0) {
-      var _ =
-          afterwards.query.get().thenRun(() -> runAtOtherNode(reads - 1, afterwards.closedLoop(1)));
+  private Load atOtherNode(int reads, Load afterwards) {
+    Load bystander = cold().perSecond(2);
+    Load crowd = hot();
+    crowd.node = startNode();
+    bystander.node = crowd.node;
+    bystander.ask(_ -> {});
+    for (int i = 0; i < reads; i++) {
+      crowd.ask(_ -> afterwards.closedLoop(1));
     }
+    return crowd;
   }
 
   @Test
