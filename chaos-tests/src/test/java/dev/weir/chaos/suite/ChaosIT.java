@@ -1,5 +1,6 @@
 package dev.weir.chaos.suite;
 
+import org.junit.jupiter.api.io.CleanupMode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -23,7 +24,8 @@ class ChaosIT {
   static final Path RECORDS =
       Path.of(System.getProperty("weir.home")).resolve("chaos-tests/target/chaos");
 
-  @TempDir private static Path directory;
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private static Path directory;
   private static Testbed testbed;
 
   @BeforeAll
