@@ -19,6 +19,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -48,6 +49,19 @@ class FrameParsingTest {
         .isNotEqualTo(key(execute(ConsistencyLevel.ALL, 1)))
         .isNotEqualTo(key(new StatementFrame(read).withMetadata().frame()))
         .isNotEqualTo(key(new Frame(3, 0, 0, read.opcode(), read.body())));
+  }
+
+  @Test
+  void values_areWhole_whateverTheirNumber() {
+    for (int count = 0; count <= 40; count++) {
+      ByteBuffer[] values = new ByteBuffer[count];
+      Arrays.setAll(values, i -> ByteBuffer.wrap(new byte[] {(byte) i}));
+      var request = new Execute(new byte[16], RawDriver.options(ConsistencyLevel.ONE, 1, values));
+
+      assertThat(new StatementFrame(RawDriver.frame(request)).values())
+          .extracting(StatementFrame.Value::bytes)
+          .containsExactly(values);
+    }
   }
 
   @Test
