@@ -90,17 +90,17 @@ final class ControlledDelay {
 
   private boolean known;
   private boolean nonEmpty;
+  private int length;
   private long sinceNanos;
   private long emptiedNanos;
 
   private long lastDequeueNanos;
 
-  /** Whether the two times below are set. */
+  /** Whether {@link #handoverNanos} and {@link #forwardedNanos} are set. */
   private boolean handedOver;
 
   private long handoverNanos;
   private long forwardedNanos;
-  private int length;
 
   /** Dequeues since the burst began. */
   private long count;
