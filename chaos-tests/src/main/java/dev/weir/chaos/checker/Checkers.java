@@ -24,7 +24,7 @@ public final class Checkers {
     Map<Integer, List<FinalContents>> contents =
         observations.of(FinalContents.class).stream()
             .collect(Collectors.groupingBy(FinalContents::channel));
-    OutcomeCheck outcomes = new OutcomeCheck(observations, findings);
+    OutcomeCheck outcomes = new OutcomeCheck(findings);
     AvailabilityCheck callers = new AvailabilityCheck(observations, settings, findings);
     ChannelHistory.indexes(history)
         .forEach((number, indexes) -> {

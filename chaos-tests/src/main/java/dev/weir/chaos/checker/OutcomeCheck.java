@@ -1,7 +1,5 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.checker.evidence.GeneratorStall;
-import dev.weir.chaos.checker.evidence.Observations;
 import dev.weir.chaos.checker.evidence.ReplyCounts;
 import dev.weir.chaos.checker.history.Action;
 import dev.weir.chaos.checker.history.Operation;
@@ -20,11 +18,9 @@ final class OutcomeCheck {
 
   private static final long NANOS_PER_MICRO = 1_000;
 
-  private final List<GeneratorStall> stalls;
   private final VerdictBuilder findings;
 
-  OutcomeCheck(Observations observations, VerdictBuilder findings) {
-    this.stalls = observations.of(GeneratorStall.class);
+  OutcomeCheck(VerdictBuilder findings) {
     this.findings = findings;
   }
 
@@ -34,10 +30,9 @@ final class OutcomeCheck {
         || operation.action() instanceof Action.SessionHandOver) {
       return;
     }
-    long deadline = operation.span().startedNanos() + timeoutMicros * NANOS_PER_MICRO;
-    long ended = operation.span().endedNanos();
-    long late = ended - deadline;
-    boolean isLate = late > LATE_NANOS && late - stalledNanos(deadline, ended) > LATE_NANOS;
+    long took = operation.span().endedNanos() - operation.span().startedNanos();
+    long late = took - timeoutMicros * NANOS_PER_MICRO;
+    boolean isLate = late > LATE_NANOS;
     if (isLate || operation.outcome() != Outcome.NONE) {
       findings.judged(Invariant.ONE_OUTCOME);
     }
@@ -66,14 +61,5 @@ final class OutcomeCheck {
               .formatted(
                   replies.where(), replies.requests(), replies.repeated(), replies.unanswered()));
     }
-  }
-
-  private long stalledNanos(long fromNanos, long toNanos) {
-    return stalls.stream()
-        .map(GeneratorStall::period)
-        .mapToLong(
-            stall -> Math.min(stall.toNanos(), toNanos) - Math.max(stall.fromNanos(), fromNanos))
-        .filter(overlap -> overlap > 0)
-        .sum();
   }
 }

@@ -2,8 +2,6 @@ package dev.weir.chaos.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.checker.evidence.GeneratorStall;
-import dev.weir.chaos.checker.evidence.Period;
 import dev.weir.chaos.checker.evidence.ReplyCounts;
 import dev.weir.chaos.checker.history.Action;
 import dev.weir.chaos.checker.history.Operation;
@@ -27,20 +25,6 @@ class OutcomeCheckTest {
   void lateOutcome_violates() {
     asked(1_000, 1_051, Outcome.OK).assertViolates(ONE_OUTCOME);
     asked(1_000, 1_051, Outcome.FAILED).assertViolates(ONE_OUTCOME);
-  }
-
-  @Test
-  void generatorsStall_excusesOnlyItsTimeAfterTheDeadline() {
-    lateBy100WithStall(900, 1_050).assertClean(ONE_OUTCOME);
-    lateBy100WithStall(900, 1_049).assertViolates(ONE_OUTCOME);
-    lateBy100WithStall(1_051, 2_000).assertViolates(ONE_OUTCOME);
-  }
-
-  private static RunBuilder lateBy100WithStall(long fromMillis, long toMillis) {
-    RunBuilder run = asked(1_000, 1_100, Outcome.UNKNOWN);
-    var stall = HistoryBuilder.span(7 + fromMillis, 7 + toMillis);
-    run.seen.add(new GeneratorStall(new Period(stall.startedNanos(), stall.endedNanos())));
-    return run;
   }
 
   @Test

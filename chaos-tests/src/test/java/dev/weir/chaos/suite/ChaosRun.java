@@ -112,7 +112,7 @@ final class ChaosRun implements AutoCloseable {
             ticker,
             new BurstyPacing(schedule.seed(), Pacing.on(ForkJoinPool.commonPool())));
     this.metricsObserver = new MetricsObserver(regions.nodes(), ticker);
-    this.stallMeter = new StallMeter(ticker, observations);
+    this.stallMeter = new StallMeter(ticker);
   }
 
   ChaosRunResult run() throws InterruptedException {

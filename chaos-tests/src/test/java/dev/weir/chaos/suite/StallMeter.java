@@ -1,30 +1,22 @@
 package dev.weir.chaos.suite;
 
-import dev.weir.chaos.checker.evidence.GeneratorStall;
-import dev.weir.chaos.checker.evidence.Observations;
-import dev.weir.chaos.checker.evidence.Period;
 import dev.weir.messages.Ticker;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Measures this process's stalls from a thread's late wake-ups, because it shares CPUs with the
- * cluster.
+ * Measures this process's longest stall from a thread's late wake-ups, because it shares CPUs with
+ * the cluster. The figure is informational; no check uses it.
  */
 final class StallMeter implements AutoCloseable {
 
   private static final long PAUSE_NANOS = 2_000_000;
 
-  /** A shorter delay is the scheduler's usual one, which I13's tolerance covers. */
-  private static final long STALL_NANOS = 20_000_000;
-
   private final Ticker ticker;
-  private final Observations observations;
   private volatile long longestNanos;
   private volatile boolean closed;
 
   /** Starts measuring. */
-  StallMeter(Ticker ticker, Observations observations) {
-    this.observations = observations;
+  StallMeter(Ticker ticker) {
     this.ticker = ticker;
     Thread.ofPlatform().daemon().name("standstills").start(this::measure);
   }
@@ -33,11 +25,7 @@ final class StallMeter implements AutoCloseable {
     while (!closed) {
       long due = ticker.nanos() + PAUSE_NANOS;
       LockSupport.parkNanos(PAUSE_NANOS);
-      long woken = ticker.nanos();
-      longestNanos = Math.max(longestNanos, woken - due);
-      if (woken - due > STALL_NANOS) {
-        observations.add(new GeneratorStall(new Period(due, woken)));
-      }
+      longestNanos = Math.max(longestNanos, ticker.nanos() - due);
     }
   }
 

@@ -6,7 +6,6 @@ public sealed interface Observation
         CrossRegionCounts,
         FinalContents,
         FlightStart,
-        GeneratorStall,
         HotChannelStorm,
         IdTimestampDrift,
         LimitUsage,
