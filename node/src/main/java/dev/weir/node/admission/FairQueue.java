@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Guarded by the lock of {@link AdmissionControl}.
  */
 final class FairQueue {
+
+  /** Bounds the time between two searches for late requests, because callers may leave. */
+  private static final long HORIZON_NANOS = TimeUnit.MILLISECONDS.toNanos(125);
 
   private final int maxIdle;
 
@@ -44,6 +48,9 @@ final class FairQueue {
   private long numbers;
   private int size;
 
+  /** No queued request expires before this time, unless its caller leaves. */
+  private long safeUntilNanos;
+
   /** Creates a queue that remembers the mean answer size of {@code maxIdle} idle clients. */
   FairQueue(ConcurrencyLimit limit, int maxIdle) {
     this.maxIdle = maxIdle;
@@ -59,9 +66,16 @@ final class FairQueue {
     return !ready.isEmpty();
   }
 
-  /** Adds a request and returns an upper bound on the number of requests ahead of it. */
+  /**
+   * Adds a request and returns an upper bound on the number of requests ahead of it. Set its {@link
+   * QueuedRequest#queuedNanos} first.
+   */
   int add(QueuedRequest<?> request) {
-
+    long untilNanos =
+        request.queuedNanos + Math.min(HORIZON_NANOS, request.leftNanos(request.queuedNanos));
+    if (size == 0 || untilNanos - safeUntilNanos < 0) {
+      safeUntilNanos = untilNanos;
+    }
     ClientQueue client = clients.computeIfAbsent(request.client, this::activate);
     if (client.waiting.isEmpty()) {
       client.virtualTime = Math.max(client.virtualTime, virtualTime);
@@ -155,10 +169,15 @@ final class FairQueue {
 
   /**
    * Moves requests to {@code late} that would have less than {@code leastNanos} left at their turn.
+   * The search visits every request under the lock, so it runs only when one may be due.
    *
    * @param gapNanos the time between two turns
    */
   void removeExpired(long nowNanos, long leastNanos, long gapNanos, List<QueuedRequest<?>> late) {
+    if (safeUntilNanos - nowNanos >= leastNanos) {
+      return;
+    }
+    long safeNanos = HORIZON_NANOS;
     int before = late.size();
     for (ClientQueue client : List.copyOf(clients.values())) {
       for (Deque<QueuedRequest<?>> lane : client.waiting.both()) {
@@ -167,17 +186,20 @@ final class FairQueue {
         for (int i = 0; i < own; i++) {
           QueuedRequest<?> request = lane.removeFirst();
           long ahead = kept * Math.min(clients.size(), size / own);
-          if (request.leftNanos(nowNanos) < leastNanos + ahead * gapNanos) {
+          long leftNanos = request.leftNanos(nowNanos);
+          if (leftNanos < leastNanos + ahead * gapNanos) {
             late.add(request);
           } else {
             lane.addLast(request);
             kept++;
+            safeNanos = Math.min(safeNanos, leftNanos);
           }
         }
       }
       retireIfIdle(client);
     }
     size -= late.size() - before;
+    safeUntilNanos = nowNanos + safeNanos;
   }
 
   /**

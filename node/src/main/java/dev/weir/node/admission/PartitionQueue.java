@@ -112,6 +112,7 @@ final class PartitionQueue {
    * @param hasSpace whether the node has space for it behind so many others
    */
   boolean tryAdd(QueuedRequest<?> request, long nowNanos, IntPredicate hasSpace) {
+    request.queuedNanos = nowNanos;
     int ahead = requests.add(request);
     if (!hasSpace.test(ahead) || !delay.mayWait(nowNanos, ahead, request.leftNanos(nowNanos))) {
       requests.withdraw(request);
@@ -119,7 +120,6 @@ final class PartitionQueue {
       refused++;
       return false;
     }
-    request.queuedNanos = nowNanos;
     delay.waiting(nowNanos, size());
     if (request.work.isForwarded()) {
       delay.forwarded(nowNanos);

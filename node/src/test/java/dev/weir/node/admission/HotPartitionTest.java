@@ -16,10 +16,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A crowd and a bystander in virtual time, with real admission control. */
 class HotPartitionTest {
@@ -69,7 +71,7 @@ class HotPartitionTest {
       Port port,
       long key,
       String caller,
-      long deadlineNanos,
+      LongUnaryOperator left,
       boolean isDryRun,
       int roundTrips,
       boolean isForwarded)
@@ -111,7 +113,7 @@ class HotPartitionTest {
 
     @Override
     public long leftNanos(long nowNanos) {
-      return deadlineNanos - nowNanos;
+      return left.applyAsLong(nowNanos);
     }
 
     @Override
@@ -135,6 +137,11 @@ class HotPartitionTest {
     private int started;
     private boolean stopped;
     private boolean forwarded;
+    private boolean gone;
+    private long timeoutNanos = 10_000_000_000L;
+
+    /** How often admission control has asked for a request's remaining time. */
+    private int looks;
 
     Load(String connection, LongSupplier keys) {
       this.connection = connection;
@@ -151,7 +158,10 @@ class HotPartitionTest {
               port,
               keys.getAsLong(),
               connection,
-              begun + 10_000_000_000L,
+              now -> {
+                looks++;
+                return gone ? 0 : begun + timeoutNanos - now;
+              },
               dryRun,
               roundTrips,
               forwarded);
@@ -494,6 +504,47 @@ class HotPartitionTest {
     database.pass(4);
 
     assertThat(crowd.refusedMillis.size()).isBetween(500, 800);
+  }
+
+  /** A crowd of 1,000 whose statements get no answer. */
+  private Load stalledCrowd() {
+    bystander(20);
+    Load crowd = hot();
+    crowd.query = CompletableFuture::new;
+    return crowd.closedLoop(1_000);
+  }
+
+  @Test
+  void longQueue_isNotSearchedAtEveryTick() {
+    Load crowd = stalledCrowd();
+    crowd.looks = 0;
+
+    database.pass(1);
+
+    assertThat(crowd.looks).isLessThan(11_000);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {50, 90, 130, 170, 210, 250})
+  void shortDeadlineInALongQueue_isRefusedJustBeforeItEnds(int millis) {
+    stalledCrowd();
+    database.pass(0.01);
+    Load hurried = hot();
+    hurried.timeoutNanos = millis * 1_000_000L;
+
+    hurried.ask(_ -> {});
+    database.pass(0.4);
+
+    assertThat(hurried.refusedMillis.getFirst()).isBetween(millis - 25.0, millis - 5.0);
+  }
+
+  @Test
+  void crowdThatHasLeft_freesItsQueueSoon() {
+    stalledCrowd().gone = true;
+
+    database.pass(0.15);
+
+    assertThat(admission.waiting()).isZero();
   }
 
   @Test

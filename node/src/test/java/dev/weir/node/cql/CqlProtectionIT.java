@@ -109,6 +109,7 @@ class CqlProtectionIT {
       crowd(weir, driver, CqlProtectionIT::write);
 
       driver.disconnect();
+      weir.pass(Duration.ofMillis(125));
 
       eventually(() -> weir.admission.held().getFirst().refused() == 1);
     }
