@@ -28,7 +28,7 @@ final class HeldViewMapper {
       return key;
     }
     return partition.writes()
-        ? FIRST_WORDS.matcher(key).replaceFirst("$1…")
+        ? FIRST_WORDS.matcher(key.replaceAll("\\s+", " ")).replaceFirst("$1…")
         : Shape.excerpt(key, "", !key.endsWith("…"));
   }
 

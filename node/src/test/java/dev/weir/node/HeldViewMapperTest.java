@@ -18,6 +18,7 @@ class HeldViewMapperTest {
     assertThat(shown("UPDATE t SET pin = 1234 WHERE k IN (1, 2)")).isEqualTo("UPDATE t SET pin …");
     assertThat(shown("INSERT INTO t (k, v) VALUES (now(), 'secret')")).isEqualTo("INSERT INTO t …");
     assertThat(shown("INSERT INTO t JSON $$secret")).isEqualTo("INSERT INTO t JSON …");
+    assertThat(shown("UPDATE t\n  SET pin = 1234")).isEqualTo("UPDATE t SET pin …");
     assertThat(shown("/* a */ UPDATE t SET v = 'secret'")).isEqualTo("…");
   }
 

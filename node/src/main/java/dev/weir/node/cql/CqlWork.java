@@ -235,7 +235,9 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
   @Override
   public Name name() {
     PartitionKey partition = origin.context().pools().partitions().nameOf(request);
-    return new Name(partition.table(), partition.describe());
+    // A text keeps its line breaks, because they end its comments.
+    String text = partition.statement().strip();
+    return new Name(partition.table(), text.isEmpty() ? partition.describe() : text);
   }
 
   @Override

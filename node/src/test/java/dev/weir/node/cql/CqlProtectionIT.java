@@ -102,6 +102,17 @@ class CqlProtectionIT {
     }
   }
 
+  /** Joined lines would put the rest of the statement into the comment. */
+  @Test
+  void heldScan_isNamedWithItsLineBreaks() throws IOException {
+    String scan = "SELECT v -- all rows\nFROM guard.t LIMIT ?";
+    try (var weir = new TestEndpoint(Map.of("cql.tables", "guard.likes"))) {
+      crowd(weir, weir.connect(), _ -> scan);
+
+      assertThat(weir.admission.held().getFirst().name().key()).isEqualTo(scan);
+    }
+  }
+
   @Test
   void heldWrite_endsWithItsDriver() throws IOException {
     try (var weir = new TestEndpoint(Map.of())) {
