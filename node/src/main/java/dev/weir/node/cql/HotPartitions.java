@@ -1,15 +1,16 @@
 package dev.weir.node.cql;
 
+import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
+import dev.weir.node.cql.protocol.StatementFrame;
 import dev.weir.node.cql.routing.PartitionKey;
 import dev.weir.node.cql.routing.Ring;
+import dev.weir.node.cql.statements.Statement;
 import dev.weir.node.cql.statistics.BusiestCallers;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.PriorityQueue;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -21,6 +22,9 @@ final class HotPartitions {
 
   private static final int MAX_CALLERS = 16;
 
+  /** Names the counts of a read that no report shows. */
+  private static final PartitionKey UNLISTED = new PartitionKey("", "", List.of());
+
   private record Ranked(Counts counts, long reads) {}
 
   private final FrequentKeys<Counts> partitions = new FrequentKeys<>();
@@ -31,10 +35,21 @@ final class HotPartitions {
     this.ring = ring;
   }
 
-  /** Counts a read, and returns its partition's counts. */
-  Counts countRead(PartitionKey key, String caller) {
-    Supplier<Counts> first = () -> new Counts(key);
-    Counts counts = Objects.requireNonNullElseGet(partitions.use(key.fingerprint(), first), first);
+  /**
+   * Counts a shareable read, and returns its partition's counts.
+   *
+   * @param variables the partition key's variables; empty if unknown
+   */
+  Counts countRead(
+      Statement read,
+      List<ColumnSpec> variables,
+      List<StatementFrame.Value> values,
+      String caller) {
+    Counts listed =
+        partitions.use(
+            PartitionKey.fingerprintOf(read, variables, values),
+            () -> new Counts(PartitionKey.of(read, variables, values)));
+    Counts counts = listed == null ? new Counts(UNLISTED) : listed;
     counts.countRead(caller);
     return counts;
   }

@@ -13,7 +13,6 @@ import dev.weir.node.cql.protocol.MalformedFrameException;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.protocol.StatementFrame;
-import dev.weir.node.cql.routing.PartitionKey;
 import dev.weir.node.cql.rules.Ruling;
 import dev.weir.node.cql.rules.Share;
 import dev.weir.node.cql.statements.CqlHandler;
@@ -306,8 +305,10 @@ final class StatementRouter {
     StatementFrame parameters = request.parameters().orElseThrow();
     List<ColumnSpec> variables =
         request.prepared().map(PreparedStatements.Entry::partitionKey).orElse(List.of());
-    PartitionKey partition = PartitionKey.of(statement, variables, parameters.values());
-    HotPartitions.Counts counts = context.hotPartitions().countRead(partition, session.caller());
+    HotPartitions.Counts counts =
+        context
+            .hotPartitions()
+            .countRead(statement, variables, parameters.values(), session.caller());
     ReadKey key = keyOf(request, false, false);
     CqlHandler query = next;
     Ruling ruling = RuleSteps.rulingOf(request);

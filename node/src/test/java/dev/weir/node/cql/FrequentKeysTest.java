@@ -2,7 +2,9 @@ package dev.weir.node.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.node.cql.protocol.StatementFrame.Value;
 import dev.weir.node.cql.routing.PartitionKey;
+import dev.weir.node.cql.statements.Statement;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -10,6 +12,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class FrequentKeysTest {
+  private static final Statement READ = Statement.of("SELECT v FROM t WHERE id = ?", "k");
+
   private final FrequentKeys<AtomicLong> keys = new FrequentKeys<>();
 
   private long use(long key) {
@@ -18,8 +22,8 @@ class FrequentKeysTest {
   }
 
   private static long fingerprint(long channel) {
-    var value = new PartitionKey.Component(0, ByteBuffer.allocate(Long.BYTES).putLong(0, channel));
-    return new PartitionKey("k.t", "", List.of(value)).fingerprint();
+    ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES).putLong(0, channel);
+    return PartitionKey.fingerprintOf(READ, List.of(), List.of(new Value("", bytes, false)));
   }
 
   @Test

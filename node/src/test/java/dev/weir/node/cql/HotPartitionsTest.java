@@ -6,12 +6,21 @@ import com.datastax.oss.driver.api.core.CqlIdentifier;
 import com.datastax.oss.driver.api.core.metadata.schema.ColumnMetadata;
 import com.datastax.oss.driver.api.core.type.DataTypes;
 import com.datastax.oss.driver.internal.core.metadata.schema.DefaultColumnMetadata;
+import com.datastax.oss.protocol.internal.ProtocolConstants;
+import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
+import com.datastax.oss.protocol.internal.response.result.RawType;
 import dev.weir.node.cql.CqlReport.Caller;
 import dev.weir.node.cql.CqlReport.Partition;
-import dev.weir.node.cql.routing.PartitionKey;
+import dev.weir.node.cql.protocol.RequestKind;
+import dev.weir.node.cql.protocol.StatementFrame.Value;
 import dev.weir.node.cql.routing.Ring;
+import dev.weir.node.cql.statements.Shape;
+import dev.weir.node.cql.statements.Statement;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class HotPartitionsTest {
@@ -32,8 +41,10 @@ class HotPartitionsTest {
 
   /** Every second read shares a query. */
   private void read(String key, int times) {
+    var read =
+        new Statement(key, RequestKind.READ, "k.t", true, false, Shape.NONE, Shape.idOf(key));
     for (int i = 0; i < times; i++) {
-      var counts = partitions.countRead(new PartitionKey("k.t", key, List.of()), "shop");
+      var counts = partitions.countRead(read, List.of(), List.of(), "shop");
       if (i % 2 == 1) {
         counts.countJoined(false);
       }
@@ -73,6 +84,37 @@ class HotPartitionsTest {
             counted("SELECT v FROM k.t WHERE c = ?…", 6),
             counted("SELECT v FROM k.t WHERE id…", 4),
             counted("…", 2));
+  }
+
+  @Test
+  void boundKey_countsItsReadsOfAnyStatement_andNoOtherKeys() {
+    readBound("SELECT a FROM t WHERE c < ? AND id = ?", "first", "channel-1");
+    readBound("SELECT b FROM t WHERE c > ? AND id = ?", "second", "channel-1");
+    readBound("SELECT a FROM t WHERE c < ? AND id = ?", "first", "channel-2");
+    readBound("SELECT a FROM t WHERE c < ? AND id = ?", "first", "Channel-1");
+    readBound("SELECT a FROM u WHERE c < ? AND id = ?", "first", "channel-1");
+
+    assertThat(partitions.top(10))
+        .map(each -> each.table() + " " + each.key() + " " + each.reads())
+        .containsExactlyInAnyOrder(
+            "k.t ('channel-1') 2",
+            "k.t ('channel-2') 1",
+            "k.t ('Channel-1') 1",
+            "k.u ('channel-1') 1");
+    assertThat(partitions.top(1).getFirst().reads()).isEqualTo(2);
+  }
+
+  /** The second value is the partition key. Each value lies within a longer frame. */
+  private void readBound(String text, String... bound) {
+    var key =
+        new ColumnSpec(
+            "k", "t", "id", 1, RawType.PRIMITIVES.get(ProtocolConstants.DataType.VARCHAR));
+    List<Value> values =
+        Stream.of(bound)
+            .map(each -> (text + each).getBytes(StandardCharsets.UTF_8))
+            .map(frame -> new Value("", ByteBuffer.wrap(frame).position(text.length()), false))
+            .toList();
+    partitions.countRead(Statement.of(text, "k"), List.of(key), values, "shop");
   }
 
   @Test

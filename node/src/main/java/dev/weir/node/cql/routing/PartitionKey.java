@@ -9,7 +9,6 @@ import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.LocalDate;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -78,16 +77,13 @@ public record PartitionKey(String table, String statement, List<Component> compo
    */
   public static PartitionKey of(
       Statement statement, List<ColumnSpec> variables, List<StatementFrame.Value> values) {
-    List<Component> components = new ArrayList<>(variables.size());
-    for (ColumnSpec variable : variables) {
-      StatementFrame.Value value =
-          variable.index < values.size() ? values.get(variable.index) : null;
-      if (value != null && value.name().isEmpty()) {
-        components.add(Component.of(variable.type.id, value.bytes()));
-      }
-    }
-    if (!components.isEmpty()) {
-      return new PartitionKey(statement.table(), "", components);
+    if (isKeyBound(variables, values)) {
+      return new PartitionKey(
+          statement.table(),
+          "",
+          variables.stream()
+              .map(variable -> Component.of(variable.type.id, values.get(variable.index).bytes()))
+              .toList());
     }
     String text = statement.text();
     return new PartitionKey(
@@ -99,22 +95,40 @@ public record PartitionKey(String table, String statement, List<Component> compo
             .toList());
   }
 
-  /** Returns a hash of 64 bits, which can stand for the key in a report's counts. */
-  public long fingerprint() {
-    long hash = mix(mix(1, table), statement);
-    for (Component component : components) {
-      hash = mix(hash, component.bytes().capacity());
-      for (byte each : component.bytes().array()) {
-        hash = mix(hash, each);
-      }
+  /**
+   * Returns a hash of 64 bits, which stands for a shareable read's {@link #of key} in a report's
+   * counts. It copies nothing, because every read pays for it.
+   */
+  public static long fingerprintOf(
+      Statement statement, List<ColumnSpec> variables, List<StatementFrame.Value> values) {
+    boolean bound = isKeyBound(variables, values);
+    long hash = bound ? Shape.idOf(statement.table()) : statement.hash();
+    int count = bound ? variables.size() : Math.min(values.size(), MAX_VALUES);
+    for (int i = 0; i < count; i++) {
+      hash = mix(hash, values.get(bound ? variables.get(i).index : i).bytes());
     }
     return hash * MIXER;
   }
 
-  private static long mix(long before, String text) {
-    long hash = mix(before, text.length());
-    for (int i = 0; i < text.length(); i++) {
-      hash = mix(hash, text.charAt(i));
+  private static boolean isKeyBound(List<ColumnSpec> variables, List<StatementFrame.Value> values) {
+    for (ColumnSpec variable : variables) {
+      if (variable.index >= values.size() || !values.get(variable.index).name().isEmpty()) {
+        return false;
+      }
+    }
+    return !variables.isEmpty();
+  }
+
+  private static long mix(long before, ByteBuffer value) {
+    int length = Math.min(value.remaining(), MAX_VALUE_BYTES);
+    int end = value.position() + length;
+    long hash = mix(before, length);
+    int at = value.position();
+    for (; at <= end - Integer.BYTES; at += Integer.BYTES) {
+      hash = mix(hash, value.getInt(at));
+    }
+    for (; at < end; at++) {
+      hash = mix(hash, value.get(at));
     }
     return hash;
   }

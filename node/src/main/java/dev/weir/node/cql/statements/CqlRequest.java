@@ -65,7 +65,7 @@ public record CqlRequest(
   /** Like the other method, for a BATCH. */
   public static CqlRequest other(
       Frame frame, RequestKind kind, Shape shape, String keyspace, RequestProgress progress) {
-    var statement = new Statement("", kind, "", false, false, shape);
+    var statement = new Statement("", kind, "", false, false, shape, 0);
     return new CqlRequest(frame, statement, keyspace, Optional.empty(), Optional.empty(), progress);
   }
 

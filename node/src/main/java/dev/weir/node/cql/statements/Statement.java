@@ -12,9 +12,16 @@ import java.util.regex.Pattern;
  * @param table {@code keyspace.table} of a SELECT; otherwise empty
  * @param shareable whether it is a SELECT whose answer depends only on replicated data
  * @param wildcard whether it is a {@code SELECT *}, whose columns change with the table's
+ * @param hash of a shareable read's table and text, so that no execution hashes them again; else 0
  */
 public record Statement(
-    String text, RequestKind kind, String table, boolean shareable, boolean wildcard, Shape shape) {
+    String text,
+    RequestKind kind,
+    String table,
+    boolean shareable,
+    boolean wildcard,
+    Shape shape,
+    long hash) {
   static final int MAX_TEXT = 65_536;
 
   private static final Set<String> SYSTEM_KEYSPACES =
@@ -65,22 +72,23 @@ public record Statement(
     Shape shape =
         onRows ? ShapeParser.parse(tokens, keyspace, tokens.size() < MAX_TEXT) : Shape.NONE;
     if (text.length() > MAX_TEXT) {
-      return new Statement("", kind, "", false, kind == RequestKind.READ, shape);
+      return new Statement("", kind, "", false, kind == RequestKind.READ, shape, 0);
     }
     if (kind != RequestKind.READ) {
-      return new Statement(text, kind, "", false, false, shape);
+      return new Statement(text, kind, "", false, false, shape, 0);
     }
     int from = tokens.indexOf("from");
     String table = from < 0 ? "" : tableOf(tokens.subList(from + 1, tokens.size()), keyspace);
 
-    boolean replicated = !table.isEmpty() && !isSystemTable(table);
+    boolean shareable = !table.isEmpty() && !isSystemTable(table) && isPure(tokens);
     return new Statement(
         text,
         kind,
         table,
-        replicated && isPure(tokens),
+        shareable,
         from > 0 && tokens.get(from - 1).equals("*"),
-        shape);
+        shape,
+        shareable ? 31 * Shape.idOf(table) + Shape.idOf(text) : 0);
   }
 
   /** Whether a table is one of the database's own, which differ between its nodes. */
