@@ -197,7 +197,8 @@ public final class BenchCommand extends CommandGroup {
         paramLabel = "SIDE",
         split = ",",
         description =
-            "Sides of the bystander scenario: direct, few, endpoint, shared, client, off (default:"
+            "Sides of the bystander scenario: direct, few, endpoint, shared, client, off, echo,"
+                + " direct_apart, endpoint_apart (default:"
                 + " all).")
     private List<String> sides = List.of();
 

@@ -1,5 +1,6 @@
 package dev.weir.chaos.bench;
 
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 
@@ -45,7 +46,32 @@ enum BystanderCase {
     /** The Java client on Weir's own tables. */
     CLIENT,
     /** An endpoint with {@code cql.protect: off}, which shows the cost of the hop alone. */
-    OFF;
+    OFF,
+    /**
+     * Like {@link #SHARED}, to a server that answers from a buffer. It shows the crowd's own cost.
+     */
+    ECHO,
+
+    /** Like {@link #DIRECT}, while the database has half of the CPUs to itself. */
+    DIRECT_APART,
+    /** Like {@link #ENDPOINT} on those CPUs, so that the node takes no time from the database. */
+    ENDPOINT_APART;
+
+    boolean isApart() {
+      return this == DIRECT_APART || this == ENDPOINT_APART;
+    }
+
+    boolean isProtected() {
+      return switch (this) {
+        case ENDPOINT, SHARED, CLIENT, ENDPOINT_APART -> true;
+        case DIRECT, FEW, OFF, ECHO, DIRECT_APART -> false;
+      };
+    }
+
+    /** The side without Weir on the same CPUs. */
+    Side direct() {
+      return isApart() ? DIRECT_APART : DIRECT;
+    }
 
     @Override
     public String toString() {
@@ -56,12 +82,13 @@ enum BystanderCase {
   List<Side> sides() {
     return switch (this) {
       case REST -> List.of(Side.DIRECT, Side.ENDPOINT, Side.CLIENT);
-      case PAGE, TOMBSTONES, REWRITES ->
-          List.of(Side.DIRECT, Side.ENDPOINT, Side.SHARED, Side.CLIENT);
-      case CURSORS, WRITERS -> List.of(Side.values());
+      case PAGE -> List.of(Side.DIRECT, Side.ENDPOINT, Side.SHARED, Side.CLIENT, Side.ECHO);
+      case TOMBSTONES, REWRITES -> List.of(Side.DIRECT, Side.ENDPOINT, Side.SHARED, Side.CLIENT);
+      case CURSORS, WRITERS -> List.copyOf(EnumSet.complementOf(EnumSet.of(Side.ECHO)));
       case CONDITIONS -> List.of(Side.DIRECT, Side.ENDPOINT, Side.SHARED);
       case BULK_REWRITES -> List.of(Side.DIRECT, Side.ENDPOINT);
-      case SCAN, BULK -> List.of(Side.DIRECT, Side.ENDPOINT, Side.OFF);
+      case SCAN, BULK ->
+          List.of(Side.DIRECT, Side.ENDPOINT, Side.OFF, Side.DIRECT_APART, Side.ENDPOINT_APART);
     };
   }
 

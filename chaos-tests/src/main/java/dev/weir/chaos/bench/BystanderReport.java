@@ -19,6 +19,10 @@ final class BystanderReport {
 
   private static final double P99_OF_DIRECT = 0.05;
   private static final double P99_OF_REST = 5;
+
+  /** The hop's part, on top of the delay that a load causes without Weir. */
+  private static final Threshold P99_OF_FLOOR = Threshold.atMost(1.5);
+
   private static final Threshold CROWD_THROUGHPUT = Threshold.atLeast(0.8);
   private static final Threshold THROUGHPUT_ALONE = Threshold.atLeast(0.9);
 
@@ -30,26 +34,35 @@ final class BystanderReport {
   private long bystanderFailures;
 
   private void add(BystanderCase load, Map<Side, List<CrowdRound>> results) {
-    List<CrowdRound> direct = results.getOrDefault(Side.DIRECT, List.of());
     results.forEach((side, rounds) -> {
+      List<CrowdRound> direct = results.getOrDefault(side.direct(), List.of());
       CrowdRound total = CrowdRound.total(rounds);
       addRows(load, side, total);
-      if (side == Side.DIRECT || side == Side.FEW || side == Side.OFF) {
+      if (!side.isProtected()) {
         return;
       }
       bystanderFailures += total.failures().size();
       if (load.isAlone()) {
         ratios.add(
             MeasuredRatio.single(
-                load + "_failures", load + ": failures, " + side, total.crowd().errors(), 0));
+                load + (side.isApart() ? "_apart_failures" : "_failures"),
+                load + ": failures, " + side,
+                total.crowd().errors(),
+                0));
       } else if (load != BystanderCase.REST && !direct.isEmpty()) {
         judgeLatency(load, side, rounds, direct);
       }
     });
     if (load.hasThroughputTarget()) {
-      judgeThroughput(load, Side.DIRECT, results);
-      judgeThroughput(load, Side.FEW, results);
-      judgeThroughput(load, Side.OFF, results);
+      judgeThroughput(load, Side.ENDPOINT, Side.DIRECT, results);
+      judgeThroughput(load, Side.ENDPOINT, Side.FEW, results);
+      judgeThroughput(load, Side.ENDPOINT, Side.OFF, results);
+      judgeThroughput(load, Side.ENDPOINT_APART, Side.DIRECT_APART, results);
+    }
+    if (load == BystanderCase.PAGE) {
+      judgeFloor(load, Side.SHARED, Side.ECHO, results);
+    } else if (load == BystanderCase.WRITERS) {
+      judgeFloor(load, Side.ENDPOINT, Side.FEW, results);
     }
   }
 
@@ -92,22 +105,40 @@ final class BystanderReport {
     ratios.add(
         MeasuredRatio.ofPercentile(
             "%s_%s_p99".formatted(load, side),
-            "%s: bystander's p99, %s ÷ direct%s".formatted(load, side, byRest ? " at rest" : ""),
+            "%s: bystander's p99, %s ÷ %s"
+                .formatted(load, side, byRest ? "direct at rest" : side.direct()),
             latencies(rounds),
             latencies(byRest ? atRest : direct),
             99,
             Threshold.atMost(byRest ? P99_OF_REST : P99_OF_DIRECT)));
   }
 
+  /** Compares a side with one that has the same load's unavoidable delays, and no Weir. */
+  private void judgeFloor(
+      BystanderCase load, Side side, Side floor, Map<Side, List<CrowdRound>> results) {
+    List<CrowdRound> top = results.get(side);
+    List<CrowdRound> bottom = results.get(floor);
+    if (top != null && bottom != null) {
+      ratios.add(
+          MeasuredRatio.ofPercentile(
+              "%s_%s_p99_%s".formatted(load, side, floor),
+              "%s: bystander's p99, %s ÷ %s".formatted(load, side, floor),
+              latencies(top),
+              latencies(bottom),
+              99,
+              P99_OF_FLOOR));
+    }
+  }
+
   private void judgeThroughput(
-      BystanderCase load, Side baseline, Map<Side, List<CrowdRound>> results) {
-    List<CrowdRound> top = results.get(Side.ENDPOINT);
+      BystanderCase load, Side side, Side baseline, Map<Side, List<CrowdRound>> results) {
+    List<CrowdRound> top = results.get(side);
     List<CrowdRound> bottom = results.get(baseline);
     if (top != null && bottom != null) {
       ratios.add(
           MeasuredRatio.of(
               "%s_throughput_%s".formatted(load, baseline),
-              "%s: throughput, endpoint ÷ %s".formatted(load, baseline),
+              "%s: throughput, %s ÷ %s".formatted(load, side, baseline),
               throughputs(top),
               throughputs(bottom),
               load.isAlone() ? THROUGHPUT_ALONE : CROWD_THROUGHPUT));

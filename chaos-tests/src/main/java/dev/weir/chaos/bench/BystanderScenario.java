@@ -12,6 +12,7 @@ import dev.weir.chaos.bench.load.RequestSender;
 import dev.weir.chaos.bench.load.RoundPlan;
 import dev.weir.chaos.bench.load.SideOrder;
 import dev.weir.chaos.cluster.ClusterTuning;
+import dev.weir.chaos.cluster.CpuSplit;
 import dev.weir.chaos.cluster.Eventually;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Measures what a crowd on one partition does to a bystander that reads other partitions. */
@@ -42,6 +44,7 @@ final class BystanderScenario {
   private final BystanderReport report = new BystanderReport();
   private final CqlSetup processes;
   private final BystanderSetup setup;
+  private final Optional<CpuSplit> cpus = CpuSplit.ofOwnCpus();
   private final RoundPlan plan;
   private final OpenLoopLoad pace;
   private final Ticker ticker;
@@ -82,6 +85,7 @@ final class BystanderScenario {
   private void warmUp(List<Side> sides) {
     List<Contender> bystanders =
         sides.stream()
+            .filter(side -> !side.isApart())
             .map(side -> new Contender(side.toString(), setup.route(side).bystander()))
             .toList();
     progress.accept("warming up");
@@ -105,7 +109,11 @@ final class BystanderScenario {
     report.warn("%s, %s: not warm after %d windows".formatted(load, side, plan.warmUp()));
   }
 
-  private Map<Side, List<CrowdRound>> measure(BystanderCase load, List<Side> sides) {
+  private Map<Side, List<CrowdRound>> measure(BystanderCase load, List<Side> wanted) {
+    List<Side> sides = wanted.stream().filter(side -> cpus.isPresent() || !side.isApart()).toList();
+    if (sides.size() < wanted.size()) {
+      report.warn(load + ": the sides apart need two CPUs and taskset, so they are skipped");
+    }
     setup.fill(load);
     Map<Side, List<CrowdRound>> results = new EnumMap<>(Side.class);
     sides.forEach(side -> warmUp(load, side));
@@ -140,6 +148,23 @@ final class BystanderScenario {
         && !Eventually.holdsWithin(DRAIN_LIMIT, () -> isServed(route.bystander()), ticker)) {
       report.warn("%s, %s: reads failed before a round".formatted(load, side));
     }
+    if (!side.isApart()) {
+      return runLoads(load, route, callers);
+    }
+    CpuTime.Meter all = processes.meter();
+    List<Long> others = new ArrayList<>(all.nodes());
+    others.add(ProcessHandle.current().pid());
+    CpuSplit split = cpus.orElseThrow();
+    try {
+      split.separate(all.database(), others);
+      return runLoads(load, route, callers);
+    } finally {
+      split.release(all.database());
+      split.release(others);
+    }
+  }
+
+  private CrowdRound runLoads(BystanderCase load, BystanderSetup.Route route, int callers) {
     ClosedLoopLoad loop = new ClosedLoopLoad(callers);
     RequestSender crowd = route.crowd().apply(load);
     return load.isAlone()

@@ -1,9 +1,12 @@
 package dev.weir.chaos.bench;
 
 import dev.weir.chaos.bench.BystanderCase.Side;
+import dev.weir.chaos.bench.fanout.CannedDatabase;
+import dev.weir.chaos.bench.fanout.ServerProcess;
 import dev.weir.chaos.bench.load.RequestSender;
 import dev.weir.chaos.bench.rival.BareConnections;
 import dev.weir.chaos.bench.rival.ChatApplication;
+import dev.weir.chaos.bench.rival.CheckedReads;
 import dev.weir.chaos.bench.rival.CrowdStatements;
 import dev.weir.chaos.bench.rival.CrowdStatements.Transport;
 import dev.weir.client.Channel;
@@ -15,6 +18,8 @@ import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Slice;
 import dev.weir.topology.NodeAddress;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -51,6 +56,7 @@ final class BystanderSetup implements AutoCloseable {
   private final Map<Side, Supplier<Route>> routes = new EnumMap<>(Side.class);
   private final Map<String, BareConnections> crowds = new HashMap<>();
   private final List<WeirClient> clients = new ArrayList<>();
+  private final List<ServerProcess> servers = new ArrayList<>();
   private final AtomicLong written = new AtomicLong();
 
   /** The crowds' messages have consecutive ids from this one on. */
@@ -72,8 +78,10 @@ final class BystanderSetup implements AutoCloseable {
 
   private Supplier<Route> open(Side side) {
     return switch (side) {
-      case DIRECT, FEW -> cqlRoute(side, setup.direct(), CqlSetup.DATABASE);
-      case ENDPOINT, SHARED -> cqlRoute(side, endpoint.application(), endpoint.address());
+      case DIRECT, FEW, DIRECT_APART -> cqlRoute(side, setup.direct(), CqlSetup.DATABASE);
+      case ENDPOINT, SHARED, ENDPOINT_APART ->
+          cqlRoute(side, endpoint.application(), endpoint.address());
+      case ECHO -> cqlRoute(side, setup.direct(), startEcho().toString());
       case CLIENT -> {
         Route route = clientRoute();
         yield () -> route;
@@ -85,6 +93,20 @@ final class BystanderSetup implements AutoCloseable {
     };
   }
 
+  /** Starts a server that answers every read of a crowd with one full page. */
+  private NodeAddress startEcho() {
+    NodeAddress database = NodeAddress.parse(CqlSetup.DATABASE);
+    byte[] id = new CrowdStatements(setup.direct()).readId();
+    try {
+      servers.add(
+          CannedDatabase.start(
+              database, id, new CheckedReads(setup.direct(), database, 1).firstPage()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return servers.getLast().address();
+  }
+
   private Supplier<Route> cqlRoute(Side side, ChatApplication application, String address) {
     CrowdStatements crowd = new CrowdStatements(application);
     BareConnections connections =
@@ -93,7 +115,7 @@ final class BystanderSetup implements AutoCloseable {
     return () -> {
       List<BareConnections.Connection> open = connections.open();
       return new Route(
-          side == Side.SHARED
+          side == Side.SHARED || side == Side.ECHO
               ? n ->
                   crowd.readBefore(
                       open.get((int) (n % CONNECTIONS)), n % QUIET_CHANNELS, Long.MAX_VALUE, PAGE)
@@ -215,5 +237,6 @@ final class BystanderSetup implements AutoCloseable {
   public void close() {
     clients.forEach(WeirClient::close);
     crowds.values().forEach(BareConnections::close);
+    servers.forEach(ServerProcess::close);
   }
 }

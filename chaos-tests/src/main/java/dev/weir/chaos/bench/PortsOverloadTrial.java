@@ -37,7 +37,9 @@ final class PortsOverloadTrial {
   private static final int CONNECTIONS = 8;
   private static final double MIN_SHARE_PERCENT = 25;
   private static final double STEADY = 0.9;
-  private static final ClosedLoopLoad SATURATING = new ClosedLoopLoad(32);
+
+  /** With fewer callers, the database stays below its best rate. */
+  private static final ClosedLoopLoad SATURATING = new ClosedLoopLoad(128);
 
   /** Long, because the compilers of a throttled database take a part of its quota. */
   private static final Duration WARM_UP = Duration.ofSeconds(55);

@@ -34,10 +34,44 @@ class BystanderReportTest {
     assertThat(isMet(round(1_000, 100), round(4, 100, "timeout"))).isFalse();
   }
 
+  @Test
+  void sideApart_isJudgedByTheDirectSideOnTheSameCpus() {
+    assertThat(isMetApart(round(99, 40))).isTrue();
+    assertThat(isMetApart(round(101, 40))).isFalse();
+    assertThat(isMetApart(round(99, 39))).isFalse();
+    assertThat(isMetApart(round(99, 40, "timeout"))).isFalse();
+  }
+
+  private static boolean isMetApart(CrowdRound endpoint) {
+    return isMet(
+        BystanderCase.CURSORS,
+        Map.of(
+            Side.DIRECT, List.of(round(1_000, 100)),
+            Side.DIRECT_APART, List.of(round(2_000, 50, "timeout")),
+            Side.ENDPOINT_APART, List.of(endpoint)));
+  }
+
+  @Test
+  void sharedConnections_mayAddHalfToTheDelayOfAnEcho() {
+    assertThat(isMetBesideEcho(round(14, 100))).isTrue();
+    assertThat(isMetBesideEcho(round(16, 100))).isFalse();
+  }
+
+  private static boolean isMetBesideEcho(CrowdRound shared) {
+    return isMet(
+        BystanderCase.PAGE,
+        Map.of(Side.ECHO, List.of(round(10, 100)), Side.SHARED, List.of(shared)));
+  }
+
   private static boolean isMet(CrowdRound direct, CrowdRound endpoint) {
+    return isMet(
+        BystanderCase.CURSORS,
+        Map.of(Side.DIRECT, List.of(direct), Side.ENDPOINT, List.of(endpoint)));
+  }
+
+  private static boolean isMet(BystanderCase load, Map<Side, List<CrowdRound>> sides) {
     var rest = Map.of(Side.DIRECT, List.of(round(4, 0)));
-    var cursors = Map.of(Side.DIRECT, List.of(direct), Side.ENDPOINT, List.of(endpoint));
-    var results = Map.of(BystanderCase.REST, rest, BystanderCase.CURSORS, cursors);
+    var results = Map.of(BystanderCase.REST, rest, load, sides);
     return new BystanderReport().build(results).exitStatus() == 0;
   }
 

@@ -20,7 +20,10 @@ public record ClosedLoopLoad(int callers) implements LoadGenerator {
     for (int i = 0; i < callers; i++) {
       run.startCaller();
     }
-    run.callersGone.await(callers);
+    // Polling would take CPU time from the measured processes.
+    if (callers > 0) {
+      run.allGone.join();
+    }
     return run.counts.sample(ticker.nanos() - begun, 0);
   }
 
@@ -31,7 +34,8 @@ public record ClosedLoopLoad(int callers) implements LoadGenerator {
     private final Ticker ticker;
     private final long endNanos;
     private final RequestCounts counts = new RequestCounts();
-    private final RequestCounts callersGone = new RequestCounts();
+    private final AtomicInteger gone = new AtomicInteger();
+    private final CompletableFuture<Boolean> allGone = new CompletableFuture<>();
     private final AtomicInteger started = new AtomicInteger();
     private final AtomicLong sent = new AtomicLong();
 
@@ -72,7 +76,9 @@ public record ClosedLoopLoad(int callers) implements LoadGenerator {
         }
         count(begun, answer.isCompletedExceptionally() ? answer.exceptionNow() : null);
       }
-      callersGone.answered(0);
+      if (gone.incrementAndGet() == callers) {
+        allGone.complete(true);
+      }
     }
 
     private void count(long begun, @Nullable Throwable failure) {

@@ -4,6 +4,7 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
+import com.datastax.oss.protocol.internal.util.Bytes;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -63,6 +64,11 @@ public final class CrowdStatements {
   /** Leaves a tombstone for each id. */
   public CompletionStage<AsyncResultSet> delete(long channel, List<Long> ids) {
     return session.executeAsync(delete.bind(channel, ids));
+  }
+
+  /** Returns the id of the statement of {@link #readBefore}. */
+  public byte[] readId() {
+    return Bytes.getArray(before.getId());
   }
 
   /** Reads the messages below an id. Fails unless the page is full. */
