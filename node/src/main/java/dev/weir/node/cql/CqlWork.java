@@ -168,7 +168,7 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
     if (failure.code() == ErrorCode.OVERLOADED) {
       // The in-flight limit concerns this node alone, so the driver should try another.
       return reachedAdmission
-          ? ErrorFrames.shed(request.frame(), name().toString(), failure.getMessage())
+          ? ErrorFrames.shed(request.frame(), nameInOneLine(), failure.getMessage())
           : ErrorFrames.notRun(request.frame(), failure.getMessage());
     }
     if (failure.code() == ErrorCode.NOT_CONNECTED) {
@@ -178,6 +178,10 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
       log.error("a CQL request failed in the node", failure);
     }
     return ErrorFrames.outcomeUnknown(request.frame(), failure.getMessage());
+  }
+
+  private String nameInOneLine() {
+    return name().toString().replaceAll("\\R\\s*", " ");
   }
 
   @Override

@@ -104,12 +104,16 @@ class CqlProtectionIT {
 
   /** Joined lines would put the rest of the statement into the comment. */
   @Test
-  void heldScan_isNamedWithItsLineBreaks() throws IOException {
+  void heldScan_isNamedWithItsLineBreaks_andRefusedInOneLine() throws IOException {
     String scan = "SELECT v -- all rows\nFROM guard.t LIMIT ?";
-    try (var weir = new TestEndpoint(Map.of("cql.tables", "guard.likes"))) {
-      crowd(weir, weir.connect(), _ -> scan);
+    try (var weir =
+        new TestEndpoint(Map.of("cql.tables", "guard.likes", "cql.request-timeout", "1s"))) {
+      RawDriver driver = weir.connect();
+      crowd(weir, driver, _ -> scan);
 
       assertThat(weir.admission.held().getFirst().name().key()).isEqualTo(scan);
+      weir.pass(Duration.ofMillis(990));
+      assertThat(driver.receive().errorText()).contains("-- all rows FROM guard.t LIMIT ?: ");
     }
   }
 

@@ -104,6 +104,16 @@ class HotPartitionsTest {
     assertThat(partitions.top(1).getFirst().reads()).isEqualTo(2);
   }
 
+  @Test
+  void textsThatDifferBeyondTheirName_haveOneCount() {
+    String start = "SELECT v FROM t WHERE id = 1" + " ".repeat(Statement.NAMED_TEXT) + "AND c < ";
+    for (int cursor = 0; cursor < 5; cursor++) {
+      partitions.countRead(Statement.of(start + cursor, "k"), List.of(), List.of(), "shop");
+    }
+
+    assertThat(partitions.top(1).getFirst().reads()).isEqualTo(5);
+  }
+
   /** The second value is the partition key. Each value lies within a longer frame. */
   private void readBound(String text, String... bound) {
     var key =

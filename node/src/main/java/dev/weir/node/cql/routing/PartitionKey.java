@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  *     otherwise empty
  */
 public record PartitionKey(String table, String statement, List<Component> components) {
-  private static final int MAX_TEXT = 400;
+  private static final int MAX_TEXT = Statement.NAMED_TEXT;
   private static final int MAX_VALUE_BYTES = 128;
   private static final int MAX_VALUES = 8;
 

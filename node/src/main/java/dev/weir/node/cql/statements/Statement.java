@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * @param table {@code keyspace.table} of a SELECT; otherwise empty
  * @param shareable whether it is a SELECT whose answer depends only on replicated data
  * @param wildcard whether it is a {@code SELECT *}, whose columns change with the table's
- * @param hash of a shareable read's table and text, so that no execution hashes them again; else 0
+ * @param hash of a shareable read's table and the start of its text; otherwise 0
  */
 public record Statement(
     String text,
@@ -23,6 +23,9 @@ public record Statement(
     Shape shape,
     long hash) {
   static final int MAX_TEXT = 65_536;
+
+  /** Reports name a statement by this many characters. */
+  public static final int NAMED_TEXT = 400;
 
   private static final Set<String> SYSTEM_KEYSPACES =
       words(
@@ -88,7 +91,12 @@ public record Statement(
         shareable,
         from > 0 && tokens.get(from - 1).equals("*"),
         shape,
-        shareable ? 31 * Shape.idOf(table) + Shape.idOf(text) : 0);
+        shareable ? hashOf(table, text) : 0);
+  }
+
+  private static long hashOf(String table, String text) {
+    return 31 * Shape.idOf(table)
+        + Shape.idOf(text.substring(0, Math.min(text.length(), NAMED_TEXT)));
   }
 
   /** Whether a table is one of the database's own, which differ between its nodes. */
