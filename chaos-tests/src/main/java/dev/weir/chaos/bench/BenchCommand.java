@@ -198,7 +198,7 @@ public final class BenchCommand extends CommandGroup {
         split = ",",
         description =
             "Sides of the bystander scenario: direct, few, endpoint, shared, client, off, echo,"
-                + " direct_apart, endpoint_apart (default:"
+                + " direct_apart, endpoint_apart, shared_apart, client_apart (default:"
                 + " all).")
     private List<String> sides = List.of();
 

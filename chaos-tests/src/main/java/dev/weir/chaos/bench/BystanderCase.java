@@ -48,24 +48,33 @@ enum BystanderCase {
     /** An endpoint with {@code cql.protect: off}, which shows the cost of the hop alone. */
     OFF,
     /**
-     * Like {@link #SHARED}, to a server that answers from a buffer. It shows the crowd's own cost.
+     * Like {@link #SHARED}, to a server that answers the crowd from a buffer and relays the rest.
      */
     ECHO,
 
-    /** Like {@link #DIRECT}, while the database has half of the CPUs to itself. */
+    // The database has half of the CPUs to itself. The node and the load share the other half.
     DIRECT_APART,
-    /** Like {@link #ENDPOINT} on those CPUs, so that the node takes no time from the database. */
-    ENDPOINT_APART;
+    ENDPOINT_APART,
+    SHARED_APART,
+    CLIENT_APART;
+
+    /** The side with the same route, on which all processes use all CPUs. */
+    Side together() {
+      return switch (this) {
+        case DIRECT_APART -> DIRECT;
+        case ENDPOINT_APART -> ENDPOINT;
+        case SHARED_APART -> SHARED;
+        case CLIENT_APART -> CLIENT;
+        case DIRECT, FEW, ENDPOINT, SHARED, CLIENT, OFF, ECHO -> this;
+      };
+    }
 
     boolean isApart() {
-      return this == DIRECT_APART || this == ENDPOINT_APART;
+      return together() != this;
     }
 
     boolean isProtected() {
-      return switch (this) {
-        case ENDPOINT, SHARED, CLIENT, ENDPOINT_APART -> true;
-        case DIRECT, FEW, OFF, ECHO, DIRECT_APART -> false;
-      };
+      return List.of(ENDPOINT, SHARED, CLIENT).contains(together());
     }
 
     /** The side without Weir on the same CPUs. */

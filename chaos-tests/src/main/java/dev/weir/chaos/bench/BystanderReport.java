@@ -20,7 +20,7 @@ final class BystanderReport {
   private static final double P99_OF_DIRECT = 0.05;
   private static final double P99_OF_REST = 5;
 
-  /** The hop's part, on top of the delay that a load causes without Weir. */
+  /** What Weir may add to the delay that a load causes without it. */
   private static final Threshold P99_OF_FLOOR = Threshold.atMost(1.5);
 
   private static final Threshold CROWD_THROUGHPUT = Threshold.atLeast(0.8);
@@ -101,7 +101,8 @@ final class BystanderReport {
   /** Either of two bounds suffices, so the report shows the higher one. */
   private void judgeLatency(
       BystanderCase load, Side side, List<CrowdRound> rounds, List<CrowdRound> direct) {
-    boolean byRest = P99_OF_REST * p99(atRest) > P99_OF_DIRECT * p99(direct);
+    // The rounds at rest use all CPUs.
+    boolean byRest = !side.isApart() && P99_OF_REST * p99(atRest) > P99_OF_DIRECT * p99(direct);
     ratios.add(
         MeasuredRatio.ofPercentile(
             "%s_%s_p99".formatted(load, side),

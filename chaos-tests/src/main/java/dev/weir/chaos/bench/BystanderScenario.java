@@ -75,7 +75,7 @@ final class BystanderScenario {
     try (var processes = new CqlSetup(context, options, DATABASE);
         var setup = new BystanderSetup(processes, context.clock())) {
       var scenario = new BystanderScenario(context, options, processes, setup);
-      scenario.warmUp(cases.values().stream().flatMap(List::stream).distinct().toList());
+      scenario.warmUp(cases.values().stream().flatMap(List::stream).toList());
       Map<BystanderCase, Map<Side, List<CrowdRound>>> results = new EnumMap<>(BystanderCase.class);
       cases.forEach((load, used) -> results.put(load, scenario.measure(load, used)));
       return BenchScenario.report(context, options, scenario.report.build(results));
@@ -85,7 +85,8 @@ final class BystanderScenario {
   private void warmUp(List<Side> sides) {
     List<Contender> bystanders =
         sides.stream()
-            .filter(side -> !side.isApart())
+            .map(Side::together)
+            .distinct()
             .map(side -> new Contender(side.toString(), setup.route(side).bystander()))
             .toList();
     progress.accept("warming up");

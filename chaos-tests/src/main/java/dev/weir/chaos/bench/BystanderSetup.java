@@ -73,16 +73,16 @@ final class BystanderSetup implements AutoCloseable {
 
   /** Returns a side's requests for one round. Blocks while it opens missing connections. */
   Route route(Side side) {
-    return routes.computeIfAbsent(side, this::open).get();
+    return routes.computeIfAbsent(side.together(), this::open).get();
   }
 
   private Supplier<Route> open(Side side) {
     return switch (side) {
       case DIRECT, FEW, DIRECT_APART -> cqlRoute(side, setup.direct(), CqlSetup.DATABASE);
-      case ENDPOINT, SHARED, ENDPOINT_APART ->
+      case ENDPOINT, SHARED, ENDPOINT_APART, SHARED_APART ->
           cqlRoute(side, endpoint.application(), endpoint.address());
       case ECHO -> cqlRoute(side, setup.direct(), startEcho().toString());
-      case CLIENT -> {
+      case CLIENT, CLIENT_APART -> {
         Route route = clientRoute();
         yield () -> route;
       }
@@ -93,7 +93,7 @@ final class BystanderSetup implements AutoCloseable {
     };
   }
 
-  /** Starts a server that answers every read of a crowd with one full page. */
+  /** Starts a server that answers a crowd's reads with one full page, and relays all others. */
   private NodeAddress startEcho() {
     NodeAddress database = NodeAddress.parse(CqlSetup.DATABASE);
     byte[] id = new CrowdStatements(setup.direct()).readId();
@@ -116,9 +116,7 @@ final class BystanderSetup implements AutoCloseable {
       List<BareConnections.Connection> open = connections.open();
       return new Route(
           side == Side.SHARED || side == Side.ECHO
-              ? n ->
-                  crowd.readBefore(
-                      open.get((int) (n % CONNECTIONS)), n % QUIET_CHANNELS, Long.MAX_VALUE, PAGE)
+              ? n -> application.countRows(open.get((int) (n % CONNECTIONS)), n % QUIET_CHANNELS)
               : n -> application.readBytes(n % QUIET_CHANNELS),
           load ->
               RequestSender.spreadOver(

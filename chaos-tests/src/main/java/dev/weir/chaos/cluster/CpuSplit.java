@@ -51,9 +51,11 @@ public final class CpuSplit {
     otherPids.forEach(pid -> confine(pid, all.andNot(lowerHalf)));
   }
 
-  /** Gives the processes all CPUs again. Blocks. */
+  /** Gives the processes that still run all CPUs again. Blocks. */
   public void release(List<Long> pids) {
-    pids.forEach(pid -> confine(pid, all));
+    pids.stream()
+        .filter(pid -> ProcessHandle.of(pid).isPresent())
+        .forEach(pid -> confine(pid, all));
   }
 
   private static void confine(long pid, BigInteger mask) {

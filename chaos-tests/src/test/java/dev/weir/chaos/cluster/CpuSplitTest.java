@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -14,30 +17,56 @@ import org.junit.jupiter.api.condition.OS;
 @EnabledIf("hasTwoCpus")
 class CpuSplitTest {
 
+  /** A process with several threads, which ends with its input. */
+  static final class Idle {
+    private Idle() {}
+
+    public static void main(String[] arguments) throws IOException {
+      System.out.println();
+      var _ = System.in.read();
+    }
+  }
+
   static boolean hasTwoCpus() {
     return Runtime.getRuntime().availableProcessors() > 1;
   }
 
-  private static BigInteger cpusOf(Process process) {
-    return CpuSplit.maskOf(process.pid()).orElseThrow();
+  private static Process start() throws IOException {
+    Process process =
+        new ProcessBuilder(JavaCommand.of(List.of(), Idle.class.getName(), List.of())).start();
+    assertThat(process.getInputStream().read()).isPositive();
+    return process;
+  }
+
+  /** The CPUs of each of its threads. */
+  private static List<BigInteger> cpusOf(Process process) throws IOException {
+    try (Stream<Path> threads = Files.list(Path.of("/proc/" + process.pid() + "/task"))) {
+      return threads
+          .flatMap(
+              thread -> CpuSplit.maskOf(Long.parseLong(thread.getFileName().toString())).stream())
+          .toList();
+    }
   }
 
   @Test
   void groups_shareNoCpu_untilTheyAreReleased() throws IOException {
-    Process one = new ProcessBuilder("cat").start();
-    Process other = new ProcessBuilder("cat").start();
+    CpuSplit split = CpuSplit.ofOwnCpus().orElseThrow();
+    Process one = start();
+    Process other = start();
     try {
-      BigInteger all = cpusOf(one);
-      CpuSplit split = CpuSplit.ofOwnCpus().orElseThrow();
+      BigInteger all = cpusOf(one).getFirst();
 
       split.separate(List.of(one.pid()), List.of(other.pid()));
 
-      assertThat(cpusOf(one).bitCount()).isEqualTo(all.bitCount() / 2);
-      assertThat(cpusOf(other)).isEqualTo(all.andNot(cpusOf(one)));
+      BigInteger half = cpusOf(one).getFirst();
+      assertThat(half.bitCount()).isEqualTo(all.bitCount() / 2);
+      assertThat(cpusOf(one)).hasSizeGreaterThan(1).containsOnly(half);
+      assertThat(cpusOf(other)).containsOnly(all.andNot(half));
 
+      one.destroyForcibly().onExit().join();
       split.release(List.of(one.pid(), other.pid()));
 
-      assertThat(List.of(cpusOf(one), cpusOf(other))).containsOnly(all);
+      assertThat(cpusOf(other)).containsOnly(all);
     } finally {
       one.destroy();
       other.destroy();

@@ -166,6 +166,11 @@ public final class ChatApplication implements AutoCloseable {
     return read(channel, ChatApplication::bytesMatch);
   }
 
+  /** Sends the same read another way. Fails unless the page is full. */
+  public CompletionStage<Void> countRows(CrowdStatements.Transport via, long channel) {
+    return via.execute(newestPage(channel)).thenAccept(rows -> requireRows(channel, rows, PAGE));
+  }
+
   BoundStatement newestPage(long channel) {
     return newest.bind(channel, READ_BUCKET, PAGE);
   }
