@@ -2,6 +2,7 @@ package dev.weir.chaos.bench;
 
 import dev.weir.chaos.bench.load.ClosedLoopLoad;
 import dev.weir.chaos.bench.load.InvalidMeasurementException;
+import dev.weir.chaos.bench.load.JitActivity;
 import dev.weir.chaos.bench.load.OpenLoopLoad;
 import dev.weir.chaos.bench.load.RequestSender;
 import dev.weir.chaos.bench.load.RoundResult;
@@ -41,8 +42,16 @@ final class PortsOverloadTrial {
   /** With fewer callers, the database stays below its best rate. */
   private static final ClosedLoopLoad SATURATING = new ClosedLoopLoad(128);
 
-  /** Long, because the compilers of a throttled database take a part of its quota. */
-  private static final Duration WARM_UP = Duration.ofSeconds(55);
+  /** More callers would keep the database's JIT compilers off the CPUs. */
+  private static final ClosedLoopLoad WARMING = new ClosedLoopLoad(8);
+
+  private static final int MAX_WARM_UP_STEPS = 25;
+
+  /** Compilers that take more of a processor would use up much of the database's quota. */
+  private static final double WARM = 0.02;
+
+  /** Long, because a throttled database's rate varies by a tenth between short steps. */
+  private static final Duration CAPACITY = Duration.ofSeconds(30);
 
   private static final Duration OVERLOADED = Duration.ofSeconds(60);
   private static final Duration STEP = Duration.ofSeconds(6);
@@ -61,6 +70,7 @@ final class PortsOverloadTrial {
   private final Ticker ticker;
   private final Consumer<String> progress;
   private final List<List<Object>> rows = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
 
   private PortsOverloadTrial(RequestSender reads, CommandContext context) {
     this.reads = reads;
@@ -81,7 +91,7 @@ final class PortsOverloadTrial {
         var trial =
             new PortsOverloadTrial(
                 reads(clients, new CrowdStatements(application), context), context);
-        trial.saturate("warm-up", WARM_UP);
+        trial.warmUp(setup.meter().database().getFirst());
         try (var _ = setup.limitDatabase(ThrottledDatabaseRegion.DATABASE_SHARE)) {
           return trial.measure(options.window().orElse(OVERLOADED));
         }
@@ -110,13 +120,26 @@ final class PortsOverloadTrial {
     };
   }
 
+  /** Runs until the database's compilers are idle, because it would speed up in the overload. */
+  private void warmUp(long databasePid) {
+    for (int step = 0; step < MAX_WARM_UP_STEPS; step++) {
+      long before = JitActivity.nanos(databasePid);
+      var _ = WARMING.run(reads, STEP, ticker);
+      saturate("warm-up", STEP.dividedBy(3));
+      if (JitActivity.nanos(databasePid) - before < WARM * STEP.toNanos()) {
+        return;
+      }
+    }
+    warnings.add("the database is not warm after %d steps".formatted(MAX_WARM_UP_STEPS));
+  }
+
   private BenchReport measure(Duration length) {
-    double capacity = saturate("capacity", STEP);
+    double capacity = saturate("capacity", CAPACITY);
     Rates during = offer("overloaded", OverloadScenario.OVERLOAD * capacity, length);
     offer("settling", OverloadScenario.NORMAL_LOAD * capacity, STEP);
     Rates settled = offer("settled", OverloadScenario.NORMAL_LOAD * capacity, STEP);
     // The database may have become faster meanwhile.
-    double best = Math.max(capacity, saturate("capacity again", STEP));
+    double best = Math.max(capacity, saturate("capacity again", CAPACITY));
     List<MeasuredRatio> ratios =
         List.of(
             MeasuredRatio.single(
@@ -143,15 +166,13 @@ final class PortsOverloadTrial {
             "late",
             "failures",
             "p99_millis");
+    if (capacity < STEADY * best) {
+      warnings.add(
+          "the database became faster, so the load was %.1f times its capacity"
+              .formatted(during.offered() / best));
+    }
     return new BenchReport(
-        "overload",
-        ratios,
-        List.of(new ResultTable("ports", columns, rows)),
-        capacity >= STEADY * best
-            ? List.of()
-            : List.of(
-                "the database became faster, so the load was %.1f times its capacity"
-                    .formatted(during.offered() / best)));
+        "overload", ratios, List.of(new ResultTable("ports", columns, rows)), warnings);
   }
 
   private double saturate(String phase, Duration time) {
