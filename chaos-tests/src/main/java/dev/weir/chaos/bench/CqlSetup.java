@@ -219,7 +219,7 @@ final class CqlSetup implements AutoCloseable {
   }
 
   CpuQuota limitDatabase(double share) {
-    return region.cluster().faults().limitDatabase(PLAN, share);
+    return region.cluster().faults().limitDatabase(region.plan(), share);
   }
 
   Freeze freeze(long pid) {

@@ -3,8 +3,10 @@ package dev.weir.chaos.bench;
 import dev.weir.chaos.bench.load.ClosedLoopLoad;
 import dev.weir.chaos.bench.load.InvalidMeasurementException;
 import dev.weir.chaos.bench.load.JitActivity;
+import dev.weir.chaos.bench.load.LoadGenerator;
 import dev.weir.chaos.bench.load.OpenLoopLoad;
 import dev.weir.chaos.bench.load.RequestSender;
+import dev.weir.chaos.bench.load.RoundPlan;
 import dev.weir.chaos.bench.load.RoundResult;
 import dev.weir.chaos.bench.report.BenchReport;
 import dev.weir.chaos.bench.report.MeasuredRatio;
@@ -12,6 +14,7 @@ import dev.weir.chaos.bench.report.ResultTable;
 import dev.weir.chaos.bench.report.Threshold;
 import dev.weir.chaos.bench.rival.ChatApplication;
 import dev.weir.chaos.bench.rival.CrowdStatements;
+import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
@@ -25,64 +28,84 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Overloads a throttled database through both ports of a node with default settings. Even requests
  * are native and odd ones CQL. Each reads a page at its own cursor, so that none share a query.
+ *
+ * <p>The work that a CPU quota buys varies by a quarter with the machine's other load. A second
+ * database, the control, therefore runs saturated under an equal quota. Rates are divided by its.
  */
 final class PortsOverloadTrial {
 
+  private static final String CONTROL_HOST = "127.0.1.11";
   private static final int CHANNELS = 500;
   private static final int CONNECTIONS = 8;
   private static final double MIN_SHARE_PERCENT = 25;
-  private static final double STEADY = 0.9;
 
-  /** With fewer callers, the database stays below its best rate. */
-  private static final ClosedLoopLoad SATURATING = new ClosedLoopLoad(128);
+  /** The best rate is the higher of these two loads' rates. */
+  private static final ClosedLoopLoad FEW = new ClosedLoopLoad(32);
 
-  /** More callers would keep the database's JIT compilers off the CPUs. */
+  private static final ClosedLoopLoad MANY = new ClosedLoopLoad(128);
+
+  /** More callers would keep the databases' JIT compilers off the CPUs. */
   private static final ClosedLoopLoad WARMING = new ClosedLoopLoad(8);
 
   private static final int MAX_WARM_UP_STEPS = 25;
 
-  /** Compilers that take more of a processor would use up much of the database's quota. */
+  /** Compilers that take more of a processor would use up much of a database's quota. */
   private static final double WARM = 0.02;
 
-  /** Long, because a throttled database's rate varies by a tenth between short steps. */
-  private static final Duration CAPACITY = Duration.ofSeconds(30);
-
-  private static final Duration OVERLOADED = Duration.ofSeconds(60);
+  private static final RoundPlan OVERLOADS = new RoundPlan(7, Duration.ofSeconds(60), 0);
   private static final Duration STEP = Duration.ofSeconds(6);
 
   /** The Java driver's default timeout. A later answer is no goodput. */
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  /** Requests per second: offered, and answered in time on each port. */
-  private record Rates(double offered, double nativePort, double cqlPort) {
+  /** Requests per second: answered in time on each port, and by the control meanwhile. */
+  private record Rates(double nativePort, double cqlPort, double control) {
     double good() {
       return nativePort + cqlPort;
+    }
+
+    double relative() {
+      return good() / control;
+    }
+
+    double smallerShare() {
+      return Math.min(nativePort, cqlPort) / Math.max(1, good());
     }
   }
 
   private final RequestSender reads;
+  private final RequestSender controlReads;
   private final Ticker ticker;
   private final Consumer<String> progress;
   private final List<List<Object>> rows = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
 
-  private PortsOverloadTrial(RequestSender reads, CommandContext context) {
+  private PortsOverloadTrial(
+      RequestSender reads, RequestSender controlReads, CommandContext context) {
     this.reads = reads;
+    this.controlReads = controlReads;
     ticker = context.ticker();
     progress = BenchScenario.progress(context);
   }
 
   /** Starts the processes, measures and stops them. Blocks. */
   static BenchReport run(CommandContext context, BenchOptions options) throws IOException {
-    try (CqlSetup setup = new CqlSetup(context, options)) {
+    try (CqlSetup setup = new CqlSetup(context, options);
+        CqlSetup control =
+            new CqlSetup(context, options, ClusterTuning.FAST.database(), List.of(CONTROL_HOST))) {
       CqlSetup.Endpoint endpoint = setup.start(Map.of());
       setup.fill(CHANNELS);
+      control.fill(CHANNELS);
+      CrowdStatements direct = new CrowdStatements(control.direct());
       List<WeirClient> clients = new ArrayList<>();
       try (ChatApplication application = CqlSetup.connect(endpoint.address(), CONNECTIONS)) {
         while (clients.size() < CONNECTIONS) {
@@ -90,10 +113,16 @@ final class PortsOverloadTrial {
         }
         var trial =
             new PortsOverloadTrial(
-                reads(clients, new CrowdStatements(application), context), context);
-        trial.warmUp(setup.meter().database().getFirst());
-        try (var _ = setup.limitDatabase(ThrottledDatabaseRegion.DATABASE_SHARE)) {
-          return trial.measure(options.window().orElse(OVERLOADED));
+                reads(clients, new CrowdStatements(application), context),
+                n ->
+                    direct.readBefore(
+                        direct.driver(), n % CHANNELS, Long.MAX_VALUE, FilledChannels.PAGE),
+                context);
+        trial.warmUp(trial.controlReads, control);
+        trial.warmUp(trial.reads, setup);
+        try (var _ = setup.limitDatabase(ThrottledDatabaseRegion.DATABASE_SHARE);
+            var _ = control.limitDatabase(ThrottledDatabaseRegion.DATABASE_SHARE)) {
+          return trial.measure(options.plan(OVERLOADS));
         }
       } finally {
         clients.forEach(WeirClient::close);
@@ -120,42 +149,52 @@ final class PortsOverloadTrial {
     };
   }
 
-  /** Runs until the database's compilers are idle, because it would speed up in the overload. */
-  private void warmUp(long databasePid) {
+  /** Runs until a database's compilers are idle, because it would speed up in the overload. */
+  private void warmUp(RequestSender requests, CqlSetup setup) {
+    long pid = setup.meter().database().getFirst();
     for (int step = 0; step < MAX_WARM_UP_STEPS; step++) {
-      long before = JitActivity.nanos(databasePid);
-      var _ = WARMING.run(reads, STEP, ticker);
-      saturate("warm-up", STEP.dividedBy(3));
-      if (JitActivity.nanos(databasePid) - before < WARM * STEP.toNanos()) {
+      long before = JitActivity.nanos(pid);
+      var _ = WARMING.run(requests, STEP, ticker);
+      double rate = saturate(MANY, requests, STEP.dividedBy(3));
+      progress.accept("warm-up: %.0f/s".formatted(rate));
+      if (JitActivity.nanos(pid) - before < WARM * STEP.toNanos()) {
         return;
       }
     }
-    warnings.add("the database is not warm after %d steps".formatted(MAX_WARM_UP_STEPS));
+    warnings.add("a database is not warm after %d steps".formatted(MAX_WARM_UP_STEPS));
   }
 
-  private BenchReport measure(Duration length) {
-    double capacity = saturate("capacity", CAPACITY);
-    Rates during = offer("overloaded", OverloadScenario.OVERLOAD * capacity, length);
-    offer("settling", OverloadScenario.NORMAL_LOAD * capacity, STEP);
-    Rates settled = offer("settled", OverloadScenario.NORMAL_LOAD * capacity, STEP);
-    // The database may have become faster meanwhile.
-    double best = Math.max(capacity, saturate("capacity again", CAPACITY));
+  private BenchReport measure(RoundPlan plan) {
+    List<Rates> few = new ArrayList<>();
+    List<Rates> many = new ArrayList<>();
+    List<Rates> overloaded = new ArrayList<>();
+    List<Double> settled = new ArrayList<>();
+    for (int round = 0; round < plan.rounds(); round++) {
+      few.add(capacity(FEW));
+      many.add(capacity(MANY));
+      double capacity = Math.max(few.getLast().good(), many.getLast().good());
+      overloaded.add(offer("overloaded", OverloadScenario.OVERLOAD * capacity, plan.window()));
+      double normal = OverloadScenario.NORMAL_LOAD * capacity;
+      offer("settling", normal, STEP);
+      settled.add(100 * offer("settled", normal, STEP).good() / normal);
+    }
+    double best = Math.max(meanRelative(few), meanRelative(many));
     List<MeasuredRatio> ratios =
         List.of(
-            MeasuredRatio.single(
+            new MeasuredRatio(
                 "ports_goodput",
-                "both ports: goodput in overload, %% of the best of %.0f/s".formatted(best),
-                100 * during.good() / best,
+                "both ports: goodput in overload, % of the best",
+                overloaded.stream().map(rates -> 100 * rates.relative() / best).toList(),
                 Threshold.atLeast(90)),
-            MeasuredRatio.single(
+            new MeasuredRatio(
                 "ports_share",
                 "both ports: the smaller share, % of the goodput",
-                100 * Math.min(during.nativePort(), during.cqlPort()) / Math.max(1, during.good()),
+                overloaded.stream().map(rates -> 100 * rates.smallerShare()).toList(),
                 Threshold.atLeast(MIN_SHARE_PERCENT)),
-            MeasuredRatio.single(
+            new MeasuredRatio(
                 "ports_settled",
                 "both ports: goodput %d s later, %% of offered".formatted(STEP.toSeconds()),
-                100 * settled.good() / settled.offered(),
+                settled,
                 Threshold.atLeast(95)));
     List<String> columns =
         List.of(
@@ -163,55 +202,76 @@ final class PortsOverloadTrial {
             "offered_per_second",
             "native_per_second",
             "cql_per_second",
+            "control_per_second",
             "late",
             "failures",
             "p99_millis");
-    if (capacity < STEADY * best) {
-      warnings.add(
-          "the database became faster, so the load was %.1f times its capacity"
-              .formatted(during.offered() / best));
-    }
     return new BenchReport(
         "overload", ratios, List.of(new ResultTable("ports", columns, rows)), warnings);
   }
 
-  private double saturate(String phase, Duration time) {
-    RoundResult result = SATURATING.run(reads, time, ticker);
+  private static double meanRelative(List<Rates> steps) {
+    return steps.stream().mapToDouble(Rates::relative).average().orElseThrow();
+  }
+
+  private double saturate(ClosedLoopLoad load, RequestSender requests, Duration time) {
+    RoundResult result = load.run(requests, time, ticker);
     if (result.answers() == 0) {
       throw new InvalidMeasurementException(
-          phase + ": all reads failed, the first with " + result.firstError());
+          "all reads failed, the first with " + result.firstError());
     }
-    progress.accept("%s: %.0f/s, %d failed".formatted(phase, result.perSecond(), result.errors()));
     return result.perSecond();
   }
 
-  private Rates offer(String phase, double perSecond, Duration time) {
+  private Rates capacity(ClosedLoopLoad load) {
+    return phase(load.callers() + " callers", load, STEP, _ -> ticker.nanos());
+  }
+
+  private Rates offer(String name, double perSecond, Duration time) {
     OpenLoopLoad load = new OpenLoopLoad(perSecond);
-    AtomicLongArray good = new AtomicLongArray(2);
     long begun = ticker.nanos();
+    return phase(name, load, time, n -> begun + load.dueNanos(n));
+  }
+
+  /** Runs a load beside the control. Answers count if they are in time and within the phase. */
+  private Rates phase(String name, LoadGenerator load, Duration time, LongUnaryOperator dueNanos) {
+    long endNanos = ticker.nanos() + time.toNanos();
+    CompletableFuture<Double> control =
+        CompletableFuture.supplyAsync(
+            () -> saturate(FEW, controlReads, time), Thread.ofPlatform().daemon()::start);
+    AtomicLongArray good = new AtomicLongArray(2);
+    LongAdder late = new LongAdder();
     RequestSender counted =
-        n ->
-            reads
-                .send(n)
-                .thenRun(() -> {
-                  if (ticker.nanos() - begun - load.dueNanos(n) <= TIMEOUT.toNanos()) {
-                    good.incrementAndGet((int) (n % 2));
-                  }
-                });
+        n -> {
+          long due = dueNanos.applyAsLong(n);
+          return reads
+              .send(n)
+              .thenRun(() -> {
+                long now = ticker.nanos();
+                if (now - due > TIMEOUT.toNanos()) {
+                  late.increment();
+                } else if (now - endNanos < 0) {
+                  good.incrementAndGet((int) (n % 2));
+                }
+              });
+        };
     RoundResult result = load.run(counted, time, ticker);
-    double seconds = result.nanos() / 1e9;
-    Rates rates = new Rates(perSecond, good.get(0) / seconds, good.get(1) / seconds);
-    long late = result.answers() - good.get(0) - good.get(1);
+    double seconds = time.toNanos() / 1e9;
+    Rates rates = new Rates(good.get(0) / seconds, good.get(1) / seconds, control.join());
+    double offered = (result.answers() + result.errors()) / seconds;
     rows.add(
         List.of(
-            phase,
-            perSecond,
+            name,
+            offered,
             rates.nativePort(),
             rates.cqlPort(),
-            late,
+            rates.control(),
+            late.sum(),
             result.errors(),
             result.latencies().millis(99)));
-    progress.accept("%s: %.0f/s of %.0f/s in time".formatted(phase, rates.good(), perSecond));
+    progress.accept(
+        "%s: %.0f/s of %.0f/s in time, %.2f times the control"
+            .formatted(name, rates.good(), offered, rates.relative()));
     return rates;
   }
 }
