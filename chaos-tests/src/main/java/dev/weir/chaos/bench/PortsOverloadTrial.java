@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 
@@ -39,7 +38,7 @@ import java.util.function.LongUnaryOperator;
  * are native and odd ones CQL. Each reads a page at its own cursor, so that none share a query.
  *
  * <p>The work that a CPU quota buys varies by a quarter with the machine's other load. A second
- * database, the control, therefore runs saturated under an equal quota. Rates are divided by its.
+ * database, the control, therefore runs saturated under an equal quota. Goodput is set against it.
  */
 final class PortsOverloadTrial {
 
@@ -47,6 +46,9 @@ final class PortsOverloadTrial {
   private static final int CHANNELS = 500;
   private static final int CONNECTIONS = 8;
   private static final double MIN_SHARE_PERCENT = 25;
+
+  /** Below 100, because a native read costs the database more than the control's plain one. */
+  private static final double MIN_PERCENT_OF_CONTROL = 70;
 
   /** The best rate is the higher of these two loads' rates. */
   private static final ClosedLoopLoad FEW = new ClosedLoopLoad(32);
@@ -67,8 +69,12 @@ final class PortsOverloadTrial {
   /** The Java driver's default timeout. A later answer is no goodput. */
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  /** Requests per second: answered in time on each port, and by the control meanwhile. */
-  private record Rates(double nativePort, double cqlPort, double control) {
+  /**
+   * Requests per second: answered in time on each port, and by the control meanwhile.
+   *
+   * @param goodShare of all requests, those answered in time
+   */
+  private record Rates(double nativePort, double cqlPort, double control, double goodShare) {
     double good() {
       return nativePort + cqlPort;
     }
@@ -135,6 +141,7 @@ final class PortsOverloadTrial {
     int page = FilledChannels.PAGE;
     FilledChannels channels = new FilledChannels("ports", CHANNELS, page + 1, context.clock());
     channels.store(clients.getFirst(), clients.getFirst()::call);
+    ExpectedPage expected = channels.newestPage();
     long newest = channels.messages().getLast().id().value();
     return n -> {
       long turn = n / 2;
@@ -145,7 +152,8 @@ final class PortsOverloadTrial {
           new History(channels.channel(turn), Slice.before(new MessageId(newest + n)), page);
       return clients
           .get((int) (turn % CONNECTIONS))
-          .history(read, Call.by(Deadline.in(TIMEOUT, context.ticker())));
+          .history(read, Call.by(Deadline.in(TIMEOUT, context.ticker())))
+          .thenAccept(got -> expected.check(got.messages(), turn));
     };
   }
 
@@ -168,7 +176,7 @@ final class PortsOverloadTrial {
     List<Rates> few = new ArrayList<>();
     List<Rates> many = new ArrayList<>();
     List<Rates> overloaded = new ArrayList<>();
-    List<Double> settled = new ArrayList<>();
+    double worstSettled = Double.MAX_VALUE;
     for (int round = 0; round < plan.rounds(); round++) {
       few.add(capacity(FEW));
       many.add(capacity(MANY));
@@ -176,7 +184,7 @@ final class PortsOverloadTrial {
       overloaded.add(offer("overloaded", OverloadScenario.OVERLOAD * capacity, plan.window()));
       double normal = OverloadScenario.NORMAL_LOAD * capacity;
       offer("settling", normal, STEP);
-      settled.add(100 * offer("settled", normal, STEP).good() / normal);
+      worstSettled = Math.min(worstSettled, offer("settled", normal, STEP).goodShare());
     }
     double best = Math.max(meanRelative(few), meanRelative(many));
     List<MeasuredRatio> ratios =
@@ -186,15 +194,21 @@ final class PortsOverloadTrial {
                 "both ports: goodput in overload, % of the best",
                 overloaded.stream().map(rates -> 100 * rates.relative() / best).toList(),
                 Threshold.atLeast(90)),
-            new MeasuredRatio(
+            MeasuredRatio.single(
+                "ports_control",
+                "both ports: goodput in the worst round, % of the control's rate",
+                100 * overloaded.stream().mapToDouble(Rates::relative).min().orElseThrow(),
+                Threshold.atLeast(MIN_PERCENT_OF_CONTROL)),
+            MeasuredRatio.single(
                 "ports_share",
-                "both ports: the smaller share, % of the goodput",
-                overloaded.stream().map(rates -> 100 * rates.smallerShare()).toList(),
+                "both ports: the smaller share in the worst round, % of the goodput",
+                100 * overloaded.stream().mapToDouble(Rates::smallerShare).min().orElseThrow(),
                 Threshold.atLeast(MIN_SHARE_PERCENT)),
-            new MeasuredRatio(
+            MeasuredRatio.single(
                 "ports_settled",
-                "both ports: goodput %d s later, %% of offered".formatted(STEP.toSeconds()),
-                settled,
+                "both ports: goodput %d s later in the worst round, %% of offered"
+                    .formatted(STEP.toSeconds()),
+                100 * worstSettled,
                 Threshold.atLeast(95)));
     List<String> columns =
         List.of(
@@ -233,32 +247,30 @@ final class PortsOverloadTrial {
     return phase(name, load, time, n -> begun + load.dueNanos(n));
   }
 
-  /** Runs a load beside the control. Answers count if they are in time and within the phase. */
+  /** Runs a load beside the control. */
   private Rates phase(String name, LoadGenerator load, Duration time, LongUnaryOperator dueNanos) {
-    long endNanos = ticker.nanos() + time.toNanos();
     CompletableFuture<Double> control =
         CompletableFuture.supplyAsync(
             () -> saturate(FEW, controlReads, time), Thread.ofPlatform().daemon()::start);
     AtomicLongArray good = new AtomicLongArray(2);
-    LongAdder late = new LongAdder();
     RequestSender counted =
         n -> {
           long due = dueNanos.applyAsLong(n);
           return reads
               .send(n)
               .thenRun(() -> {
-                long now = ticker.nanos();
-                if (now - due > TIMEOUT.toNanos()) {
-                  late.increment();
-                } else if (now - endNanos < 0) {
+                if (ticker.nanos() - due <= TIMEOUT.toNanos()) {
                   good.incrementAndGet((int) (n % 2));
                 }
               });
         };
     RoundResult result = load.run(counted, time, ticker);
-    double seconds = time.toNanos() / 1e9;
-    Rates rates = new Rates(good.get(0) / seconds, good.get(1) / seconds, control.join());
-    double offered = (result.answers() + result.errors()) / seconds;
+    double seconds = result.nanos() / 1e9;
+    long inTime = good.get(0) + good.get(1);
+    double sent = result.answers() + result.errors();
+    Rates rates =
+        new Rates(good.get(0) / seconds, good.get(1) / seconds, control.join(), inTime / sent);
+    double offered = sent * 1e9 / time.toNanos();
     rows.add(
         List.of(
             name,
@@ -266,7 +278,7 @@ final class PortsOverloadTrial {
             rates.nativePort(),
             rates.cqlPort(),
             rates.control(),
-            late.sum(),
+            result.answers() - inTime,
             result.errors(),
             result.latencies().millis(99)));
     progress.accept(
