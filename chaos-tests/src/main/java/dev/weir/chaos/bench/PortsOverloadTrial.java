@@ -142,14 +142,14 @@ final class PortsOverloadTrial {
     FilledChannels channels = new FilledChannels("ports", CHANNELS, page + 1, context.clock());
     channels.store(clients.getFirst(), clients.getFirst()::call);
     ExpectedPage expected = channels.newestPage();
-    long newest = channels.messages().getLast().id().value();
+    long aboveAll = channels.messages().getLast().id().value() + 1;
     return n -> {
       long turn = n / 2;
       if (n % 2 == 1) {
-        return statements.readBefore(statements.driver(), turn % CHANNELS, newest + n, page);
+        return statements.readBefore(statements.driver(), turn % CHANNELS, aboveAll + n, page);
       }
       History read =
-          new History(channels.channel(turn), Slice.before(new MessageId(newest + n)), page);
+          new History(channels.channel(turn), Slice.before(new MessageId(aboveAll + n)), page);
       return clients
           .get((int) (turn % CONNECTIONS))
           .history(read, Call.by(Deadline.in(TIMEOUT, context.ticker())))
