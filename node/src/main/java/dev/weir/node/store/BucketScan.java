@@ -393,8 +393,9 @@ final class BucketScan {
     boolean isTombstoneFailure = DriverErrors.isTombstoneFailure(error);
     if (isTombstoneFailure) {
       context.purged().foundTombstones(bounds.channel(), segment.range, bounds.direction());
-    } else {
-      overloadFailures++;
+    } else if (DriverErrors.mayNeedSmallerRange(error)
+        && ++overloadFailures >= MAX_OVERLOAD_FAILURES) {
+      context.purged().suspectTombstones(bounds.channel(), segment.range, bounds.direction());
     }
     return DriverErrors.mayNeedSmallerRange(error) && overloadFailures <= MAX_OVERLOAD_FAILURES
         ? narrowed(segment, error, isTombstoneFailure)

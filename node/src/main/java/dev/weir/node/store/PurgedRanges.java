@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers which rows are left among many tombstones, so that pages read them by id. A read that
- * meets the tombstones starts one background scan of all replicas. Pages renew a range that they
- * use.
+ * meets the tombstones, or keeps timing out, starts one background scan of all replicas. Pages
+ * renew a range that they use.
  *
  * <p><b>A range is used only while it lists every message that a recording node has
  * acknowledged.</b> A scan that starts at R covers ids below R - drift - {@link LateWrites#AFTER}.
@@ -48,7 +48,7 @@ final class PurgedRanges {
   private static final int MAX_IDS_PER_RANGE = 500;
   private static final int MAX_RUNNING_SCANS = 2;
   private static final int MAX_READS_PER_SCAN = 256;
-  private static final int MAX_TIMEOUTS_PER_SCAN = 2;
+  private static final int MAX_TIMEOUTS_IN_A_ROW = 2;
 
   /** A scan starts with the ids of a minute, because a failed read is the most expensive one. */
   private static final long FIRST_SPAN = 60_000 * BucketRange.SMALLEST_SPAN;
@@ -121,6 +121,15 @@ final class PurgedRanges {
 
   /** Reports a read that met many tombstones. The scan goes on from its start, in its direction. */
   void foundTombstones(ChannelId channel, BucketRange read, ScanDirection direction) {
+    scan(channel, read, direction, true);
+  }
+
+  /** Reports a read that keeps timing out, as it does on a slow database among tombstones. */
+  void suspectTombstones(ChannelId channel, BucketRange read, ScanDirection direction) {
+    scan(channel, read, direction, false);
+  }
+
+  private void scan(ChannelId channel, BucketRange read, ScanDirection direction, boolean sure) {
     long asOfMillis = asOfMillis();
     long settled = MessageId.floor(asOfMillis - LateWrites.AFTER.toMillis()).value() - 1;
     Partition partition = new Partition(channel, read.bucket());
@@ -147,7 +156,13 @@ final class PurgedRanges {
                 return CompletableFuture.completedStage(null);
               }
               Scan scan = new Scan(partition, unknown, direction, asOfMillis);
-              return scan.next().whenComplete((_, _) -> scan.publish());
+              return scan.next()
+                  .whenComplete((_, _) -> {
+                    // A list would only cost a healthy channel the check for late writes.
+                    if (sure || scan.metTombstones) {
+                      scan.publish();
+                    }
+                  });
             }));
   }
 
@@ -229,14 +244,19 @@ final class PurgedRanges {
       PurgedRange more = new PurgedRange(covered, found.ids(), asOfMillis);
       listed = listed == null ? more : listed.plus(more);
       idsLeft -= found.ids().size();
+      timeouts = 0;
       rest = direction.beyond(rest, edge);
       span = found.manyTombstones() ? span : 2 * Math.min(span, Long.MAX_VALUE / 2);
       return next();
     }
 
     private CompletionStage<Void> onFailure(BucketRange part, Throwable error) {
-      timeouts += DriverErrors.isTombstoneFailure(error) ? 0 : 1;
-      return DriverErrors.mayNeedSmallerRange(error) && timeouts <= MAX_TIMEOUTS_PER_SCAN
+      if (DriverErrors.isTombstoneFailure(error)) {
+        metTombstones = true;
+      } else {
+        timeouts++;
+      }
+      return DriverErrors.mayNeedSmallerRange(error) && timeouts <= MAX_TIMEOUTS_IN_A_ROW
           ? narrowed(part, error)
           : CompletableFuture.failedStage(error);
     }

@@ -64,11 +64,13 @@ public final class CqlStores {
       StoreEvents events,
       MeterRegistry registry,
       StorageFormat format) {
-    FormatRow row =
-        format.isSwitched()
-            ? new FormatRow(1, FormatStage.TWO, format.fromMillis(), format.sinceCreation())
-            : FormatRow.NONE;
-    return open(settings, wall, events, registry, row);
+    return open(settings, wall, events, registry, row(format));
+  }
+
+  static FormatRow row(StorageFormat format) {
+    return format.isSwitched()
+        ? new FormatRow(1, FormatStage.TWO, format.fromMillis(), format.sinceCreation())
+        : FormatRow.NONE;
   }
 
   /** Opens a store that keeps to one stage of a format change. */

@@ -3,10 +3,14 @@ package dev.weir.node.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.datastax.oss.driver.api.core.ConsistencyLevel;
+import com.datastax.oss.driver.api.core.DriverTimeoutException;
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import dev.weir.client.ClientConfig;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.DeleteBulk;
+import dev.weir.messages.Durability;
 import dev.weir.messages.History;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
@@ -17,15 +21,18 @@ import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.node.embedded.EmbeddedCassandra;
 import dev.weir.node.store.driver.CqlExecutor;
+import dev.weir.node.store.driver.CqlSessions;
 import dev.weir.node.store.layout.StorageFormat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -87,6 +94,8 @@ final class PurgedChannelIT {
     assertThat(StoreFixture.idsOf(first.messages()))
         .isEqualTo(newestFirst().subList(0, first.partial() ? first.messages().size() : 10));
     awaitScan();
+    // Empty on a slow machine, where the first opening only times out.
+    var _ = store.takeTombstoneScans();
     long scannedMillis = databaseCpuMillis();
     startNanos = System.nanoTime();
     for (int i = 0; i < OPENINGS; i++) {
@@ -107,6 +116,33 @@ final class PurgedChannelIT {
         laterMillis);
     assertThat(store.takeTombstoneScans()).isEmpty();
     assertThat(laterMillis).isLessThanOrEqualTo(firstMillis / 10);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void pageThatOnlyTimesOut_startsTheScan(int format) {
+    openStores(format);
+    purge(6_000, index -> index % 600 == 0);
+    timeOutPages(format, TombstoneScans::hasMany);
+
+    assertThat(opening().partial()).isTrue();
+
+    await().until(() -> events.count(StoreEvent.RANGE_MARKED_PURGED) > 0);
+    assertThat(StoreFixture.idsOf(opening().messages())).isEqualTo(newestFirst());
+  }
+
+  @Test
+  void timeoutsWithoutTombstones_listNoRange() {
+    openStores(1);
+    purge(10, _ -> true);
+    timeOutPages(1, page -> page.getColumnDefinitions().contains("body") && page.remaining() > 0);
+
+    opening();
+
+    await().until(() -> events.count(StoreEvent.CONFIRMING_READ) > 0);
+    await()
+        .during(Duration.ofSeconds(2))
+        .until(() -> events.count(StoreEvent.RANGE_MARKED_PURGED) == 0);
   }
 
   @ParameterizedTest
@@ -192,18 +228,51 @@ final class PurgedChannelIT {
     assertThat(store.takeTombstoneScans()).isEmpty();
   }
 
-  private void openStores(int number) {
+  private static StoreSettings settings() {
     CassandraMember member = database.spec().members().getFirst();
-    StoreSettings patient =
-        CqlStores.settings(member.address(), member.cqlPort(), CqlStores.KEYSPACE);
+    return CqlStores.settings(member.address(), member.cqlPort(), CqlStores.KEYSPACE);
+  }
+
+  private StorageFormat format(int number) {
+    return number == 1 ? StorageFormat.ONE : CqlStores.upgraded(wall, Duration.ofDays(400));
+  }
+
+  private void openStores(int number) {
+    StoreSettings patient = settings();
     StoreSettings usual = patient.with(patient.connection().timingOutAfter(Duration.ofSeconds(1)));
-    StorageFormat format =
-        number == 1 ? StorageFormat.ONE : CqlStores.upgraded(wall, Duration.ofDays(400));
-    other = CqlStores.open(patient, wall, StoreEvents.NONE, format);
-    store = CqlStores.open(usual, wall, events, format);
+    other = CqlStores.open(patient, wall, StoreEvents.NONE, format(number));
+    store = CqlStores.open(usual, wall, events, format(number));
     store.setLateWritesRecorded(true);
     reader = new StoreFixture(store, wall, System::nanoTime);
     writer = reader.at(other);
+  }
+
+  /** Replaces the reader's store with one whose slow results time out, except in a scan. */
+  private void timeOutPages(int number, Predicate<AsyncResultSet> isSlow) {
+    CqlSessions sessions = CqlStores.sessions(settings());
+    CqlExecutor.Sender sender =
+        statement ->
+            sessions
+                .execute(statement)
+                .thenApply(page -> {
+                  if (statement.getConsistencyLevel() != ConsistencyLevel.ALL
+                      && isSlow.test(page)) {
+                    throw new DriverTimeoutException("no answer");
+                  }
+                  return page;
+                });
+    Duration timeout = settings().connection().requestTimeout();
+    var executor = new CqlExecutor(sessions, sender, System::nanoTime, timeout, Durability.REGION);
+    var tables =
+        new FormatMessages.Tables(
+            executor, settings(), wall, System::nanoTime, events, new Random(1));
+    store.close();
+    store =
+        new CqlStore(
+            tables, sessions.first(), System::nanoTime, Optional.of(CqlStores.row(format(number))));
+    store.setLateWritesRecorded(true);
+    wall.advance(SETTLED);
+    reader = reader.at(store);
   }
 
   /** Writes the messages of an hour, and deletes most of them by id. */
@@ -239,13 +308,13 @@ final class PurgedChannelIT {
     events.forget();
     opening();
     awaitScan();
+    assertThat(store.takeTombstoneScans()).isNotEmpty();
   }
 
   private void awaitScan() {
     await()
         .atMost(Duration.ofSeconds(30))
         .until(() -> events.count(StoreEvent.RANGE_MARKED_PURGED) > 0);
-    assertThat(store.takeTombstoneScans()).isNotEmpty();
   }
 
   private void assertAllShow() {
