@@ -30,8 +30,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Overloads a throttled database through both ports of a node with default settings. Even requests
@@ -253,11 +255,17 @@ final class PortsOverloadTrial {
         CompletableFuture.supplyAsync(
             () -> saturate(FEW, controlReads, time), Thread.ofPlatform().daemon()::start);
     AtomicLongArray good = new AtomicLongArray(2);
+    AtomicReference<@Nullable Throwable> wrong = new AtomicReference<>();
     RequestSender counted =
         n -> {
           long due = dueNanos.applyAsLong(n);
           return reads
               .send(n)
+              .whenComplete((_, failure) -> {
+                if (failure != null && failure.getCause() instanceof IllegalStateException page) {
+                  wrong.set(page);
+                }
+              })
               .thenRun(() -> {
                 if (ticker.nanos() - due <= TIMEOUT.toNanos()) {
                   good.incrementAndGet((int) (n % 2));
@@ -265,6 +273,9 @@ final class PortsOverloadTrial {
               });
         };
     RoundResult result = load.run(counted, time, ticker);
+    if (wrong.get() != null) {
+      throw new InvalidMeasurementException(name + ": a wrong answer: " + wrong.get());
+    }
     double seconds = result.nanos() / 1e9;
     long inTime = good.get(0) + good.get(1);
     double sent = result.answers() + result.errors();
