@@ -7,9 +7,9 @@ import java.util.concurrent.TimeUnit;
  * been non-empty instead of its length.
  *
  * <ul>
- *   <li>A request may queue if it is expected to start in time. All may queue during the first
- *       second and the first thousand dequeues, because a cold node or database speeds up many
- *       times over.
+ *   <li>A request may queue if it is expected to start in time. All may queue and stay during the
+ *       first second and the first thousand dequeues, for at most five seconds. A cold node or
+ *       database speeds up many times over.
  *   <li>A limited number may queue during a handover, when other nodes begin to forward a
  *       partition. Their queues still use the database, so this one speeds up once they are empty.
  *   <li>A queue that has stood for five seconds and refuses requests is overloaded. A longer queue
@@ -177,10 +177,17 @@ final class ControlledDelay {
    * The time between two dequeues if the queue got twice as fast; 0 while it is too early to say.
    */
   long shortestGapNanos(long nowNanos) {
-    boolean warm = nonEmpty && count >= GAP_DEQUEUES && nowNanos - sinceNanos > 2 * WARM_UP_NANOS;
-    return warm && !isInHandover(nowNanos)
+    boolean measured = count >= GAP_DEQUEUES && nowNanos - sinceNanos > 2 * WARM_UP_NANOS;
+    return measured && isPredictable(nowNanos)
         ? (long) Math.min(lasting.gapNanos(0), recent.gapNanos(0)) / 2
         : 0;
+  }
+
+  /** Whether the queue is past its warm-up and any handover, so that its rate will last. */
+  private boolean isPredictable(long nowNanos) {
+    long nonEmptyNanos = nonEmpty ? nowNanos - sinceNanos : 0;
+    return nonEmptyNanos > (count < WARM_UP_DEQUEUES ? BURST_NANOS : WARM_UP_NANOS)
+        && !isInHandover(nowNanos);
   }
 
   private boolean isOverloaded(long nowNanos) {
@@ -189,10 +196,7 @@ final class ControlledDelay {
 
   /** Whether a request may queue behind {@code ahead} others. */
   boolean mayWait(long nowNanos, int ahead, long leftNanos) {
-    long nonEmptyNanos = nonEmpty ? nowNanos - sinceNanos : 0;
-    if (nonEmptyNanos <= WARM_UP_NANOS
-        || nonEmptyNanos <= BURST_NANOS && count < WARM_UP_DEQUEUES
-        || isInHandover(nowNanos)) {
+    if (!isPredictable(nowNanos)) {
       return leftNanos > 0;
     }
     long idleNanos = nowNanos - lastDequeueNanos;

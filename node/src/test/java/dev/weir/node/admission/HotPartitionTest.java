@@ -501,9 +501,22 @@ class HotPartitionTest {
     bystander(1);
     Load crowd = hot().closedLoop(1_000);
     crowd.stopped = true;
-    database.pass(4);
+    database.pass(5.2);
 
     assertThat(crowd.refusedMillis.size()).isBetween(500, 800);
+  }
+
+  @Test
+  void burstOnAColdDatabase_losesNoRequest() {
+    database(2, 10);
+    bystander(1);
+    database.cool(11, 300);
+    Load crowd = hot().closedLoop(400);
+    crowd.stopped = true;
+
+    database.pass(10);
+
+    assertThat(crowd.millis).hasSize(400);
   }
 
   /** A crowd of 1,000 whose statements get no answer. */
