@@ -159,7 +159,8 @@ final class PurgedRanges {
               return scan.next()
                   .whenComplete((_, _) -> {
                     // A list would only cost a healthy channel the check for late writes.
-                    if (sure || scan.metTombstones) {
+                    // After timeouts, it lets the next scan go on from here in small parts.
+                    if (sure || scan.metTombstones || scan.timeouts > MAX_TIMEOUTS_IN_A_ROW) {
                       scan.publish();
                     }
                   });

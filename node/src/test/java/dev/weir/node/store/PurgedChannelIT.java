@@ -30,7 +30,10 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
@@ -123,7 +126,7 @@ final class PurgedChannelIT {
   void pageThatOnlyTimesOut_startsTheScan(int format) {
     openStores(format);
     purge(6_000, index -> index % 600 == 0);
-    timeOutPages(format, TombstoneScans::hasMany);
+    timeOut(format, TombstoneScans::hasMany, () -> false);
 
     assertThat(opening().partial()).isTrue();
 
@@ -135,7 +138,7 @@ final class PurgedChannelIT {
   void timeoutsWithoutTombstones_listNoRange() {
     openStores(1);
     purge(10, _ -> true);
-    timeOutPages(1, page -> page.getColumnDefinitions().contains("body") && page.remaining() > 0);
+    timeOut(1, PurgedChannelIT::hasMessages, () -> false);
 
     opening();
 
@@ -143,6 +146,23 @@ final class PurgedChannelIT {
     await()
         .during(Duration.ofSeconds(2))
         .until(() -> events.count(StoreEvent.RANGE_MARKED_PURGED) == 0);
+  }
+
+  @Test
+  void scan_endsAtTheThirdTimeoutInARow_andKeepsItsProgress() {
+    openStores(1);
+    purge(10, _ -> true);
+    var reads = new AtomicInteger();
+    timeOut(1, PurgedChannelIT::hasMessages, () -> !Set.of(3, 6).contains(reads.incrementAndGet()));
+
+    opening();
+
+    awaitScan();
+    assertThat(reads).hasValue(9);
+  }
+
+  private static boolean hasMessages(AsyncResultSet page) {
+    return page.getColumnDefinitions().contains("body") && page.remaining() > 0;
   }
 
   @ParameterizedTest
@@ -247,16 +267,16 @@ final class PurgedChannelIT {
     writer = reader.at(other);
   }
 
-  /** Replaces the reader's store with one whose slow results time out, except in a scan. */
-  private void timeOutPages(int number, Predicate<AsyncResultSet> isSlow) {
+  /** Replaces the reader's store with one whose slow results time out. */
+  private void timeOut(int number, Predicate<AsyncResultSet> isSlow, BooleanSupplier isScanSlow) {
     CqlSessions sessions = CqlStores.sessions(settings());
     CqlExecutor.Sender sender =
         statement ->
             sessions
                 .execute(statement)
                 .thenApply(page -> {
-                  if (statement.getConsistencyLevel() != ConsistencyLevel.ALL
-                      && isSlow.test(page)) {
+                  boolean scans = statement.getConsistencyLevel() == ConsistencyLevel.ALL;
+                  if (scans ? isScanSlow.getAsBoolean() : isSlow.test(page)) {
                     throw new DriverTimeoutException("no answer");
                   }
                   return page;
