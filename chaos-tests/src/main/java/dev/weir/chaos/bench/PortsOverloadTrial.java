@@ -18,10 +18,12 @@ import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
+import dev.weir.messages.ErrorCode;
 import dev.weir.messages.History;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Slice;
 import dev.weir.messages.Ticker;
+import dev.weir.messages.WeirException;
 import dev.weir.node.cli.command.CommandContext;
 import java.io.IOException;
 import java.time.Duration;
@@ -155,7 +157,12 @@ final class PortsOverloadTrial {
       return clients
           .get((int) (turn % CONNECTIONS))
           .history(read, Call.by(Deadline.in(TIMEOUT, context.ticker())))
-          .thenAccept(got -> expected.check(got.messages(), turn));
+          .thenAccept(got -> {
+            if (got.partial()) {
+              throw new WeirException(ErrorCode.DEADLINE_EXCEEDED, "the page is partial");
+            }
+            expected.check(got.messages(), turn);
+          });
     };
   }
 
