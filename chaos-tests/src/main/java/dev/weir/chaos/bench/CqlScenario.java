@@ -67,8 +67,11 @@ final class CqlScenario implements BenchScenario {
   /** For a load whose code an earlier load has warmed. */
   private static final RoundPlan WARM = new RoundPlan(6, Duration.ofSeconds(2), 1);
 
-  /** For two nodes under load at once, whose difference is smaller than the machine's drift. */
-  private static final RoundPlan TOGETHER = new RoundPlan(20, Duration.ofSeconds(2), 60);
+  /**
+   * For two nodes under load at once, whose difference is smaller than the machine's drift. The
+   * node with more code is compiled later, so a short warm-up overstates its cost.
+   */
+  private static final RoundPlan TOGETHER = new RoundPlan(40, Duration.ofSeconds(2), 120);
 
   private static final int HEAP_SAMPLES = 5;
   private static final int READERS = 1_000;
