@@ -249,7 +249,7 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
     List<QueuedRequest<?>> late = new ArrayList<>(0);
     synchronized (lock) {
       long now = dependencies.ticker().nanos();
-      stuck.drain(now, request -> freeSlot(request, 0));
+      stuck.drain(now, isContended(), request -> freeSlot(request, 0));
       for (FairQueue queue : queues) {
         if (queue.size() > 0) {
           queue.removeExpired(now, LATE_NANOS, 0, late);
@@ -448,11 +448,13 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
 
   private void ended(QueuedRequest<?> queued, long bytes, @Nullable Throwable failure) {
     long nowNanos = dependencies.ticker().nanos();
-    long tookNanos = (nowNanos - queued.startedNanos) / queued.roundTrips;
+    long startedNanos = queued.startedNanos + queued.work.wastedNanos(queued.startedNanos);
+    long tookNanos = (nowNanos - startedNanos) / queued.roundTrips;
     boolean measured = queued.work.isMeasured(region);
     boolean othersWait;
     synchronized (lock) {
       int count = queued.inFlight;
+      queued.startedNanos = startedNanos;
       stuck.onEnd(queued, nowNanos, failure == null);
       freeSlot(queued, bytes);
       partitions.sample(queued, nowNanos, failure == null);

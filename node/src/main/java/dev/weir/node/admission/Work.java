@@ -52,6 +52,14 @@ public interface Work<T> {
   /** Whether its latency reflects the load of this region's database. */
   boolean isMeasured(int region);
 
+  /**
+   * The time between {@code startedNanos} and the start of the answering attempt. A silent database
+   * node has taken it, so latency samples exclude it.
+   */
+  default long wastedNanos(long startedNanos) {
+    return 0;
+  }
+
   /** The database's round trips for it. The concurrency limit judges the latency of one. */
   default int roundTrips() {
     return 1;

@@ -295,6 +295,11 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
     return true;
   }
 
+  @Override
+  public long wastedNanos(long startedNanos) {
+    return request.progress().wastedNanos(startedNanos);
+  }
+
   /** A scan counts like a condition. */
   @Override
   public int roundTrips() {

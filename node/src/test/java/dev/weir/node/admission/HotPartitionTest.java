@@ -14,9 +14,9 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,64 +67,6 @@ class HotPartitionTest {
         });
   }
 
-  private record FakeWork(
-      Port port,
-      long key,
-      String caller,
-      LongUnaryOperator left,
-      boolean isDryRun,
-      int roundTrips,
-      boolean isForwarded)
-      implements Work<Object> {
-    @Override
-    public Name name() {
-      return new Name("chat.messages", "(" + key + ")");
-    }
-
-    @Override
-    public boolean isWrite() {
-      return false;
-    }
-
-    @Override
-    public boolean isRepeatable() {
-      return true;
-    }
-
-    @Override
-    public Priority priority() {
-      return Priority.HOME;
-    }
-
-    @Override
-    public String callerName() {
-      return caller;
-    }
-
-    @Override
-    public long bytes() {
-      return 100;
-    }
-
-    @Override
-    public long bytesOf(Object answer) {
-      return 100;
-    }
-
-    @Override
-    public long leftNanos(long nowNanos) {
-      return left.applyAsLong(nowNanos);
-    }
-
-    @Override
-    public boolean isMeasured(int region) {
-      return true;
-    }
-
-    @Override
-    public void onQueued() {}
-  }
-
   /** The requests of one kind, and what became of them. */
   private final class Load {
     private final String connection;
@@ -138,6 +80,7 @@ class HotPartitionTest {
     private boolean stopped;
     private boolean forwarded;
     private boolean gone;
+    private long wastedNanos;
     private long timeoutNanos = 10_000_000_000L;
 
     /** How often admission control has asked for a request's remaining time. */
@@ -153,6 +96,7 @@ class HotPartitionTest {
         return;
       }
       long begun = database.nowNanos();
+      var wasted = new AtomicLong();
       var work =
           new FakeWork(
               port,
@@ -164,12 +108,18 @@ class HotPartitionTest {
               },
               dryRun,
               roundTrips,
-              forwarded);
+              forwarded,
+              wasted::get);
       node.run(
           work,
           reply -> {
             started++;
-            reply.await(query);
+            wasted.set(wastedNanos);
+            if (wastedNanos == 0) {
+              reply.await(query);
+            } else {
+              database.after(wastedNanos, () -> reply.await(query));
+            }
           },
           (_, failure) -> {
             (failure == null ? millis : refusedMillis).add((database.nowNanos() - begun) / 1e6);
@@ -493,6 +443,39 @@ class HotPartitionTest {
     database.pass(5);
 
     assertThat(bystander.millis.size()).isGreaterThan(1_390);
+  }
+
+  /** Until the coordinator is left, its writes hang, and its reads are repeated after 0.5 s. */
+  @Test
+  void readsThatLeaveAFrozenCoordinator_lowerNoLimit() {
+    Load reads = cold().perSecond(100);
+    Load writes = cold().perSecond(50);
+    database.pass(1);
+    int before = admission.limit();
+
+    writes.query = CompletableFuture::new;
+    reads.wastedNanos = 500_000_000;
+    database.pass(0.9);
+
+    assertThat(reads.millis).anyMatch(millis -> millis > 500);
+    assertThat(admission.limit()).isGreaterThanOrEqualTo(before);
+  }
+
+  /** Without a late read, the coordinator is left only after 1.25 s. */
+  @Test
+  void writesAtAFrozenCoordinator_blockNoneThatGoElsewhere() {
+    Load writes = cold().perSecond(200);
+    database.pass(1);
+    Supplier<CompletionStage<Object>> healthy = writes.query;
+
+    writes.query = CompletableFuture::new;
+    database.pass(1.25);
+    assertThat(writes.started - writes.millis.size()).isBetween(65, 70);
+    writes.query = healthy;
+    database.pass(0.75);
+
+    assertThat(admission.waiting()).isZero();
+    assertThat(writes.refusedMillis).isEmpty();
   }
 
   @Test

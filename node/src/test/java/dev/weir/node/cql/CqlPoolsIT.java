@@ -190,6 +190,25 @@ class CqlPoolsIT {
   }
 
   @Test
+  void lateRead_countsOnlyItsSecondAttemptAsLatency() throws IOException {
+    try (var weir = new TestEndpoint(IN_RACK)) {
+      RawDriver driver = weir.connect();
+      Execute read = pointRead(driver);
+      weir.listHealthySpare();
+      long started = weir.nanos.addAndGet(Duration.ofMillis(200).toNanos());
+      weir.relay.hold();
+      driver.send(1, read);
+      weir.relay.awaitHeldAnswer();
+      weir.pass(Duration.ofMillis(600));
+
+      assertThat(cell(driver.receive())).isEqualTo("pool_a");
+      assertThat(Duration.ofNanos(weir.latest.wastedNanos(started)))
+          .isBetween(Duration.ofMillis(500), Duration.ofMillis(600));
+      assertThat(weir.latest.wastedNanos(weir.nanos.get() + 1)).isZero();
+    }
+  }
+
+  @Test
   void lostWrite_leavesAKnownDriverItsConnection() throws IOException {
     try (var weir = new TestEndpoint(Map.of())) {
       RawDriver driver = weir.open();

@@ -65,6 +65,10 @@ final class Attempt {
     return connection.node;
   }
 
+  long startedNanos() {
+    return startedNanos;
+  }
+
   long ageNanos() {
     return pool.pools.nanos() - startedNanos;
   }

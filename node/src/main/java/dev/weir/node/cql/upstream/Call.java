@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -137,6 +138,16 @@ public final class Call extends DatabasePools.Running {
   /** The connection that brought the answer. */
   Optional<PooledConnection> connection() {
     return Optional.ofNullable(answered).map(attempt -> attempt.connection);
+  }
+
+  /**
+   * The start of the attempt that brought the answer, unless that was the first. Empty after an
+   * error, whose delay may be a sign of load.
+   */
+  OptionalLong laterAttemptNanos() {
+    return answered == null || error != null || answered.equals(attempts.getFirst())
+        ? OptionalLong.empty()
+        : OptionalLong.of(answered.startedNanos());
   }
 
   /** Whether the call has ended because no database node gives its login a connection. */

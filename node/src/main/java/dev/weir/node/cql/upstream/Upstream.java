@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -111,6 +112,7 @@ public final class Upstream {
                   request.partition(),
                   !request.isOnData(),
                   () -> isAbandoned(request)),
+              request.progress()::onLaterAttempt,
               callback);
     }
   }
@@ -378,8 +380,16 @@ public final class Upstream {
     }
   }
 
-  /** Statements on data leave the region only through {@link #sendTo}, and schema changes never. */
   private void call(UpstreamRequest request, Consumer<Frame> callback) {
+    call(request, _ -> {}, callback);
+  }
+
+  /**
+   * Statements on data leave the region only through {@link #sendTo}, and schema changes never.
+   *
+   * @param later gets {@link Call#laterAttemptNanos} before the answer
+   */
+  private void call(UpstreamRequest request, LongConsumer later, Consumer<Frame> callback) {
     if (request.home() && request.kind().isRepeatable()) {
       start(
           joined(),
@@ -390,6 +400,7 @@ public final class Upstream {
     var call = new Call(joined(), request);
     call.start(answer -> {
       latest = call.connection();
+      call.laterAttemptNanos().ifPresent(later);
       if (call.isStranded()
           && call.rejection().isEmpty()
           && mayHop()

@@ -5,6 +5,7 @@ import dev.weir.messages.TraceContext;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,9 @@ public abstract class RequestProgress implements QueuedCaller {
     boolean admitted;
 
     long admittedNanos;
+
+    /** The start of the attempt that brought the answer, unless that was the first. */
+    OptionalLong laterAttemptNanos = OptionalLong.empty();
 
     /** The peer that it was last sent to. */
     @Nullable NodeId peer;
@@ -80,6 +84,19 @@ public abstract class RequestProgress implements QueuedCaller {
   public void onStarted(long nowNanos) {
     route().admittedNanos = nowNanos;
     route().admitted = true;
+  }
+
+  /** Records the start of the attempt that brought the answer, unless that was the first. */
+  public final void onLaterAttempt(long startedNanos) {
+    route().laterAttemptNanos = OptionalLong.of(startedNanos);
+  }
+
+  /** The time between {@code startedNanos} and the start of the answering attempt. */
+  public final long wastedNanos(long startedNanos) {
+    Route known = route;
+    return known == null
+        ? 0
+        : Math.max(0, known.laterAttemptNanos.orElse(startedNanos) - startedNanos);
   }
 
   public final void onSentToPeer(NodeId node) {
