@@ -117,7 +117,10 @@ final class ChaosRun implements AutoCloseable {
 
   ChaosRunResult run() throws InterruptedException {
     load.start();
-    cql.start();
+    // With both loads, two cores are 85 % busy at rest, and a storm would measure their run queue.
+    if (!schedule.isLoneStorm()) {
+      cql.start();
+    }
     OperationStats calm = awaitCalm();
     long calmUntil = ticker.nanos();
     faultNanos = calmUntil;
@@ -136,6 +139,9 @@ final class ChaosRun implements AutoCloseable {
     long ended = ticker.nanos();
     stopped = true;
     RecordedHistory history = load.stop();
+    if (schedule.isLoneStorm()) {
+      cql.start();
+    }
     breaches.addAll(cql.finish(new Period(calmUntil, healed), notes::add));
     FinalState finalState = new FinalState(regions, ticker, firstChannel);
     observations.add(
@@ -168,12 +174,9 @@ final class ChaosRun implements AutoCloseable {
   }
 
   /** Returns the period of a storm, if that is the run's only fault. */
-  private static List<Period> storms(Nemesis nemesis) {
-    return nemesis.faults().size() == 1
-        ? nemesis.faults().stream()
-            .filter(realFault -> realFault.hotChannel().isPresent())
-            .flatMap(realFault -> realFault.period().stream())
-            .toList()
+  private List<Period> storms(Nemesis nemesis) {
+    return schedule.isLoneStorm()
+        ? nemesis.faults().getFirst().period().stream().toList()
         : List.of();
   }
 
@@ -272,8 +275,10 @@ final class ChaosRun implements AutoCloseable {
         "%d operations, failures %s; %s"
             .formatted(history.size(), load.failuresByCode(), verdict.seen()));
     Set<Invariant> unjudged = verdict.unjudged();
-    // ChaosCql reports these.
-    unjudged.removeAll(Set.of(Invariant.CQL_STALE, Invariant.CQL_LOCK));
+    if (!schedule.isLoneStorm()) {
+      // ChaosCql reports these.
+      unjudged.removeAll(Set.of(Invariant.CQL_STALE, Invariant.CQL_LOCK));
+    }
     notes.add("not checked: " + unjudged);
     return new ChaosRunResult(schedule, invalid, breaches, evidence, notes);
   }

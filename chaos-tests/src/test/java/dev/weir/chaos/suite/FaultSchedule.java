@@ -23,6 +23,11 @@ public record FaultSchedule(Workload workload, long seed, List<PlannedFault> fau
     return numbers() + " " + workload.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
+  /** Whether a storm is the only fault. Only such a run judges latency. */
+  boolean isLoneStorm() {
+    return faults.size() == 1 && faults.getFirst().fault() == Fault.STORM;
+  }
+
   /** Such as {@code F4+F21}. */
   String numbers() {
     return faults.stream()
