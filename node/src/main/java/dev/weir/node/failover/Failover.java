@@ -89,7 +89,6 @@ public final class Failover implements RequestHandler, SharedStage {
   @Override
   public <T> void run(Work<T> work, Consumer<Reply<T>> rest, Reply<T> reply) {
     if (work instanceof RegionalWork<T> regional && statements.routes().mayLeave(regional)) {
-      context.budget().deposit();
       var pending = new FailoverStatement<>(regional, rest, reply, statements);
       statements.pending().add(pending);
       pending.advance();

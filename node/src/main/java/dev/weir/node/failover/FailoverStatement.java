@@ -107,6 +107,7 @@ final class FailoverStatement<T> {
   /** Whether an attempt was {@link Failure#REFUSED}. */
   private boolean mayHaveRunInPart;
 
+  private boolean started;
   private boolean finished;
 
   FailoverStatement(RegionalWork<T> work, Consumer<Reply<T>> rest, Reply<T> reply, Shared shared) {
@@ -261,7 +262,11 @@ final class FailoverStatement<T> {
   private Runnable start(Attempt attempt) {
     Route route = attempt.route;
     running = attempt;
-
+    // At home, the call to the database deposits.
+    if (!started && !route.isHome()) {
+      context.budget().deposit();
+    }
+    started = true;
     if (!route.isHome()) {
       return () -> work.sendTo(route.region().region(), route.spanning(), attempt);
     }

@@ -345,10 +345,22 @@ class FailoverStatementTest {
   }
 
   @Test
+  void statementThatStartsElsewhere_depositsOnce() {
+    node.stallLocalDatabase();
+    long before = node.budget.firstTries();
+
+    new Statement(Reach.ANY_REPLICA, Kind.READ).fail(ErrorCode.NOT_CONNECTED);
+
+    assertThat(node.budget.firstTries() - before).isOne();
+  }
+
+  @Test
   void statements_earnATenthOfARetry() {
     IntStream.range(0, node.budget.left()).forEach(_ -> node.budget.tryWithdraw());
 
     List<Statement> reads = many(Reach.ANY_REPLICA);
+    // As their calls to the local database do.
+    reads.forEach(_ -> node.budget.deposit());
     reads.forEach(read -> read.fail(ErrorCode.CONNECTION_LOST));
 
     assertThat(reads).filteredOn(read -> read.routes.contains("us")).hasSize(10);
