@@ -11,6 +11,7 @@ public final class NodeCounters {
   /** The sampled counters, with their series prefixes. */
   public enum Counter {
     REQUESTS("weir_requests_seconds_count{"),
+    CQL_REQUESTS("weir_cql_requests_total"),
     DATABASE_READS("weir_reads_total{at=\"database\""),
     FLIGHT_READS("weir_flight_reads_total{"),
     LEADING_READS("weir_flight_reads_total{role=\"led\""),

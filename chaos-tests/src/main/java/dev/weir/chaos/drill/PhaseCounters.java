@@ -79,7 +79,7 @@ final class PhaseCounters implements AutoCloseable {
   private static NodeRequestCounts usage(NodeCounters ofNode, double credit) {
     return NodeRequestCounts.ofNode(
         ofNode.get(Counter.DATABASE_READS),
-        ofNode.get(Counter.REQUESTS),
+        ofNode.get(Counter.REQUESTS, Counter.CQL_REQUESTS),
         ofNode.get(Counter.RETRIES),
         ofNode.get(Counter.HEDGES, Counter.SECOND_FLIGHTS),
         ofNode.get(Counter.REFUSED),

@@ -93,7 +93,7 @@ final class MetricsObserver implements AutoCloseable {
           new RetryCounts(
               name,
               retries(totals.counters),
-              totals.counters.get(Counter.REQUESTS),
+              totals.counters.get(Counter.REQUESTS, Counter.CQL_REQUESTS),
               totals.starts * Testbed.RETRY_CREDIT));
       totals.highest.forEach((series, highest) ->
           observations.add(

@@ -5,7 +5,7 @@ package dev.weir.chaos.drill.report;
  *
  * @param asked reads that callers sent
  * @param databaseReads reads that reached the databases
- * @param requests requests that the nodes received
+ * @param requests requests that the nodes received on both ports
  * @param retries retries that the nodes sent
  * @param hedges hedges that the nodes sent
  * @param refused retries and hedges that the retry budget refused
