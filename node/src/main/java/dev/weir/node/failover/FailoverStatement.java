@@ -262,7 +262,7 @@ final class FailoverStatement<T> {
   private Runnable start(Attempt attempt) {
     Route route = attempt.route;
     running = attempt;
-    // At home, the call to the database deposits.
+    // At home, the call to the database or to the owner deposits.
     if (!started && !route.isHome()) {
       context.budget().deposit();
     }

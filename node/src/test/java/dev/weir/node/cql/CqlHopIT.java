@@ -100,6 +100,16 @@ class CqlHopIT {
   }
 
   @Test
+  void hop_depositsOnceInTheEntryNodesBudget() throws IOException {
+    startLinked(Map.of());
+    long before = entry.retries.firstTries();
+
+    assertThat(hops()).isTrue();
+
+    assertThat(entry.retries.firstTries() - before).isOne();
+  }
+
+  @Test
   void owner_reusesNoAnswerForAPeer_andEndsItsOwnAtAPeersWrite() throws IOException {
     startLinked(Map.of());
     owner

@@ -134,6 +134,8 @@ public final class Upstream {
     if (caller.regional() && wrapped.frame().body().length == request.frame().body().length) {
       answer.completeExceptionally(Hop.NOT_RUN);
     } else {
+      // This node pays for the statement's retry in another region.
+      pools.retries().deposit();
       Hop.toOwner(poolFor(peers, answer), PeerPools.hostId(peer), wrapped, answer);
     }
   }
