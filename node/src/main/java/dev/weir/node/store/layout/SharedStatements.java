@@ -1,6 +1,7 @@
 package dev.weir.node.store.layout;
 
 import dev.weir.messages.Call;
+import dev.weir.node.foundation.requests.RequestProgress;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -59,8 +60,10 @@ public final class SharedStatements<K, V> {
       }
       waiting.remove(key);
     }
+    // The run continues for the others if the latest caller leaves.
+    Call shared = callers.latest.with(RequestProgress.staying(callers.latest.caller()));
     var _ =
-        CompletableFuture.completedFuture(callers.latest)
+        CompletableFuture.completedFuture(shared)
             .thenCompose(call -> statement.apply(key, call))
             .whenComplete((value, failure) -> {
               synchronized (this) {
