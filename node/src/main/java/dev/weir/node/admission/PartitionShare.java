@@ -25,6 +25,9 @@ final class PartitionShare {
   /** A window of slow statements ends after this time, with fewer samples. */
   private static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+  /** The smallest share forgets its best latency after a longer window, as in a slow database. */
+  private static final long LASTING_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
   /** One window in this many halves the share, to see whether the latency could be better. */
   private static final int PROBE_ONE_IN = 16;
 
@@ -102,6 +105,9 @@ final class PartitionShare {
     samples[answers++ % MAX_SAMPLES] = tookNanos;
     if (answers >= 2 * places()
         && (answers >= MAX_SAMPLES || nowNanos - windowNanos > WINDOW_NANOS)) {
+      if (places() == LEAST_PLACES && nowNanos - windowNanos > LASTING_NANOS) {
+        bestNanos = 0;
+      }
       double factor = endWindow(samples, queue.toleratedNanos(), commonNanos);
       places = Math.clamp(places * Math.clamp(factor, 0.5, used ? 2 : 1), LEAST_PLACES, most);
       answers = 0;

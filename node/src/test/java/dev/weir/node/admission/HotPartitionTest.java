@@ -208,6 +208,29 @@ class HotPartitionTest {
   }
 
   @Test
+  void databaseThatTurnsSlowAtAnyLoad_soonServesABusyPartitionAgain() {
+    database(1_000, 1);
+    bystander(20);
+    Load crowd = hot().closedLoop(100);
+    database.pass(1);
+    crowd.stopped = true;
+    Load steady = hot().perSecond(20);
+    steady.query =
+        () -> {
+          var answer = new CompletableFuture<Object>();
+          database.after(600e6, () -> answer.complete("slow answer"));
+          return answer;
+        };
+    steady.timeoutNanos = 2_000_000_000L;
+    database.pass(18);
+    steady.refusedMillis.clear();
+
+    database.pass(10);
+
+    assertThat(steady.refusedMillis.size()).isZero();
+  }
+
+  @Test
   void conditionsAcrossRegions_getAllSlotsThatTheyNeed() {
     database(2_000, 300);
     roundTrips = 4;
