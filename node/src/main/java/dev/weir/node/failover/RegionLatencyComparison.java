@@ -90,7 +90,13 @@ final class RegionLatencyComparison {
     return times.getMax() >= settings.slowCall().toNanos();
   }
 
-  private static boolean isMuchFaster(LongSummaryStatistics one, LongSummaryStatistics other) {
-    return BETTER * one.getAverage() <= other.getAverage();
+  private static boolean isMuchFaster(LongSummaryStatistics remote, LongSummaryStatistics local) {
+    return BETTER * remote.getAverage() <= local.getAverage()
+        && BETTER * unsharedNanos(remote) <= Math.max(0, local.getMax());
+  }
+
+  /** A remote probe can join another node's flight, and then waits half as long on average. */
+  private static double unsharedNanos(LongSummaryStatistics remote) {
+    return Math.min(remote.getMax(), 2 * remote.getAverage());
   }
 }

@@ -109,6 +109,12 @@ class EverythingSlowTest {
   }
 
   @Test
+  void regionWhoseProbesJoinRunningFlights_getsNoRequest() {
+    LongSupplier restOfFlight = () -> 900 - fixture.nowNanos / 1_000_000 % 900;
+    assertThat(sentAwayOfSixty(() -> 900, () -> restOfFlight.getAsLong() * 4 / 5)).isZero();
+  }
+
+  @Test
   void slowRegionThatIsTwiceAsFast_getsAllRequests() {
     assertThat(sentAwayOfSixty(() -> 900, () -> 400)).isEqualTo(60);
   }
