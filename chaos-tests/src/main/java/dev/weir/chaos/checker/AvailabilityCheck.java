@@ -7,6 +7,7 @@ import dev.weir.chaos.checker.evidence.RecoveryObservation;
 import dev.weir.chaos.checker.evidence.SingleFaultPeriod;
 import dev.weir.chaos.checker.history.Operation;
 import dev.weir.chaos.checker.history.OperationStats;
+import dev.weir.chaos.checker.history.RecordedHistory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -37,9 +38,17 @@ final class AvailabilityCheck {
   private record RecoveryWindows(
       RecoveryObservation recovery, OperationWindow before, OperationWindow after) {}
 
-  /** Operations on all but the hot channel, before and during a storm. */
+  /**
+   * Operations on all but the hot channel, before and during a storm.
+   *
+   * @param before the baseline, without the reads of sessions that have failed over
+   * @param timed the storm, without those reads
+   */
   private record StormWindows(
-      HotChannelStorm storm, OperationWindow before, OperationWindow during) {}
+      HotChannelStorm storm,
+      OperationWindow before,
+      OperationWindow timed,
+      OperationWindow during) {}
 
   /** Operations that a fault should not affect. */
   private record UnaffectedWindow(SingleFaultPeriod fault, OperationWindow window) {}
@@ -55,7 +64,11 @@ final class AvailabilityCheck {
   private final List<SingleFaultPeriod> unnoticed;
   private final List<OperationWindow> windows = new ArrayList<>();
 
-  AvailabilityCheck(Observations observations, CheckerSettings settings, VerdictBuilder findings) {
+  AvailabilityCheck(
+      RecordedHistory history,
+      Observations observations,
+      CheckerSettings settings,
+      VerdictBuilder findings) {
     this.leastSamples = settings.leastSamples();
     this.findings = findings;
     this.unnoticed =
@@ -71,13 +84,16 @@ final class AvailabilityCheck {
               track(new OperationWindow(recovery.before(), _ -> true)),
               track(new OperationWindow(after, _ -> true))));
     }
+    FailedOverSessions failedOver = new FailedOverSessions(history);
     for (HotChannelStorm storm : observations.of(HotChannelStorm.class)) {
       Predicate<Operation> others =
           one -> one.channel() != storm.channel() && OperationStats.needsOneRegion(one);
+      Predicate<Operation> local = others.and(one -> !failedOver.mayReadAllRegions(one));
       storms.add(
           new StormWindows(
               storm,
-              track(new OperationWindow(storm.baseline(), others)),
+              track(new OperationWindow(storm.baseline(), local)),
+              track(new OperationWindow(storm.storm(), local)),
               track(new OperationWindow(storm.storm(), others))));
     }
     for (SingleFaultPeriod fault : observations.of(SingleFaultPeriod.class)) {
@@ -168,7 +184,7 @@ final class AvailabilityCheck {
 
   /** From 1,000 operations on, 1 % may be slow; in a smaller sample, 10 %. */
   private void checkLatency(StormWindows one, double mostMillis) {
-    FailureRate slow = one.during().slowerThan(mostMillis);
+    FailureRate slow = one.timed().slowerThan(mostMillis);
     findings.share(Invariant.STORM_SLOWS, slow);
     if (slow.operations() >= leastSamples) {
       findings.judged(Invariant.STORM_SLOWS);

@@ -25,7 +25,7 @@ public final class Checkers {
         observations.of(FinalContents.class).stream()
             .collect(Collectors.groupingBy(FinalContents::channel));
     OutcomeCheck outcomes = new OutcomeCheck(findings);
-    AvailabilityCheck callers = new AvailabilityCheck(observations, settings, findings);
+    AvailabilityCheck callers = new AvailabilityCheck(history, observations, settings, findings);
     ChannelHistory.indexes(history)
         .forEach((number, indexes) -> {
           ChannelHistory channel = ChannelHistory.of(number, history, indexes);

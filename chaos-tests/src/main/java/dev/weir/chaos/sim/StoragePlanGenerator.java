@@ -6,8 +6,10 @@ import dev.weir.chaos.sim.cluster.RunTrait;
 import dev.weir.chaos.sim.database.StoragePlan;
 import dev.weir.chaos.sim.database.StoragePlan.Course;
 import dev.weir.chaos.sim.kernel.SeededRandom;
+import dev.weir.node.store.format.FormatGate;
 import dev.weir.node.store.layout.LayoutScale;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -54,9 +56,16 @@ final class StoragePlanGenerator {
     long driftMillis = SeededRandom.within(random, 1_000, 2_500);
     // An upgrade starts early, so that widths change while faults still occur.
     long latestMillis = length.toMillis() / (course == Course.UPGRADE ? 2 : 1);
+    Duration changeAfter = Duration.ofMillis(random.nextLong(latestMillis));
+    for (PlannedFault planned : faults) {
+      if (planned.fault() == Fault.ALL_SLOW) {
+        // A request has time for about two round trips. A change of format needs more, and so
+        // does a lease that ends during the request. The drift is also the lease.
+        driftMillis = FormatGate.LEASE.toMillis();
+        changeAfter = Collections.max(List.of(changeAfter, planned.begins().plus(planned.lasts())));
+      }
+    }
     return new StoragePlan(
-        course,
-        new LayoutScale(MINUTE_MILLIS, driftMillis, SAMPLE_BYTES),
-        Duration.ofMillis(random.nextLong(latestMillis)));
+        course, new LayoutScale(MINUTE_MILLIS, driftMillis, SAMPLE_BYTES), changeAfter);
   }
 }

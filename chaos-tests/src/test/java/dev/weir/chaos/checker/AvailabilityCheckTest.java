@@ -173,6 +173,36 @@ class AvailabilityCheckTest {
             queues));
   }
 
+  @Test
+  void slowReadsDuringAStorm_count_unlessTheirSessionHasFailedOver() {
+    storm();
+    second(0, 0, 1_000, 0, 5);
+    second(1, 0, 1_000, 0, 5);
+    ops.read(2, HistoryBuilder.span(0, 5), ReadLevel.SESSION, answeredBy(1));
+    ops.add(
+        new Operation(
+            3,
+            Operation.EVERY_CHANNEL,
+            new Action.SessionHandOver(2),
+            Outcome.OK,
+            HistoryBuilder.span(6, 6)));
+    slowReads(2);
+    slowReads(3);
+    ops.assertClean(Invariant.STORM_SLOWS);
+    slowReads(4);
+    ops.assertViolates(Invariant.STORM_SLOWS);
+  }
+
+  private void slowReads(int session) {
+    for (int i = 0; i < 50; i++) {
+      ops.read(session, HistoryBuilder.span(1_000, 1_250), ReadLevel.SESSION, answeredBy(0));
+    }
+  }
+
+  private static ResponseMetadata answeredBy(int region) {
+    return RunBuilder.by(region, ResponseMetadata.UNKNOWN_TIME);
+  }
+
   private void storm() {
     ops.seen.add(new HotChannelStorm(HOT, seconds(0, 1), seconds(1, 2)));
   }

@@ -88,7 +88,12 @@ public final class Replica {
     leastNanos = (long) (1e9 / perSecond);
   }
 
-  public void unlimit() {
+  /** Lifts the cap, which also shortens the current backlog. */
+  public void unlimit(long nowNanos) {
+    if (leastNanos > 0 && busyUntilNanos > nowNanos) {
+      double shorter = Math.min(1, serviceNanos * slowness / atOnce / leastNanos);
+      busyUntilNanos = nowNanos + (long) ((busyUntilNanos - nowNanos) * shorter);
+    }
     leastNanos = 0;
   }
 

@@ -7,6 +7,7 @@ import dev.weir.chaos.sim.cluster.SimNode;
 import dev.weir.chaos.sim.database.Replica;
 import dev.weir.chaos.sim.kernel.SimHost;
 import dev.weir.chaos.workload.UnrecordedReaders;
+import dev.weir.node.coalesce.FlightSettings;
 import dev.weir.topology.ChannelId;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,7 +85,10 @@ final class SimKills {
       ChannelId channel = crowd.channel(random);
       int region = anyRegion();
       slow(region, 40);
-      int readers = LEAST_READERS + random.nextInt(MOST_READERS - LEAST_READERS);
+      // A full flight table would rightly refuse the load's reads.
+      FlightSettings flights = cluster.nodes().getFirst().config().flights();
+      int most = Math.min(flights.waiters(), flights.waitersPerChannel()) / 2;
+      int readers = Math.min(most, LEAST_READERS + random.nextInt(MOST_READERS - LEAST_READERS));
       List<SimClient> clients = cluster.clients(region);
       for (int i = 0; i < readers; i++) {
         crowd.readNewestPage(any(clients).client(), channel);

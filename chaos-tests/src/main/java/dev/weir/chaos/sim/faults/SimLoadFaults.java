@@ -121,7 +121,7 @@ final class SimLoadFaults {
 
     @Override
     void stop() {
-      cluster.database().replicas(region).forEach(Replica::unlimit);
+      cluster.database().replicas(region).forEach(each -> each.unlimit(cluster.events().nanos()));
     }
   }
 }
