@@ -92,7 +92,7 @@ final class RegionLatencyComparison {
 
   private static boolean isMuchFaster(LongSummaryStatistics remote, LongSummaryStatistics local) {
     return BETTER * remote.getAverage() <= local.getAverage()
-        && BETTER * unsharedNanos(remote) <= Math.max(0, local.getMax());
+        && BETTER * unsharedNanos(remote) <= local.getMax();
   }
 
   /** A remote probe can join another node's flight, and then waits half as long on average. */

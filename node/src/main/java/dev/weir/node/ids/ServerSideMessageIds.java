@@ -1,13 +1,17 @@
 package dev.weir.node.ids;
 
 import dev.weir.client.Ground;
+import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.HybridClock;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.MessageNamer;
 import dev.weir.messages.WeirException;
+import dev.weir.messages.WorkerGrant;
 import dev.weir.messages.WorkerLease;
 import java.time.Duration;
+import java.time.InstantSource;
+import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -37,6 +41,35 @@ public final class ServerSideMessageIds implements LongFunction<MessageId> {
    */
   private record Generation(MessageIdService idService, OwnWorkerLease lease, long basisMillis) {}
 
+  /**
+   * Rejects a lease that starts far ahead, as from another region's node with a wrong clock. It is
+   * not given back, because a renewal's period includes time that is already used.
+   */
+  private record TimelySource(OwnWorkerLease.Source source, InstantSource wall, long mostMillis)
+      implements OwnWorkerLease.Source {
+
+    @Override
+    public CompletionStage<WorkerGrant> lease(UUID holder, OptionalInt kept, Deadline deadline) {
+      return source.lease(holder, kept, deadline).thenApply(this::requireTimely);
+    }
+
+    private WorkerGrant requireTimely(WorkerGrant grant) {
+      long aheadMillis = TimeUnit.MICROSECONDS.toMillis(grant.lease().fromMicros()) - wall.millis();
+      if (aheadMillis > mostMillis) {
+        throw new WeirException(
+            ErrorCode.UNAVAILABLE,
+            "the lease from region %d starts %d ms ahead of this node's clock; check the clocks"
+                .formatted(grant.lease().region(), aheadMillis));
+      }
+      return grant;
+    }
+
+    @Override
+    public CompletionStage<Void> end(UUID holder, WorkerLease rest, Deadline deadline) {
+      return source.end(holder, rest, deadline);
+    }
+  }
+
   /** Clients reject ids that are further ahead, whatever drift the node allows. */
   private static final long MAX_STEP_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
@@ -44,6 +77,7 @@ public final class ServerSideMessageIds implements LongFunction<MessageId> {
   private final OwnWorkerLease.Source source;
   private final ScheduledExecutorService scheduler;
   private final Duration drift;
+  private final long toleratedMillis;
   private final CompletableFuture<WorkerLease> firstLease = new CompletableFuture<>();
   private volatile Generation generation;
 
@@ -62,9 +96,10 @@ public final class ServerSideMessageIds implements LongFunction<MessageId> {
       ScheduledExecutorService scheduler,
       Duration drift) {
     this.ground = ground;
-    this.source = source;
     this.scheduler = scheduler;
     this.drift = drift;
+    this.toleratedMillis = Math.min(drift.toMillis(), MAX_STEP_MILLIS);
+    this.source = new TimelySource(source, ground.wall(), toleratedMillis);
     this.generation = begin();
   }
 
@@ -92,8 +127,7 @@ public final class ServerSideMessageIds implements LongFunction<MessageId> {
   }
 
   private boolean hasSteppedSince(Generation since) {
-    return Math.abs(basisMillis() - since.basisMillis())
-        > Math.min(drift.toMillis(), MAX_STEP_MILLIS);
+    return Math.abs(basisMillis() - since.basisMillis()) > toleratedMillis;
   }
 
   @Override
