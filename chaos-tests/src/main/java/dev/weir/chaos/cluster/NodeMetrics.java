@@ -37,7 +37,7 @@ public final class NodeMetrics {
             .orElse("");
     return new NodeMetrics(
         body.lines()
-            .filter(line -> line.startsWith("weir_") || line.startsWith("jvm_memory_"))
+            .filter(line -> !line.isEmpty() && !line.startsWith("#"))
             .map(line -> COMMON_LABELS.matcher(line).replaceFirst("").replace("{}", ""))
             .collect(
                 Collectors.toMap(
