@@ -13,6 +13,9 @@ final class ResourceTrend {
   private static final double GROWTH = 1.1;
   private static final int MEGABYTE = 1 << 20;
 
+  /** Pools start threads on demand, and end them after a while. */
+  private static final int IDLE_THREADS = 10;
+
   private enum Resource {
     HEAP_MB("jvm_gc_live_data_size_bytes", MEGABYTE),
     NETTY_MB("netty_allocator_memory_used{", MEGABYTE),
@@ -48,18 +51,18 @@ final class ResourceTrend {
   }
 
   boolean isFlat() {
-    return isFlat(samples);
+    return isFlat(samples, resource == Resource.THREADS ? IDLE_THREADS : 0);
   }
 
   /**
    * Compares the lowest samples of the last two thirds, because a leak raises the floor. In the
    * first third, pools and caches fill. A sample of 0 is a missing metric.
    */
-  static boolean isFlat(List<Double> samples) {
+  static boolean isFlat(List<Double> samples, int slack) {
     int third = samples.size() / 3;
     double middle = Collections.min(samples.subList(third, 2 * third));
     double last = Collections.min(samples.subList(2 * third, samples.size()));
-    return Collections.min(samples) > 0 && last <= GROWTH * middle;
+    return Collections.min(samples) > 0 && last <= GROWTH * middle + slack;
   }
 
   @Override

@@ -15,7 +15,7 @@ class ResourceTrendTest {
     "40 40 40 40 40 40 40 40 0, false"
   })
   void warmUpAndPeaksAreFlat_butALeakOrAMissingSampleIsNot(String samples, boolean flat) {
-    assertThat(ResourceTrend.isFlat(Stream.of(samples.split(" ")).map(Double::valueOf).toList()))
+    assertThat(ResourceTrend.isFlat(Stream.of(samples.split(" ")).map(Double::valueOf).toList(), 0))
         .isEqualTo(flat);
   }
 }

@@ -42,8 +42,8 @@ public final class ServerSideMessageIds implements LongFunction<MessageId> {
   private record Generation(MessageIdService idService, OwnWorkerLease lease, long basisMillis) {}
 
   /**
-   * Rejects a lease that starts far ahead, as from another region's node with a wrong clock. It is
-   * not given back, because a renewal's period includes time that is already used.
+   * Rejects a lease that starts far ahead, as from another region's node with a wrong clock. The
+   * lease stays reserved, because a renewal's period includes time that is already used.
    */
   private record TimelySource(OwnWorkerLease.Source source, InstantSource wall, long mostMillis)
       implements OwnWorkerLease.Source {
