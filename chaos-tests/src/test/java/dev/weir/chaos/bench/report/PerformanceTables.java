@@ -111,7 +111,7 @@ final class PerformanceTables {
     |---|---|
     | Best case: 1,000 readers of one page, in 50 clients | %s times the throughput |
     | 2,000 reads/s of one page, 50 clients | %s times the p99 |
-    | 500 reads/s of one page, 50 clients | **%s times the p99** |
+    | 500 reads/s of one page, 50 clients | %s times the p99 |
     | Reads that never overlap | **%s times the median latency** |
     | Many small channels | **%s times the operations per CPU** |
 
