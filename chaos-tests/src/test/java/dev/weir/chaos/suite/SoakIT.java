@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.weir.chaos.cluster.Eventually;
 import dev.weir.chaos.cluster.NodeMetrics;
 import dev.weir.chaos.cluster.NodePlan;
-import dev.weir.chaos.fault.Fault;
 import dev.weir.chaos.fault.PlannedFault;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,15 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
 class SoakIT {
 
   /** Each third of the run has all of them. None restarts a node, which would hide its leaks. */
-  private static final List<List<Fault>> PAIRS =
-      List.of(
-          List.of(Fault.DATABASE_ERRORS, Fault.STORM),
-          List.of(Fault.NODE_FROZEN, Fault.PARTITION),
-          List.of(Fault.REGIONS_CUT, Fault.REGION_LOST));
+  private static final List<FaultSchedule> PAIRS = FaultSchedules.named("F22+F27,F4+F10,F16+F23");
 
   private static final int INTERVALS = 3 * PAIRS.size();
-  private static final Duration SECOND_FAULT = Duration.ofSeconds(2);
-  private static final Duration FAULT_LENGTH = Duration.ofSeconds(8);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path directory;
@@ -46,6 +39,8 @@ class SoakIT {
     Duration interval = Duration.ofMinutes(Long.getLong("weir.soak")).dividedBy(INTERVALS);
     try (Testbed testbed =
         Testbed.start(Optional.empty(), directory, ChaosIT.RECORDS, System::nanoTime, _ -> {})) {
+      // A cold cluster can miss its baseline, and the long run is not repeated.
+      var _ = testbed.run(FaultSchedules.named("F26").getFirst());
       CompletableFuture<List<ResourceTrend>> sampling =
           CompletableFuture.supplyAsync(
               () -> sample(testbed, interval), Thread::startVirtualThread);
@@ -65,9 +60,9 @@ class SoakIT {
     List<PlannedFault> faults = new ArrayList<>();
     for (int i = 0; i < INTERVALS; i++) {
       Duration begins = interval.multipliedBy(i + 1L);
-      for (Fault fault : PAIRS.get(i % PAIRS.size())) {
-        faults.add(new PlannedFault(fault, begins, FAULT_LENGTH, faults.size()));
-        begins = begins.plus(SECOND_FAULT);
+      for (PlannedFault plan : PAIRS.get(i % PAIRS.size()).faults()) {
+        faults.add(
+            new PlannedFault(plan.fault(), begins.plus(plan.begins()), plan.lasts(), plan.seed()));
       }
     }
     return new FaultSchedule(Workload.UNIFORM, 1, faults);
