@@ -25,8 +25,8 @@ final class PartitionShare {
   /** A window of slow statements ends after this time, with fewer samples. */
   private static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** The smallest share forgets its best latency after a longer window, as in a slow database. */
-  private static final long LASTING_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  /** Above this median, doubling the best latency once per window would take many seconds. */
+  private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   /** One window in this many halves the share, to see whether the latency could be better. */
   private static final int PROBE_ONE_IN = 16;
@@ -105,9 +105,6 @@ final class PartitionShare {
     samples[answers++ % MAX_SAMPLES] = tookNanos;
     if (answers >= 2 * places()
         && (answers >= MAX_SAMPLES || nowNanos - windowNanos > WINDOW_NANOS)) {
-      if (places() == LEAST_PLACES && nowNanos - windowNanos > LASTING_NANOS) {
-        bestNanos = 0;
-      }
       double factor = endWindow(samples, queue.toleratedNanos(), commonNanos);
       places = Math.clamp(places * Math.clamp(factor, 0.5, used ? 2 : 1), LEAST_PLACES, most);
       answers = 0;
@@ -128,7 +125,8 @@ final class PartitionShare {
     // A much better latency shows that the best one was measured on a cold or busy database.
     boolean outdated = !smallest && highNanos < bestNanos - bestNanos / DELAY_ONE_IN;
     // The best latency may rise at the smallest share, because the statements may have changed.
-    bestNanos = bestNanos == 0 ? highNanos : Math.min(highNanos, (smallest ? 2 : 1) * bestNanos);
+    boolean afresh = bestNanos == 0 || (smallest && medianNanos > SLOW_NANOS);
+    bestNanos = afresh ? highNanos : Math.min(highNanos, (smallest ? 2 : 1) * bestNanos);
     if (outdated || (used && ++windows % PROBE_ONE_IN == 0)) {
       return 0.5;
     }
