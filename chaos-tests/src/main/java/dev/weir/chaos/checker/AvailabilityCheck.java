@@ -41,7 +41,7 @@ final class AvailabilityCheck {
   /**
    * Operations on all but the hot channel, before and during a storm.
    *
-   * @param before the baseline, without the reads of sessions that have failed over
+   * @param before the baseline, without the reads of sessions that have used several regions
    * @param timed the storm, without those reads
    */
   private record StormWindows(
@@ -84,11 +84,11 @@ final class AvailabilityCheck {
               track(new OperationWindow(recovery.before(), _ -> true)),
               track(new OperationWindow(after, _ -> true))));
     }
-    FailedOverSessions failedOver = new FailedOverSessions(history);
+    MultiRegionSessions moved = new MultiRegionSessions(history);
     for (HotChannelStorm storm : observations.of(HotChannelStorm.class)) {
       Predicate<Operation> others =
           one -> one.channel() != storm.channel() && OperationStats.needsOneRegion(one);
-      Predicate<Operation> local = others.and(one -> !failedOver.mayReadAllRegions(one));
+      Predicate<Operation> local = others.and(one -> !moved.mayReadAllRegions(one));
       storms.add(
           new StormWindows(
               storm,

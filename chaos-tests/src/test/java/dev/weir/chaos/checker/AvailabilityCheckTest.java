@@ -193,6 +193,32 @@ class AvailabilityCheckTest {
     ops.assertViolates(Invariant.STORM_SLOWS);
   }
 
+  @Test
+  void slowReadsDuringAStorm_doNotCount_afterTheirSessionHasMoved() {
+    storm();
+    second(0, 0, 1_000, 0, 5);
+    second(1, 0, 1_000, 0, 5);
+    ops.add(
+        new Operation(
+            2,
+            0,
+            Action.Read.UNANSWERED,
+            Outcome.OK,
+            HistoryBuilder.span(0, 5),
+            new RequestOptions(1, ReadLevel.SESSION, Durability.REGION),
+            answeredBy(1)));
+    ops.add(
+        new Operation(
+            3,
+            Operation.EVERY_CHANNEL,
+            new Action.SessionHandOver(2),
+            Outcome.OK,
+            HistoryBuilder.span(6, 6)));
+    slowReads(2);
+    slowReads(3);
+    ops.assertClean(Invariant.STORM_SLOWS);
+  }
+
   private void slowReads(int session) {
     for (int i = 0; i < 50; i++) {
       ops.read(session, HistoryBuilder.span(1_000, 1_250), ReadLevel.SESSION, answeredBy(0));

@@ -1,0 +1,58 @@
+package dev.weir.chaos.checker;
+
+import dev.weir.chaos.checker.history.Action;
+import dev.weir.chaos.checker.history.Operation;
+import dev.weir.chaos.checker.history.RecordedHistory;
+import dev.weir.chaos.checker.history.ResponseMetadata;
+import dev.weir.messages.ReadLevel;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The sessions that have used several regions, through a failover, a move or a handed-over token.
+ * Even minutes later, their reads may need the replicas of all regions.
+ */
+final class MultiRegionSessions {
+
+  private final Map<Integer, Integer> firstHomes = new HashMap<>();
+  private final Map<Integer, Long> sinceNanos = new HashMap<>();
+
+  MultiRegionSessions(RecordedHistory history) {
+    for (int i = 0; i < history.size(); i++) {
+      Operation operation = history.operation(i);
+      if (operation.action() instanceof Action.SessionHandOver(int from)) {
+        inherit(operation, from);
+      } else {
+        note(operation);
+      }
+    }
+  }
+
+  private void inherit(Operation handOver, int from) {
+    Integer home = firstHomes.get(from);
+    if (home != null) {
+      firstHomes.putIfAbsent(handOver.session(), home);
+    }
+    if (sinceNanos.containsKey(from)) {
+      sinceNanos.putIfAbsent(handOver.session(), handOver.span().endedNanos());
+    }
+  }
+
+  private void note(Operation operation) {
+    int home = operation.terms().home();
+    int region = operation.metadata().region();
+    if (home != firstHomes.computeIfAbsent(operation.session(), _ -> home)) {
+      sinceNanos.putIfAbsent(operation.session(), operation.span().startedNanos());
+    } else if (region != ResponseMetadata.UNKNOWN_REGION && region != home) {
+      sinceNanos.putIfAbsent(operation.session(), operation.span().endedNanos());
+    }
+  }
+
+  /** Whether the operation is a SESSION read of a session that has left its first region. */
+  boolean mayReadAllRegions(Operation operation) {
+    return operation.action() instanceof Action.Read
+        && operation.terms().level() == ReadLevel.SESSION
+        && operation.span().startedNanos()
+            >= sinceNanos.getOrDefault(operation.session(), Long.MAX_VALUE);
+  }
+}
