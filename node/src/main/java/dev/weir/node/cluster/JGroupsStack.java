@@ -136,7 +136,7 @@ public final class JGroupsStack {
     // unreachable member.
     tcp.setBundler(new PerDestinationBundler().useSingleSenderThread(false));
     tcp.getThreadPool().setMinThreads(0).setMaxThreads(MAX_THREADS);
-    config.tls().ifPresent(tls -> protect(tcp.tls(), tls));
+    config.tls().ifPresent(tls -> protect(tcp.tls(new TimedHandshakeTls()).tls(), tls));
     return tcp;
   }
 

@@ -15,6 +15,9 @@ import dev.weir.topology.NodeId;
 import dev.weir.topology.RangeTable;
 import dev.weir.topology.Region;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -116,6 +119,20 @@ class OwnershipIT {
     await().atMost(SOON).until(() -> stranger.table().isPresent());
     assertThat(table(stranger).members()).hasSize(1);
     assertThat(two).allMatch(node -> table(node).members().size() == 2);
+  }
+
+  @Test
+  void tls_unansweredHandshake_doesNotKeepAMemberOut(@TempDir Path directory) throws Exception {
+    Optional<ClusterConfig.Tls> tls = Optional.of(certificate(directory));
+    Ownership first = join(1, fixed(), tls);
+    Socket silent;
+    try (var frozen = new ServerSocket(address(2).port(), 1, InetAddress.getLoopbackAddress())) {
+      frozen.setSoTimeout((int) SOON.toMillis());
+      silent = frozen.accept();
+    }
+    try (silent) {
+      awaitOneTable(List.of(first, join(2, fixed(), tls)), 2);
+    }
   }
 
   private static ClusterConfig.Tls certificate(Path directory) throws Exception {

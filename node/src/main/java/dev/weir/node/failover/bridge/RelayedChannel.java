@@ -152,7 +152,7 @@ final class RelayedChannel implements AutoCloseable {
 
     @Override
     public void viewAccepted(View view) {
-      log.debug("the bridge's view of this region: {}", view);
+      log.info("the bridge's view of this region: {}", view.getMembers());
     }
   }
 
