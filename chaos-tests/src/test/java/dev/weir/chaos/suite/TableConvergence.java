@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Measures how long the members of each region take to agree on a range table after healing (I18).
@@ -60,16 +61,27 @@ final class TableConvergence {
   }
 
   private static boolean haveOneView(RegionPlan region) {
-    return region.nodes().stream()
-        .allMatch(node -> NodeMetrics.of(node).members() == region.nodes().size());
+    return haveOneView(scrape(region));
+  }
+
+  private static boolean haveOneView(List<NodeMetrics> nodes) {
+    return nodes.stream().allMatch(node -> node.members() == nodes.size());
   }
 
   private static boolean haveOneTable(RegionPlan region) {
-    return haveOneView(region)
-        && region.nodes().stream()
-                .mapToLong(node -> NodeMetrics.of(node).epoch())
-                .distinct()
-                .count()
-            == 1;
+    List<NodeMetrics> nodes = scrape(region);
+    return haveOneView(nodes)
+        && nodes.stream().mapToLong(NodeMetrics::epoch).distinct().count() == 1;
+  }
+
+  /** Asks all nodes at once, because a joining node causes a new table every second. */
+  private static List<NodeMetrics> scrape(RegionPlan region) {
+    List<CompletableFuture<NodeMetrics>> scrapes =
+        region.nodes().stream()
+            .map(node ->
+                CompletableFuture.supplyAsync(
+                    () -> NodeMetrics.of(node), Thread::startVirtualThread))
+            .toList();
+    return scrapes.stream().map(CompletableFuture::join).toList();
   }
 }

@@ -2,6 +2,7 @@ package dev.weir.chaos.suite;
 
 import dev.weir.chaos.checker.history.HistoryFile;
 import dev.weir.chaos.cluster.ClusterTuning;
+import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.chaos.cluster.TwoRegionCluster;
 import dev.weir.chaos.cluster.cqlproxy.DatabaseFaultProxy;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -127,9 +129,22 @@ public final class Testbed implements AutoCloseable {
       String name = "%02d-%s".formatted(runs, schedule.name().replace(' ', '-'));
       HistoryFile.write(records.resolve(name + ".tsv.gz"), run.history(), run.faultNanos());
       Files.writeString(records.resolve(name + ".txt"), result.describe() + "\n");
+      if (result.verdict() != ChaosRunResult.Verdict.PASSED) {
+        keepLogs(name);
+      }
       return result;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  /** JUnit can delete a class's temporary directory although a parameterized test has failed. */
+  private void keepLogs(String run) throws IOException {
+    for (NodePlan node : regions.nodes()) {
+      Files.copy(
+          regions.cluster().log(node.id()),
+          records.resolve("%s-%s.log".formatted(run, node.id())),
+          StandardCopyOption.REPLACE_EXISTING);
     }
   }
 
