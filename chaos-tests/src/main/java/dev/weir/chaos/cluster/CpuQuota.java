@@ -6,24 +6,25 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
- * Limits a process's CPU time with a cgroup (v1 or v2). This lets a database be the bottleneck
- * beside a load generator on the same machine. The period is short, so that the process appears
- * slow rather than paused.
+ * Limits or favours a process's CPU time with a cgroup (v1 or v2). A limit lets a database be the
+ * bottleneck beside a load generator on the same machine. The period is short, so that the process
+ * appears slow rather than paused.
  */
 public final class CpuQuota implements AutoCloseable {
 
   private static final Path ROOT = Path.of("/sys/fs/cgroup");
   private static final Path OLD_ROOT = ROOT.resolve("cpu");
+  private static final String PROCESSES = "cgroup.procs";
   private static final long PERIOD_MICROS = Duration.ofMillis(10).toNanos() / 1_000;
 
   private final Path group;
-  private final long pid;
 
-  private CpuQuota(Path group, long pid) {
+  private CpuQuota(Path group) {
     this.group = group;
-    this.pid = pid;
   }
 
   /**
@@ -34,21 +35,38 @@ public final class CpuQuota implements AutoCloseable {
    */
   static CpuQuota of(long pid, double share) {
     long quotaMicros = Math.max(1_000, (long) (share * PERIOD_MICROS));
+    return create(
+        pid,
+        Map.of(
+            "cpu.cfs_period_us", Long.toString(PERIOD_MICROS),
+            "cpu.cfs_quota_us", Long.toString(quotaMicros)),
+        Map.of("cpu.max", "%d %d".formatted(quotaMicros, PERIOD_MICROS)));
+  }
+
+  /**
+   * Lets this process run before all others. Processes that it starts meanwhile share the favour.
+   *
+   * @throws WeirException {@code UNAVAILABLE} without permission or without cgroups
+   */
+  public static CpuQuota favourThisProcess() {
+    return create(
+        ProcessHandle.current().pid(),
+        Map.of("cpu.shares", "100000"),
+        Map.of("cpu.weight", "10000"));
+  }
+
+  private static CpuQuota create(long pid, Map<String, String> v1, Map<String, String> v2) {
     boolean old = Files.isDirectory(OLD_ROOT);
-    CpuQuota quota = new CpuQuota((old ? OLD_ROOT : ROOT).resolve("weir-" + pid), pid);
+    CpuQuota quota = new CpuQuota((old ? OLD_ROOT : ROOT).resolve("weir-" + pid));
     try {
       if (!old) {
         Files.writeString(ROOT.resolve("cgroup.subtree_control"), "+cpu");
       }
       Files.createDirectories(quota.group);
-      if (old) {
-        quota.write("cpu.cfs_period_us", PERIOD_MICROS);
-        quota.write("cpu.cfs_quota_us", quotaMicros);
-      } else {
-        Files.writeString(
-            quota.group.resolve("cpu.max"), "%d %d".formatted(quotaMicros, PERIOD_MICROS));
+      for (Map.Entry<String, String> file : new TreeMap<>(old ? v1 : v2).entrySet()) {
+        Files.writeString(quota.group.resolve(file.getKey()), file.getValue());
       }
-      quota.write("cgroup.procs", pid);
+      Files.writeString(quota.group.resolve(PROCESSES), Long.toString(pid));
       return quota;
     } catch (IOException e) {
       quota.close();
@@ -59,21 +77,29 @@ public final class CpuQuota implements AutoCloseable {
     }
   }
 
-  private void write(String file, long value) throws IOException {
-    Files.writeString(group.resolve(file), Long.toString(value));
-  }
-
-  /** Removes the limit. */
+  /** Ends the limit or the favour. */
   @Override
   public void close() {
     try {
-      if (ProcessHandle.of(pid).isPresent()) {
-        Files.writeString(group.resolveSibling("cgroup.procs"), Long.toString(pid));
+      if (Files.isDirectory(group)) {
+        for (String pid : Files.readAllLines(group.resolve(PROCESSES))) {
+          release(pid);
+        }
+        Files.delete(group);
       }
-      Files.deleteIfExists(group);
     } catch (IOException e) {
       throw new WeirException(
           ErrorCode.UNAVAILABLE, "%s cannot be removed: %s".formatted(group, e), e);
+    }
+  }
+
+  private void release(String pid) throws IOException {
+    try {
+      Files.writeString(group.resolveSibling(PROCESSES), pid);
+    } catch (IOException e) {
+      if (ProcessHandle.of(Long.parseLong(pid)).isPresent()) {
+        throw e;
+      }
     }
   }
 }

@@ -11,6 +11,7 @@ import dev.weir.messages.WeirException;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -148,7 +149,7 @@ final class LoadFaults {
 
     private @Nullable CounterDelta refused;
     private long refusedHere;
-    private @Nullable CpuQuota quota;
+    private final List<CpuQuota> quotas = new ArrayList<>();
 
     Overload(FaultContext context, PlannedFault plan) {
       super(context, plan);
@@ -158,7 +159,9 @@ final class LoadFaults {
     void inject() {
       refused = new CounterDelta(context, "weir_work_refused_total");
       refusedHere = context.crowd().refused();
-      quota = context.faults().limitDatabase(context.eu(), PROCESSOR);
+      quotas.add(context.faults().limitDatabase(context.eu(), PROCESSOR));
+      // Otherwise the clients' deadlines would time this host's run queue.
+      quotas.add(CpuQuota.favourThisProcess());
       repeat(
           PAUSE,
           () -> {
@@ -183,10 +186,8 @@ final class LoadFaults {
     @Override
     void heal() {
       stopRepeating();
-      if (quota != null) {
-        quota.close();
-        quota = null;
-      }
+      quotas.forEach(CpuQuota::close);
+      quotas.clear();
     }
   }
 }
