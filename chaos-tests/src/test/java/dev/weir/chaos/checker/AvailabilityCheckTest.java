@@ -179,15 +179,7 @@ class AvailabilityCheckTest {
     second(0, 0, 1_000, 0, 5);
     second(1, 0, 1_000, 0, 5);
     ops.read(2, HistoryBuilder.span(0, 5), ReadLevel.SESSION, answeredBy(1));
-    ops.add(
-        new Operation(
-            3,
-            Operation.EVERY_CHANNEL,
-            new Action.SessionHandOver(2),
-            Outcome.OK,
-            HistoryBuilder.span(6, 6)));
-    slowReads(2);
-    slowReads(3);
+    slowReadsOfASessionAndItsHeir();
     ops.assertClean(Invariant.STORM_SLOWS);
     slowReads(4);
     ops.assertViolates(Invariant.STORM_SLOWS);
@@ -207,6 +199,11 @@ class AvailabilityCheckTest {
             HistoryBuilder.span(0, 5),
             new RequestOptions(1, ReadLevel.SESSION, Durability.REGION),
             answeredBy(1)));
+    slowReadsOfASessionAndItsHeir();
+    ops.assertClean(Invariant.STORM_SLOWS);
+  }
+
+  private void slowReadsOfASessionAndItsHeir() {
     ops.add(
         new Operation(
             3,
@@ -216,7 +213,6 @@ class AvailabilityCheckTest {
             HistoryBuilder.span(6, 6)));
     slowReads(2);
     slowReads(3);
-    ops.assertClean(Invariant.STORM_SLOWS);
   }
 
   private void slowReads(int session) {

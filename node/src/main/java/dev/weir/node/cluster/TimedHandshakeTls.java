@@ -10,8 +10,8 @@ import org.jgroups.util.TLS;
 
 /**
  * JGroups' TLS, with a timeout for outgoing handshakes. JGroups holds a peer's lock during such a
- * handshake, and its only acceptor thread takes that lock too. One unanswered handshake could thus
- * block the port for good, as could three members that connect in a circle.
+ * handshake, and its only acceptor thread takes that lock too. If the peer also connects, an
+ * unanswered handshake would thus block the port for good.
  */
 final class TimedHandshakeTls extends TLS {
 
@@ -22,6 +22,7 @@ final class TimedHandshakeTls extends TLS {
     var factory = (DefaultSocketFactory) super.createSocketFactory(context);
     factory.setSocketConfigurator(socket -> {
       setTimeout(socket, HANDSHAKE_MILLIS);
+      // A read that starts before this listener runs may time out. JGroups then reconnects.
       ((SSLSocket) socket).addHandshakeCompletedListener(_ -> setTimeout(socket, 0));
     });
     return factory;
