@@ -48,9 +48,9 @@ import org.slf4j.LoggerFactory;
  * The shared map as a replicated Infinispan cache over JGroups. It has one entry for the table and
  * one per member record.
  *
- * <p>Both sides of a partition may write, and the larger side wins conflicts. That is safe, because
- * all entries are published again after a merge. Denying writes would disable a two-node region
- * when one node crashes.
+ * <p>Both sides of a partition may write. At a merge, the smaller side drops its copy for the
+ * larger side's. That is safe, because all entries are published again. Denying writes would
+ * disable a two-node region when one node crashes.
  */
 final class InfinispanMap implements SharedMap {
 
@@ -113,6 +113,7 @@ final class InfinispanMap implements SharedMap {
       }
       manager.defineConfiguration(CACHE, replicated());
       Cache<String, byte[]> cache = manager.getCache(CACHE);
+      cache.addListener(new StaleCopyEraser(cache, manager.getAddress()));
       requireOwnId(channel, config, node);
       return new InfinispanMap(channel, manager, cache, peers);
     } catch (WeirException e) {
@@ -178,7 +179,8 @@ final class InfinispanMap implements SharedMap {
         .clustering()
         .partitionHandling()
         .whenSplit(PartitionHandling.ALLOW_READ_WRITES)
-        .mergePolicy(MergePolicy.PREFERRED_ALWAYS);
+        // Any other policy takes a round trip for each of 256 segments, and gives up after 30 s.
+        .mergePolicy(MergePolicy.NONE);
     builder.locking().lockAcquisitionTimeout(LOCK_SECONDS, TimeUnit.SECONDS);
     return builder.build();
   }

@@ -1,0 +1,108 @@
+package dev.weir.node.ownership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.weir.node.cluster.ClusterConfig;
+import dev.weir.node.cluster.ClusterConfig.Discovery;
+import dev.weir.topology.Member;
+import dev.weir.topology.NodeAddress;
+import dev.weir.topology.NodeId;
+import dev.weir.topology.Region;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jgroups.JChannel;
+import org.jgroups.Message;
+import org.jgroups.protocols.DISCARD;
+import org.jgroups.protocols.TP;
+import org.jgroups.stack.Protocol;
+import org.jgroups.stack.ProtocolStack;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.platform.commons.support.ReflectionSupport;
+
+/** Splits and merges the map, with real JGroups on loopback. */
+@Tag("long")
+class InfinispanMapIT {
+
+  private static final int BASE_PORT = 32_400 + (int) (ProcessHandle.current().pid() % 30) * 3;
+  private static final Duration SOON = Duration.ofMinutes(1);
+  private static final int RECORDS = 20;
+
+  /** JGroups' own DELAY has a thread that spins and never ends. */
+  private static final class SlowLink extends Protocol {
+
+    /** A round trip for each of Infinispan's 256 segments would outlast its timeout of 30 s. */
+    private static final int DELAY_MILLIS = 300;
+
+    @Override
+    public @Nullable Object down(Message message) {
+      CompletableFuture.delayedExecutor(DELAY_MILLIS, TimeUnit.MILLISECONDS)
+          .execute(() -> down_prot.down(message));
+      return null;
+    }
+  }
+
+  @Test
+  void copiesAgreeAfterAMerge_onASlowLink() throws Exception {
+    try (SharedMap first = join(1);
+        SharedMap second = join(2)) {
+      await("one view").atMost(SOON).until(() -> members(first) == 2 && members(second) == 2);
+      DISCARD cut = new DISCARD().discardAll(true);
+      insert(second, cut);
+      await("the split").atMost(SOON).until(() -> members(first) == 1 && members(second) == 1);
+      publish(first, "first");
+      publish(second, "second");
+
+      insert(second, new SlowLink());
+      cut.discardAll(false);
+
+      await("the merge").atMost(SOON).until(() -> members(first) == 2 && members(second) == 2);
+      await("equal copies")
+          .atMost(SOON)
+          .untilAsserted(() ->
+              assertThat(second.read().records())
+                  .hasSize(RECORDS)
+                  .hasSameElementsAs(first.read().records()));
+    }
+  }
+
+  private static SharedMap join(int number) {
+    var discovery = new Discovery.Fixed(List.of(address(1), address(2)));
+    var cluster =
+        new ClusterConfig(address(number), discovery, Optional.empty(), Duration.ofSeconds(2));
+    return SharedMap.join(cluster, new Region("eu"), new NodeId("eu-" + number));
+  }
+
+  private static void publish(SharedMap map, String side) {
+    NodeAddress any = address(0);
+    for (int i = 0; i < RECORDS; i++) {
+      Member member = new Member(new NodeId(side + "-" + i), any);
+      map.put(
+          new MemberRecord(
+              map.incarnation(), member, any, 1, MemberPhase.SERVING, Optional.empty()));
+    }
+  }
+
+  private static void insert(SharedMap map, Protocol fault) throws Exception {
+    channel(map).getProtocolStack().insertProtocol(fault, ProtocolStack.Position.ABOVE, TP.class);
+  }
+
+  private static int members(SharedMap map) throws Exception {
+    return channel(map).getView().size();
+  }
+
+  private static JChannel channel(SharedMap map) throws Exception {
+    return (JChannel)
+        ReflectionSupport.tryToReadFieldValue(InfinispanMap.class.getDeclaredField("channel"), map)
+            .get();
+  }
+
+  private static NodeAddress address(int number) {
+    return new NodeAddress("127.0.0.1", BASE_PORT + number);
+  }
+}
