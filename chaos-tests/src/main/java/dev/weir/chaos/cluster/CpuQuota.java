@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -22,9 +23,11 @@ public final class CpuQuota implements AutoCloseable {
   private static final long PERIOD_MICROS = Duration.ofMillis(10).toNanos() / 1_000;
 
   private final Path group;
+  private final Path origin;
 
-  private CpuQuota(Path group) {
+  private CpuQuota(Path group, Path origin) {
     this.group = group;
+    this.origin = origin;
   }
 
   /**
@@ -57,7 +60,9 @@ public final class CpuQuota implements AutoCloseable {
 
   private static CpuQuota create(long pid, Map<String, String> v1, Map<String, String> v2) {
     boolean old = Files.isDirectory(OLD_ROOT);
-    CpuQuota quota = new CpuQuota((old ? OLD_ROOT : ROOT).resolve("weir-" + pid));
+    Path root = old ? OLD_ROOT : ROOT;
+    CpuQuota quota =
+        new CpuQuota(root.resolve("weir-" + pid), groupOf(pid, root, old ? "cpu" : ""));
     try {
       if (!old) {
         Files.writeString(ROOT.resolve("cgroup.subtree_control"), "+cpu");
@@ -74,6 +79,21 @@ public final class CpuQuota implements AutoCloseable {
           ErrorCode.UNAVAILABLE,
           "cannot set a CPU quota for process %d, which needs root: %s".formatted(pid, e),
           e);
+    }
+  }
+
+  /** Returns the root if the process has ended, or a container hides its group. */
+  private static Path groupOf(long pid, Path root, String controller) {
+    try {
+      return Files.readAllLines(Path.of("/proc/%d/cgroup".formatted(pid))).stream()
+          .map(line -> line.split(":", 3))
+          .filter(fields -> List.of(fields[1].split(",", -1)).contains(controller))
+          .map(fields -> Path.of(root + fields[2]))
+          .filter(Files::isDirectory)
+          .findFirst()
+          .orElse(root);
+    } catch (IOException _) {
+      return root;
     }
   }
 
@@ -95,7 +115,7 @@ public final class CpuQuota implements AutoCloseable {
 
   private void release(String pid) throws IOException {
     try {
-      Files.writeString(group.resolveSibling(PROCESSES), pid);
+      Files.writeString(origin.resolve(PROCESSES), pid);
     } catch (IOException e) {
       if (ProcessHandle.of(Long.parseLong(pid)).isPresent()) {
         throw e;
