@@ -70,6 +70,10 @@ final class InfinispanMap implements SharedMap {
   private final JChannel channel;
   private final DefaultCacheManager manager;
   private final Cache<String, byte[]> cache;
+
+  /** This node's copy. After a merge, {@link #cache} reads from a peer until it has caught up. */
+  private final Cache<String, byte[]> local;
+
   private final PeerChannel peers;
   private final UUID incarnation;
 
@@ -89,6 +93,7 @@ final class InfinispanMap implements SharedMap {
     this.channel = channel;
     this.manager = manager;
     this.cache = cache;
+    this.local = cache.getAdvancedCache().withFlags(Flag.CACHE_MODE_LOCAL);
     this.peers = peers;
     this.incarnation = manager.getAddress().getNodeUUID();
   }
@@ -230,7 +235,7 @@ final class InfinispanMap implements SharedMap {
     List<MemberRecord> records = new ArrayList<>();
     // The cache's own iterator is too costly for a poll, because it is built for remote entries.
     for (InternalCacheEntry<String, byte[]> entry : cache.getAdvancedCache().getDataContainer()) {
-      byte[] bytes = entry.getKey().startsWith(RECORD_PREFIX) ? cache.get(entry.getKey()) : null;
+      byte[] bytes = entry.getKey().startsWith(RECORD_PREFIX) ? local.get(entry.getKey()) : null;
       if (bytes != null) {
         records.add(MapCodec.record(bytes));
       }
@@ -239,6 +244,7 @@ final class InfinispanMap implements SharedMap {
   }
 
   private Optional<MapCodec.PlannedTable> planned() {
+    // Not local: the smaller side of a merge must not plan or write without the other's table.
     byte[] bytes = cache.get(TABLE);
     if (bytes == null) {
       return Optional.empty();
@@ -278,7 +284,6 @@ final class InfinispanMap implements SharedMap {
 
   @Override
   public Optional<SharedValue> rules() {
-    Cache<String, byte[]> local = cache.getAdvancedCache().withFlags(Flag.CACHE_MODE_LOCAL);
     return Optional.of(
         new SharedValue() {
           @Override
@@ -295,7 +300,7 @@ final class InfinispanMap implements SharedMap {
 
   @Override
   public long plannedMicros() {
-    return planned().map(MapCodec.PlannedTable::atMicros).orElse(0L);
+    return decoded.table().map(MapCodec.PlannedTable::atMicros).orElse(0L);
   }
 
   @Override

@@ -34,7 +34,7 @@ public interface SharedMap extends AutoCloseable {
    */
   void onView(Consumer<OwnershipEvent.ViewSeen> views);
 
-  /** Reads this node's copy. Does not block. */
+  /** Reads this node's copy. Blocks only just after a merge, to get the table from a peer. */
   OwnershipEvent.MapSeen read();
 
   /**
@@ -51,7 +51,7 @@ public interface SharedMap extends AutoCloseable {
   /** Removes a node's record. Blocks like {@link #put(RangeTable, long)}. */
   void remove(NodeId node);
 
-  /** When the table in the map was planned, by its coordinator's clock; 0 if there is none. */
+  /** When the last table read was planned, by its coordinator's clock; 0 if there is none. */
   long plannedMicros();
 
   /** Returns a way to send other messages to the region's nodes; empty without a cluster. */
