@@ -8,6 +8,7 @@ import com.datastax.oss.driver.api.core.DefaultConsistencyLevel;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.servererrors.UnavailableException;
 import dev.weir.messages.Append;
+import dev.weir.messages.Call;
 import dev.weir.messages.Delete;
 import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.Durability;
@@ -47,6 +48,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -134,6 +136,34 @@ final class TwoRegionsIT {
       MessageId id = here.idAgo(Duration.ofMinutes(4), i);
       here.execute(here.appendOf(id), here.call().kept(Durability.EVERY_REGION));
       assertThat(here.at(us).ids(Slice.newest(), 1)).containsExactly(id);
+    }
+  }
+
+  /** The first 16 reads fill the limit, and stay unanswered until the test releases them. */
+  @Test
+  @Order(2)
+  void burstOfStrongReads_waitsForTheLimit_butNotBeyondItsTime() {
+    StoreSettings settings = settings(0);
+    Call strong = new StoreFixture(eu, WALL, System::nanoTime).call().at(ReadLevel.STRONG);
+    var read = SimpleStatement.newInstance("SELECT * FROM messages LIMIT 1");
+    var released = new CompletableFuture<Boolean>();
+    try (CqlSessions sessions = CqlStores.sessions(settings)) {
+      CqlExecutor.Sender held = statement -> released.thenCompose(_ -> sessions.execute(statement));
+      var executor =
+          new CqlExecutor(
+              sessions, held, System::nanoTime, Duration.ofSeconds(10), Durability.REGION);
+      var burst =
+          Stream.generate(() -> executor.read(read, strong).toCompletableFuture())
+              .limit(40)
+              .toList();
+
+      assertThat(executor.readWithin(read, strong, Duration.ofMillis(100).toNanos()))
+          .failsWithin(Duration.ofSeconds(2))
+          .withThrowableThat()
+          .withMessageContaining("the limit of 16 statements");
+      released.complete(true);
+
+      assertThat(burst).allSatisfy(each -> assertThat(each).succeedsWithin(Duration.ofSeconds(10)));
     }
   }
 

@@ -25,6 +25,7 @@ final class StatementExecutor {
 
   private final SimDatabase database;
   private final SimDriver driver;
+  private final SimHost node;
   private final Ticker ticker;
   private final int region;
   private final long requestTimeoutNanos;
@@ -34,6 +35,7 @@ final class StatementExecutor {
   StatementExecutor(SimDatabase database, SimHost node, int region, StoreSettings settings) {
     this.database = database;
     this.driver = new SimDriver(database, node, region);
+    this.node = node;
     this.ticker = node.ticker();
     this.region = region;
     this.requestTimeoutNanos = settings.connection().requestTimeout().toNanos();
@@ -108,17 +110,34 @@ final class StatementExecutor {
           new WeirException(
               ErrorCode.DEADLINE_EXCEEDED, "the deadline passed before the database was asked"));
     }
-    if (isFar && !far.tryAcquire()) {
-      return CompletableFuture.failedStage(
-          new WeirException(
-              ErrorCode.OVERLOADED,
-              "%d statements wait for other regions, as many as may".formatted(far.limit()),
-              BACK_OFF));
+    long timeoutNanos = Math.min(nanos, requestTimeoutNanos);
+    if (!isFar) {
+      return send(timeoutNanos, false, work, failure);
     }
+    long endNanos = ticker.nanos() + timeoutNanos;
+    CompletableFuture<Boolean> permit = far.acquire(timeoutNanos);
+    if (!permit.isDone()) {
+      node.timer(CrossRegionLimit.patienceNanos(timeoutNanos), () -> permit.complete(false));
+    }
+    return permit.thenCompose(permitted ->
+        permitted
+            ? send(Math.max(1, endNanos - ticker.nanos()), true, work, failure)
+            : CompletableFuture.failedStage(
+                new WeirException(
+                    ErrorCode.OVERLOADED,
+                    "%d statements wait for other regions, as many as may".formatted(far.limit()),
+                    BACK_OFF)));
+  }
+
+  private <T> CompletionStage<T> send(
+      long timeoutNanos,
+      boolean isFar,
+      BiConsumer<Replica, CoordinatorCallback<T>> work,
+      Function<Kind, WeirException> failure) {
     CompletableFuture<T> result = new CompletableFuture<>();
     var unused =
         driver
-            .run(Math.min(nanos, requestTimeoutNanos), work)
+            .run(timeoutNanos, work)
             .whenComplete((value, thrown) -> {
               if (isFar) {
                 left(thrown);

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
@@ -307,29 +308,45 @@ public final class CqlExecutor implements AutoCloseable {
           new WeirException(
               ErrorCode.DEADLINE_EXCEEDED, "the deadline passed before the statement was sent"));
     }
-    Duration timeout = Duration.ofNanos(Math.min(nanos, requestTimeout.toNanos()));
-    boolean isCrossRegion = CROSS_REGION.contains(level) && replication.spansRegions();
-    if (isCrossRegion && !crossRegion.tryAcquire()) {
-      return CompletableFuture.failedStage(
-          new WeirException(
-              ErrorCode.OVERLOADED,
-              "the limit of %d statements waiting for remote regions is reached"
-                  .formatted(crossRegion.limit()),
-              BACK_OFF));
+    long timeoutNanos = Math.min(nanos, requestTimeout.toNanos());
+    Function<Duration, CompletionStage<AsyncResultSet>> send =
+        timeout -> {
+          T ready = statement.setConsistencyLevel(level).setTimeout(timeout);
+          RequestSpan span = RequestProgress.spanOf(caller);
+          return span == null
+              ? execute(ready)
+              : StatementSpans.run(span, ready, level, () -> execute(ready), failure);
+        };
+    if (!CROSS_REGION.contains(level) || !replication.spansRegions()) {
+      return translated(send.apply(Duration.ofNanos(timeoutNanos)), failure);
     }
-    T ready = statement.setConsistencyLevel(level).setTimeout(timeout);
-    RequestSpan span = RequestProgress.spanOf(caller);
-    CompletionStage<AsyncResultSet> running =
-        span == null
-            ? execute(ready)
-            : StatementSpans.run(span, ready, level, () -> execute(ready), failure);
-    return running
-        .whenComplete((result, error) -> {
-          if (isCrossRegion) {
-            releasePermit(error);
+    long endNanos = ticker.nanos() + timeoutNanos;
+    return crossRegion
+        .acquire(timeoutNanos)
+        .completeOnTimeout(
+            false, CrossRegionLimit.patienceNanos(timeoutNanos), TimeUnit.NANOSECONDS)
+        .thenCompose(permitted -> {
+          if (!permitted) {
+            return CompletableFuture.failedStage(limitReached());
           }
-        })
-        .exceptionallyCompose(error -> CompletableFuture.failedStage(failure.apply(error)));
+          // The driver takes a timeout of zero for none.
+          Duration left = Duration.ofNanos(Math.max(1, endNanos - ticker.nanos()));
+          return translated(send.apply(left).whenComplete((_, e) -> releasePermit(e)), failure);
+        });
+  }
+
+  private static CompletionStage<AsyncResultSet> translated(
+      CompletionStage<AsyncResultSet> running, Function<Throwable, WeirException> failure) {
+    return running.exceptionallyCompose(
+        error -> CompletableFuture.failedStage(failure.apply(error)));
+  }
+
+  private WeirException limitReached() {
+    return new WeirException(
+        ErrorCode.OVERLOADED,
+        "the limit of %d statements waiting for remote regions is reached"
+            .formatted(crossRegion.limit()),
+        BACK_OFF);
   }
 
   private CompletionStage<AsyncResultSet> execute(Statement<?> statement) {

@@ -2,6 +2,9 @@ package dev.weir.node.foundation.breaker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class CrossRegionLimitTest {
@@ -83,6 +86,65 @@ class CrossRegionLimitTest {
     }
     nowNanos += 8_000_000_000L;
     assertThat(enterAll()).isEqualTo(16);
+  }
+
+  @Test
+  void burst_queuesInOrder_upToABound() {
+    enterAll();
+    List<CompletableFuture<Boolean>> burst = Stream.generate(this::acquire).limit(32).toList();
+    assertThat(burst).noneMatch(CompletableFuture::isDone);
+    assertThat(acquire()).isCompletedWithValue(false);
+
+    limit.onSuccess();
+
+    assertThat(burst.subList(0, 2)).as("a free permit, and a new one").allMatch(this::isGranted);
+    assertThat(burst.subList(2, 32)).noneMatch(CompletableFuture::isDone);
+  }
+
+  @Test
+  void callerThatStopsWaiting_takesNoPermit() {
+    enterAll();
+    acquire().complete(false);
+    CompletableFuture<Boolean> next = acquire();
+
+    limit.onNoVerdict();
+
+    assertThat(next).isCompletedWithValue(true);
+    assertThat(enterAll()).isZero();
+  }
+
+  @Test
+  void failure_refusesTheQueue_andNobodyQueuesForAWhile() {
+    enterAll();
+    CompletableFuture<Boolean> queued = acquire();
+
+    limit.onTimeout();
+
+    assertThat(queued).isCompletedWithValue(false);
+    assertThat(acquire()).isCompletedWithValue(false);
+    nowNanos += 8_000_000_000L;
+    enterAll();
+    assertThat(acquire()).isNotDone();
+  }
+
+  @Test
+  void waiterWhoseTimerIsLate_getsNoPermit() {
+    enterAll();
+    CompletableFuture<Boolean> queued = acquire();
+    nowNanos += 250_000_000;
+
+    limit.onNoVerdict();
+
+    assertThat(queued).isCompletedWithValue(false);
+    assertThat(enterAll()).isEqualTo(1);
+  }
+
+  private CompletableFuture<Boolean> acquire() {
+    return limit.acquire(1_000_000_000);
+  }
+
+  private boolean isGranted(CompletableFuture<Boolean> permit) {
+    return permit.getNow(false);
   }
 
   private int enterAll() {
