@@ -410,7 +410,15 @@ class StatementRulesIT {
 
   /** Counts the nodes that block a statement. The others must serve it. */
   private static long blocking(Statement<?> statement) {
-    return nodes.stream().filter(node -> isBlocked(statement.setNode(node))).count();
+    return nodes.stream().filter(node -> isBlocked(statement.setNode(current(node)))).count();
+  }
+
+  /**
+   * The first node to restart may list only itself. The driver then forgets the others, and makes
+   * new objects when they return.
+   */
+  private static Node current(Node node) {
+    return application.getMetadata().getNodes().getOrDefault(node.getHostId(), node);
   }
 
   private static boolean isBlocked(Statement<?> statement) {
