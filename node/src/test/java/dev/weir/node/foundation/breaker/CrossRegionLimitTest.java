@@ -131,6 +131,7 @@ class CrossRegionLimitTest {
   void waiterWhoseTimerIsLate_getsNoPermit() {
     enterAll();
     CompletableFuture<Boolean> queued = acquire();
+    assertThat(queued).isNotDone();
     nowNanos += 250_000_000;
 
     limit.onNoVerdict();
