@@ -47,7 +47,8 @@ class PlantedBugsDrillIT {
         new Case(
             "fence-off",
             "gray-database",
-            Map.of("load.channels", "1", "load.think", "20ms"),
+            // With more sessions, a slow machine misses the rate of a healthy window.
+            Map.of("load.channels", "1", "load.think", "20ms", "load.sessions", "16"),
             STALE),
         new Case("breaker-never-opens", "database-loss", Map.of(), "a breaker opened"),
         new Case("budget-ignored", "flaky-database", Map.of(), "requests sent again or beside"));
