@@ -31,6 +31,9 @@ final class SystemLoopDriver implements Ground.Driver {
   /** The delay after a failed turn. */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+  /** At least 16 bytes each. A turn reaches the JDK's locks within about 3 kB. */
+  private static final int SPARE_FRAMES = 384;
+
   private final Ground.Turns turns;
   private final Ticker ticker;
   private final Selector selector;
@@ -73,7 +76,7 @@ final class SystemLoopDriver implements Ground.Driver {
       return;
     }
     try {
-      if (!ended && runTurn() - wakesAtNanos < 0) {
+      if (!ended && hasSpareStack() && runTurn() - wakesAtNanos < 0) {
         selector.wakeup();
       }
     } catch (RuntimeException | Error e) {
@@ -89,6 +92,22 @@ final class SystemLoopDriver implements Ground.Driver {
         selector.wakeup();
       }
     }
+  }
+
+  /**
+   * An overflow inside the JDK can leave a socket's lock held, and closing that socket would then
+   * block for ever. So a caller with a nearly full stack leaves the turn to the selector thread.
+   */
+  private static boolean hasSpareStack() {
+    try {
+      return descend(SPARE_FRAMES) == SPARE_FRAMES;
+    } catch (StackOverflowError e) {
+      return false;
+    }
+  }
+
+  private static int descend(int frames) {
+    return frames == 0 ? 0 : 1 + descend(frames - 1);
   }
 
   @Override

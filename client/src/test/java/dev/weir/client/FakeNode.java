@@ -34,7 +34,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
@@ -58,9 +60,12 @@ final class FakeNode implements AutoCloseable {
   private final List<RequestFrame> hellos = new CopyOnWriteArrayList<>();
   private final List<Set<Feature>> features = new CopyOnWriteArrayList<>();
   private final List<Query.FollowTable> follows = new CopyOnWriteArrayList<>();
-  private final List<RequestFrame> requests = new CopyOnWriteArrayList<>();
   private final List<Query.AboutWorker> leases = new CopyOnWriteArrayList<>();
-  private final List<byte[]> bytes = new CopyOnWriteArrayList<>();
+
+  // Copying on every write would take a test with many requests quadratic time.
+  private final Queue<RequestFrame> requests = new ConcurrentLinkedQueue<>();
+  private final Queue<byte[]> bytes = new ConcurrentLinkedQueue<>();
+
   private final AtomicLong pings = new AtomicLong();
   private final AtomicLong names = new AtomicLong();
   private volatile Script script;
@@ -220,12 +225,12 @@ final class FakeNode implements AutoCloseable {
 
   /** All requests except HELLO, pings and leases, in order of arrival. */
   List<RequestFrame> requests() {
-    return requests;
+    return List.copyOf(requests);
   }
 
   /** The bytes of {@link #requests}. */
   List<byte[]> bytes() {
-    return bytes;
+    return List.copyOf(bytes);
   }
 
   /** The range table subscriptions. */

@@ -103,6 +103,42 @@ class SystemLoopDriverTest {
   }
 
   @Test
+  void callerWithANearlyFullStack_runsNoTurn() throws InterruptedException {
+    driver.start();
+    awaitSleep();
+    AtomicInteger begun = new AtomicInteger();
+    AtomicInteger ended = new AtomicInteger();
+    Runnable task =
+        () -> {
+          begun.incrementAndGet();
+          nest(20, ended::incrementAndGet);
+        };
+    for (int i = 0; i < 10; i++) {
+      Thread caller = new Thread(null, () -> executeAtEveryDepth(task), "endless", 256 << 10);
+      caller.setUncaughtExceptionHandler((thread, failure) -> {});
+      caller.start();
+      caller.join();
+      awaitSleep();
+    }
+
+    assertThat(ended).hasPositiveValue().hasValue(begun.get());
+  }
+
+  @SuppressWarnings("InfiniteRecursion")
+  private void executeAtEveryDepth(Runnable task) {
+    execute(task);
+    executeAtEveryDepth(task);
+  }
+
+  private static void nest(int frames, Runnable innermost) {
+    if (frames == 0) {
+      innermost.run();
+    } else {
+      nest(frames - 1, innermost);
+    }
+  }
+
+  @Test
   void loop_isNotReentered_butRunsAgain() {
     driver.start();
     awaitSleep();

@@ -64,12 +64,8 @@ class PartitionOwnerIT {
 
   private static final String SENT_ON = "weir_route_requests_total{way=\"sent_on\"}";
   private static final String OWNED = "weir_route_requests_total{way=\"owned\"}";
+  private static final int ROWS = 2_000;
   private static final int CROWD = 1_000;
-  private static final int SEARCHES = 2 * CROWD;
-
-  /** With more rows, a slow machine cannot serve the crowd within a queue's limit of 10 s. */
-  private static final int ROWS = 1_000;
-
   private static final Duration DRIVERS_TIMEOUT = Duration.ofSeconds(2);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -104,8 +100,8 @@ class PartitionOwnerIT {
     }
     gauge = new StatementGauge(testbed.database().target().contactPoint(), HOT);
     startNodes(1);
-    atOnce("1 cold node", SEARCHES);
-    aloneDistinct = atOnce("1 node, distinct reads", SEARCHES);
+    atOnce("1 cold node", ROWS);
+    aloneDistinct = atOnce("1 node, distinct reads", ROWS);
     aloneIdentical = atOnce("1 node, identical reads", 1);
     reader.close();
     testbed.stopNodes();
@@ -163,11 +159,11 @@ class PartitionOwnerIT {
   @Order(2)
   void threeNodes_runAsFewStatementsAtOnce_asOne() {
     // A cold owner's own delay hides the database's, so its share starts too large.
-    atOnce("3 cold nodes", SEARCHES);
-    atOnce("3 warming nodes", SEARCHES);
+    atOnce("3 cold nodes", ROWS);
+    atOnce("3 warming nodes", ROWS);
     double hopsBefore = testbed.metric(SENT_ON);
     double readsBefore = testbed.metric("weir_cql_reads_total");
-    double distinct = atOnce("3 nodes, distinct reads", SEARCHES);
+    double distinct = atOnce("3 nodes, distinct reads", ROWS);
     double hopped =
         (testbed.metric(SENT_ON) - hopsBefore)
             / (testbed.metric("weir_cql_reads_total") - readsBefore);
