@@ -450,14 +450,17 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
     long nowNanos = dependencies.ticker().nanos();
     long startedNanos = queued.startedNanos + queued.work.wastedNanos(queued.startedNanos);
     long tookNanos = (nowNanos - startedNanos) / queued.roundTrips;
-    boolean measured = queued.work.isMeasured(region);
+    boolean moves = Work.MOVES.equals(failure);
+    boolean measured = !moves && queued.work.isMeasured(region);
     boolean othersWait;
     synchronized (lock) {
       int count = queued.inFlight;
       queued.startedNanos = startedNanos;
       stuck.onEnd(queued, nowNanos, failure == null);
       freeSlot(queued, bytes);
-      partitions.sample(queued, nowNanos, failure == null);
+      if (!moves) {
+        partitions.sample(queued, nowNanos, failure == null);
+      }
       partitions.release(queued, bytes, nowNanos, this::awaitSlot);
       if (measured && count > 0) {
         databaseNanos += SMOOTHING * (tookNanos - databaseNanos);

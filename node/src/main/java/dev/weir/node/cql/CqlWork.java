@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,6 +65,11 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
 
   private boolean waited;
 
+  /** The node to which it may move from a local queue; null if there is none. */
+  private volatile @Nullable NodeId owner;
+
+  private volatile LongPredicate hot = _ -> false;
+
   /** Takes the outcome at the local database; null while the statement is not there. */
   private @Nullable Reply<Frame> homeReply;
 
@@ -104,6 +110,11 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
   }
 
   private void send(CqlHandler next, Reply<Frame> reply) {
+    if (movesToOwner()) {
+      onSending();
+      reply.accept(null, MOVES);
+      return;
+    }
     CqlRequest sent = takeForHome();
     if (sent == null) {
       reply.accept(null, new WeirException(ErrorCode.NOT_CONNECTED, "the statement has moved"));
@@ -124,6 +135,15 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
         reply.accept(null, e);
       }
     }
+  }
+
+  private boolean movesToOwner() {
+    NodeId peer = owner;
+    return peer != null
+        && reachedAdmission
+        && !left
+        && hot.test(key)
+        && origin.upstream().isReady(origin.context().peers(), peer, request, caller);
   }
 
   /** A call that has thrown may still answer. */
@@ -216,7 +236,13 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
     var answer = new CompletableFuture<Frame>();
     EventLoops.runOn(
         origin.loop(),
-        () -> origin.upstream().hop(origin.context().peers(), peer, request, sender, answer));
+        () -> {
+          origin.upstream().hop(origin.context().peers(), peer, request, sender, answer);
+          if (!answer.isDone()) {
+            // If the peer turns it away, a second try would cost it its place in the queue here.
+            owner = null;
+          }
+        });
     return answer.thenApply(frame -> {
       request.progress().onSentToPeer(peer);
       if (HopFrames.isJoined(frame) && request.progress() instanceof SharedQuery query) {
@@ -224,6 +250,12 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
       }
       return HopFrames.forDriver(frame);
     });
+  }
+
+  @Override
+  public void moveWhenDequeued(NodeId owner, LongPredicate hot) {
+    this.hot = hot;
+    this.owner = owner;
   }
 
   @Override

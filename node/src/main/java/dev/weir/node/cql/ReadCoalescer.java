@@ -107,7 +107,7 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
     /** Whether it has reads beside its leader's, or takes some along when it starts. */
     boolean servesOthers() {
       synchronized (group) {
-        return firstReads > 1 || (queued && !group.waiting.isEmpty());
+        return firstReads > 1 || reads.size() > 1 || (queued && !group.waiting.isEmpty());
       }
     }
 

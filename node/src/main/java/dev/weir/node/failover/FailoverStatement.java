@@ -3,6 +3,7 @@ package dev.weir.node.failover;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admission.Reply;
+import dev.weir.node.admission.Work;
 import dev.weir.node.failover.Failover.FailoverContext;
 import dev.weir.node.failover.GuardedRegion.AttemptOutcome;
 import dev.weir.node.failover.RegionalWork.Failure;
@@ -79,7 +80,9 @@ final class FailoverStatement<T> {
 
     @Override
     public void accept(@Nullable T answer, @Nullable Throwable error) {
-      record(route, error);
+      if (!Work.MOVES.equals(error)) {
+        record(route, error);
+      }
       onOutcome(this, answer, error).run();
     }
   }

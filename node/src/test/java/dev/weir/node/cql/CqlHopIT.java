@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.request.Execute;
+import com.datastax.oss.protocol.internal.request.Options;
 import com.datastax.oss.protocol.internal.request.Startup;
 import com.datastax.oss.protocol.internal.response.result.Rows;
 import dev.weir.client.tls.Tls;
@@ -25,8 +26,11 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.SocketFactory;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLParameters;
@@ -196,6 +200,82 @@ class CqlHopIT {
     owner.relay.release();
     driver.receive(20);
     assertThat(entry.routes).containsOnly(RouteOutcome.SENT_ON);
+  }
+
+  @Test
+  void writesThatQueuedBeforeTheLogin_moveToTheOwner_andRunOnce() throws IOException {
+    startUnlinked();
+    Execute add = driver.prepare("UPDATE hop.c SET n = n + 1 WHERE k = ?", key(4));
+    driver.call(add);
+    queueAtTheEntry(Collections.nCopies(40, add));
+    int queued = entry.admission.waiting();
+    int probes = logInAtTheOwner();
+    entry.relay.release();
+
+    assertThat(driver.receive(40 + probes).values())
+        .allMatch(answer -> answer.opcode() == Opcode.RESULT);
+    assertThat(Collections.frequency(entry.routes, RouteOutcome.SENT_ON)).isGreaterThan(queued);
+    Frame count = direct("SELECT n FROM hop.c WHERE k = 4");
+    assertThat(RawDriver.rows(count).getFirst().getFirst().getLong()).isEqualTo(41);
+  }
+
+  @Test
+  void readThatMoves_takesWaitingReadsAlong_andNoLaterOne() throws IOException {
+    startUnlinked();
+    direct("INSERT INTO hop.t (k, v) VALUES (71, 'old') USING TIMESTAMP 1");
+    List<Execute> reads = new ArrayList<>();
+    for (int limit = 1; limit <= 5; limit++) {
+      reads.add(driver.prepare(READ + " LIMIT " + limit, key(71)));
+      driver.call(reads.getLast());
+    }
+    owner.connect().prepare(READ + " LIMIT 5", key(71));
+    queueAtTheEntry(reads);
+    driver.send(6, reads.getLast());
+    int probes = logInAtTheOwner();
+    owner.relay.hold();
+    entry.relay.release();
+    owner.relay.awaitHeldAnswer();
+
+    direct("INSERT INTO hop.t (k, v) VALUES (71, 'new') USING TIMESTAMP 2");
+    long before = entry.metric("requests");
+    driver.send(7, reads.getLast());
+    driver.send(8, Options.INSTANCE);
+    eventually(() -> entry.metric("requests") == before + 2);
+    owner.relay.release();
+
+    Map<Integer, Frame> answers = driver.receive(8 + probes);
+    assertThat(cell(answers.get(5))).isEqualTo("old");
+    assertThat(cell(answers.get(6))).isEqualTo("old");
+    assertThat(cell(answers.get(7))).isEqualTo("new");
+  }
+
+  private void startUnlinked() throws IOException {
+    start(Map.of());
+    link.hold();
+    assertThat(hops()).isFalse();
+  }
+
+  private void queueAtTheEntry(List<Execute> requests) throws IOException {
+    entry.relay.hold();
+    for (int i = 0; i < requests.size(); i++) {
+      driver.send(1 + i, requests.get(i));
+    }
+    eventually(() -> entry.admission.count() + entry.admission.waiting() == requests.size());
+    assertThat(entry.admission.waiting()).isPositive();
+  }
+
+  /** Reads other partitions until the owner serves one, and returns the number of these reads. */
+  private int logInAtTheOwner() {
+    entry.routes.clear();
+    link.release();
+    var probes = new AtomicInteger();
+    eventually(() -> {
+      int number = 100 + probes.getAndIncrement();
+      driver.send(number, new Execute(read.queryId, RawDriver.options(1, 1, key(number))));
+      eventually(() -> entry.routes.size() == probes.get());
+      return entry.routes.contains(RouteOutcome.SENT_ON);
+    });
+    return probes.get();
   }
 
   @ParameterizedTest

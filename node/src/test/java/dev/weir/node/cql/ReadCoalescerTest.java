@@ -83,6 +83,8 @@ class ReadCoalescerTest {
     read();
 
     assertThat(flight.servesOthers()).isTrue();
+    flight.onStarted(0);
+    assertThat(flight.servesOthers()).as("after it has moved to another queue").isTrue();
   }
 
   @Test

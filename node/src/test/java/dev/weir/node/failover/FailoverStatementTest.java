@@ -8,6 +8,7 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.admission.Port;
 import dev.weir.node.admission.Priority;
 import dev.weir.node.admission.Reply;
+import dev.weir.node.admission.Work;
 import dev.weir.node.failover.RegionalWork.Reach;
 import dev.weir.node.failover.decision.Conditions;
 import dev.weir.node.failover.decision.Stance;
@@ -205,6 +206,16 @@ class FailoverStatementTest {
 
     assertThat(read.routes).containsExactly(route);
     assertThat(read.outcome).isCompletedWithValue(answer);
+  }
+
+  @Test
+  void moveToTheOwner_passesUnchanged_andTriesNoOtherRegion() {
+    Statement write = new Statement(Reach.ANY_REPLICA, Kind.COUNTER);
+
+    write.replies.getLast().accept(null, Work.MOVES);
+
+    assertThat(write.routes).containsExactly("eu");
+    assertThat(write.outcome.exceptionNow()).isSameAs(Work.MOVES);
   }
 
   @Test

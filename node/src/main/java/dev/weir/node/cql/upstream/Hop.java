@@ -73,8 +73,17 @@ final class Hop extends DatabasePools.Running {
 
   static void toOwner(
       LoginPool pool, UUID peer, UpstreamRequest request, CompletableFuture<Frame> answer) {
-    List<Coordinator> owner = pool.pools.coordinators().find(peer).map(List::of).orElse(List.of());
-    new Hop(pool, owner, request, answer).moveOn();
+    new Hop(pool, only(pool, peer), request, answer).moveOn();
+  }
+
+  /** Whether {@link #toOwner} would find a connection now. */
+  static boolean findsOwner(LoginPool pool, UUID peer, UpstreamRequest request) {
+    return new Hop(pool, only(pool, peer), request, new CompletableFuture<>()).choose(false)
+        != null;
+  }
+
+  private static List<Coordinator> only(LoginPool pool, UUID peer) {
+    return pool.pools.coordinators().find(peer).map(List::of).orElse(List.of());
   }
 
   /** All nodes prefer the same endpoint for a partition, where their reads can share a query. */

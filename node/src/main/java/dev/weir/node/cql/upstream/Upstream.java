@@ -122,6 +122,21 @@ public final class Upstream {
     return !joined().isSealed();
   }
 
+  /** Whether a {@link #hop} would find a connection now. */
+  public boolean isReady(
+      PeerPools peers, NodeId peer, CqlRequest request, HopFrames.Caller caller) {
+    UpstreamRequest wrapped = wrap(request, caller, new CompletableFuture<>());
+    return !closed
+        && !mustStay(request, caller, wrapped)
+        && Hop.findsOwner(joined(peers), PeerPools.hostId(peer), wrapped);
+  }
+
+  /** Without its caller, another region's statement could fail over again at the owner. */
+  private static boolean mustStay(
+      CqlRequest request, HopFrames.Caller caller, UpstreamRequest wrapped) {
+    return caller.regional() && wrapped.frame().body().length == request.frame().body().length;
+  }
+
   /** Lets a peer serve a request. The answer fails as {@code RoutedWork.sendTo} describes. */
   public void hop(
       PeerPools peers,
@@ -130,8 +145,7 @@ public final class Upstream {
       HopFrames.Caller caller,
       CompletableFuture<Frame> answer) {
     UpstreamRequest wrapped = wrap(request, caller, answer);
-    // Without its caller, another region's statement could fail over again at the owner.
-    if (caller.regional() && wrapped.frame().body().length == request.frame().body().length) {
+    if (mustStay(request, caller, wrapped)) {
       answer.completeExceptionally(Hop.NOT_RUN);
     } else {
       // This node pays for the statement's retry in another region.

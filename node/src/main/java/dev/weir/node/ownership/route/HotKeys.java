@@ -49,7 +49,7 @@ public final class HotKeys {
   boolean start(long key, int requests) {
     rates.add(key);
     int count = unanswered.merge(key, requests, Integer::sum);
-    if (hot.containsKey(key)) {
+    if (isHot(key)) {
       return true;
     }
     boolean heats =
@@ -58,6 +58,10 @@ public final class HotKeys {
       hot.put(key, ticker.nanos());
     }
     return heats;
+  }
+
+  boolean isHot(long key) {
+    return hot.containsKey(key);
   }
 
   void end(long key, int requests) {

@@ -40,8 +40,8 @@ import java.util.function.Supplier;
  * </ol>
  *
  * <p>CQL drivers cannot aim at owners, so their statements hop only while their partition is
- * {@linkplain HotKeys hot}. Step 4 is left to the driver. A request that is not repeatable never
- * moves on after it may have run.
+ * {@linkplain HotKeys hot}. Those that queue here before the owner can take them follow later. Step
+ * 4 is left to the driver. A request that is not repeatable never moves on after it may have run.
  */
 public final class OwnerRouting implements RequestHandler, SharedStage {
 
@@ -146,17 +146,28 @@ public final class OwnerRouting implements RequestHandler, SharedStage {
           hotKeys.end(work.key(), requests);
           reply.accept(answer, failure);
         };
-    if (!hotKeys.start(work.key(), requests)) {
-      rest.accept(counted);
-      return;
+    routed.moveWhenDequeued(now.ownerOf(range).node(), hotKeys::isHot);
+    Reply<T> movable =
+        (answer, failure) -> {
+          if (failure != null && Work.MOVES.equals(WeirException.of(failure))) {
+            counted.await(() -> tryOwner(now, range, tripOf(routed, rest)));
+          } else {
+            counted.accept(answer, failure);
+          }
+        };
+    if (hotKeys.start(work.key(), requests)) {
+      movable.await(() -> tryOwner(now, range, tripOf(routed, rest)));
+    } else {
+      rest.accept(movable);
     }
-    Trip<T> trip =
-        new Trip<>(
-            work.isWrite(),
-            work.isRepeatable(),
-            peer -> routed.sendTo(peer, hotKeys.hasBystanders(work.key())),
-            () -> Reply.future(rest));
-    counted.await(() -> tryOwner(now, range, trip));
+  }
+
+  private <T> Trip<T> tripOf(RoutedWork<T> work, Consumer<Reply<T>> rest) {
+    return new Trip<>(
+        work.isWrite(),
+        work.isRepeatable(),
+        peer -> work.sendTo(peer, hotKeys.hasBystanders(work.key())),
+        () -> Reply.future(rest));
   }
 
   /** One thread calls this every few milliseconds. */

@@ -3,6 +3,7 @@ package dev.weir.node.ownership.route;
 import dev.weir.node.admission.Work;
 import dev.weir.topology.NodeId;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongPredicate;
 
 /** A request that may reach any node, and goes to its key's owner only while the key is hot. */
 public interface RoutedWork<T> extends Work<T> {
@@ -20,4 +21,11 @@ public interface RoutedWork<T> extends Work<T> {
    * @param bystanders becomes its {@link #hasBystanders} there
    */
   CompletionStage<T> sendTo(NodeId peer, boolean bystanders);
+
+  /**
+   * Lets it leave a local queue for the owner. If its key is hot and the owner takes hops when its
+   * turn comes, it does not run, and the later stages fail with {@link #MOVES}. That happens at
+   * most once, and never after another node has had it.
+   */
+  void moveWhenDequeued(NodeId owner, LongPredicate hot);
 }
