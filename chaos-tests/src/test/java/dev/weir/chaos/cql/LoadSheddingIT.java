@@ -1,6 +1,7 @@
 package dev.weir.chaos.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.cql.BatchStatement;
 import com.datastax.oss.driver.api.core.cql.BatchType;
@@ -16,10 +17,12 @@ import java.io.IOException;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -119,7 +122,7 @@ class LoadSheddingIT {
   private Void readAll(NodeAddress endpoint) throws IOException {
     while (nextKey.get() < READS) {
       Map<Integer, Integer> keysByStream = new HashMap<>();
-      try (RawConnection connection = new RawConnection(endpoint)) {
+      try (RawConnection connection = connect(endpoint)) {
         for (int stream = 0; stream < IN_FLIGHT_PER_CONNECTION; stream++) {
           readNext(connection, stream, keysByStream);
         }
@@ -138,6 +141,16 @@ class LoadSheddingIT {
       }
     }
     return null;
+  }
+
+  /** The database can shed the endpoint's login too. A driver would then dial again. */
+  private static RawConnection connect(NodeAddress endpoint) {
+    return await()
+        .atMost(Duration.ofMinutes(1))
+        .pollInSameThread()
+        .pollDelay(Duration.ZERO)
+        .ignoreExceptionsMatching(e -> e.toString().contains("database"))
+        .until(() -> new RawConnection(endpoint), Objects::nonNull);
   }
 
   private void readNext(RawConnection connection, int stream, Map<Integer, Integer> keysByStream)
