@@ -276,16 +276,17 @@ class RegionsTest extends RegionFixture {
 
   @Test
   void nothingReachable_requestsWaitForTheFirstConnection() throws Exception {
-    int port = away.address().port();
     WeirClient client = connectToBoth(config(home));
-    home.close();
-    away.close();
+    // The nodes keep their ports, because a concurrent test's node could get one and answer.
+    for (FakeNode node : List.of(home, away)) {
+      node.onHello(FakeNode.RESET).peers().forEach(FakeNode.Peer::reset);
+    }
     awaitHome(client, false);
     await().until(() -> !client.regions().get(1).reachable());
     CompletableFuture<Acknowledged> waiting = send(client, 1);
-    FakeNode again = closing(new FakeNode("us-1", FakeNode.ACKNOWLEDGE, port));
+    away.onHello(away.welcoming(4_096));
     answer(waiting);
-    assertThat(again.requests()).hasSize(1);
+    assertThat(away.requests()).hasSize(1);
   }
 
   private WeirClient connectToBoth(ClientConfig config) {
