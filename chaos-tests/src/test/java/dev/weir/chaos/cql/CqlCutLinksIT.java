@@ -51,7 +51,7 @@ class CqlCutLinksIT {
 
   @Test
   void oneNodeWithoutTheDatabase_leavesTheRegionAtHome() throws Exception {
-    try (var drivers = startAtHome("one node")) {
+    try (var drivers = new FailoverDrivers("one node", regions)) {
       drivers.enter("cut");
       cut(euHost(0), euHost(1));
       drivers.awaitWrites(300);
@@ -64,7 +64,7 @@ class CqlCutLinksIT {
 
   @Test
   void splitNodes_switchTogether() throws Exception {
-    try (var drivers = startAtHome("split")) {
+    try (var drivers = new FailoverDrivers("split", regions)) {
       drivers.enter("split");
       cut(euHost(1), euHost(2));
       drivers.awaitWrites(300);
@@ -82,7 +82,7 @@ class CqlCutLinksIT {
   /** The switch follows the cut, so us lacks older writes and must say so. */
   @Test
   void linkCut_failsNothingAtHome_andALaterSwitchWarns() throws Exception {
-    try (var drivers = startAtHome("link")) {
+    try (var drivers = new FailoverDrivers("link", regions)) {
       long begun = drivers.enter("cut");
       cut(hosts.of(regions.eu), hosts.of(regions.us));
       drivers.awaitWrites(300);
@@ -101,17 +101,6 @@ class CqlCutLinksIT {
       healAndCheck(drivers);
       assertThat(CqlCheck.of(drivers.java).excused()).isPositive();
     }
-  }
-
-  /** A full collection in the cold database can switch the region before any link is cut. */
-  private static FailoverDrivers startAtHome(String name) throws Exception {
-    var drivers = new FailoverDrivers(name, regions);
-    if (regions.operator.decisions().stream().allMatch(each -> each.stance().equals("home"))) {
-      return drivers;
-    }
-    drivers.close();
-    regions.bringHome();
-    return new FailoverDrivers(name + ", second start", regions);
   }
 
   /** Host 0 has the database, and hosts 1 and 2 the nodes. */
