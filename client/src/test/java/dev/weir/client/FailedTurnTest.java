@@ -25,7 +25,7 @@ class FailedTurnTest extends ClientFixture {
 
   private static final int SMALL_STACK = 256 << 10;
 
-  /** A caller runs the turn on its own stack, which may be almost full. */
+  /** Callers send at every depth, up to the end of their stacks. */
   @Test
   void stackOverflowInACaller_affectsNoOtherCaller() throws Exception {
     FakeNode node = node(FakeNode.ACKNOWLEDGE);

@@ -143,13 +143,13 @@ class LoadSheddingIT {
     return null;
   }
 
-  /** The database can shed the endpoint's login too. A driver would then dial again. */
+  /** A login waits in the same queue as the reads, and may time out. Any other error fails. */
   private static RawConnection connect(NodeAddress endpoint) {
     return await()
         .atMost(Duration.ofMinutes(1))
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
-        .ignoreExceptionsMatching(e -> e.toString().contains("database"))
+        .ignoreExceptionsMatching(e -> e.toString().contains("within cql.request-timeout"))
         .until(() -> new RawConnection(endpoint), Objects::nonNull);
   }
 

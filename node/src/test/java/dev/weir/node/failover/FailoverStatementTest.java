@@ -209,13 +209,14 @@ class FailoverStatementTest {
   }
 
   @Test
-  void moveToTheOwner_passesUnchanged_andTriesNoOtherRegion() {
+  void moveToTheOwner_passesUnchanged_andCountsAsNoAnswer() {
     Statement write = new Statement(Reach.ANY_REPLICA, Kind.COUNTER);
 
     write.replies.getLast().accept(null, Work.MOVES);
 
     assertThat(write.routes).containsExactly("eu");
     assertThat(write.outcome.exceptionNow()).isSameAs(Work.MOVES);
+    assertThat(node.answers).isZero();
   }
 
   @Test
