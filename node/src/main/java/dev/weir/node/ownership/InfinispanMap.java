@@ -54,9 +54,10 @@ import org.slf4j.LoggerFactory;
  */
 final class InfinispanMap implements SharedMap {
 
+  static final String RULES = "cql-rules";
+
   private static final String CACHE = "ownership";
   private static final String TABLE = "table";
-  private static final String RULES = "cql-rules";
   private static final String RECORD_PREFIX = "node/";
   private static final int PUT_SECONDS = 15;
   private static final int TRANSFER_SECONDS = 30;
@@ -110,7 +111,9 @@ final class InfinispanMap implements SharedMap {
     try {
       channel = JGroupsStack.channel(config);
       channel.setName(node.name());
-      manager = manager(channel, region, node);
+      JGroupsTransport transport = new JGroupsTransport(channel);
+      channel.getProtocolStack().addProtocol(new LostRequests(transport));
+      manager = manager(transport, region, node);
       PeerChannel peers = new PeerChannel(channel, directory(manager));
       manager.start();
       if (channel.getAddress() == null) {
@@ -152,11 +155,12 @@ final class InfinispanMap implements SharedMap {
         .formatted(node, other);
   }
 
-  private static DefaultCacheManager manager(JChannel channel, Region region, NodeId node) {
+  private static DefaultCacheManager manager(
+      JGroupsTransport transport, Region region, NodeId node) {
     GlobalConfigurationBuilder global = new GlobalConfigurationBuilder();
     global
         .transport()
-        .transport(new JGroupsTransport(channel))
+        .transport(transport)
         .clusterName("weir-" + region)
         .nodeName(node.name())
         .distributedSyncTimeout(PUT_SECONDS, TimeUnit.SECONDS);

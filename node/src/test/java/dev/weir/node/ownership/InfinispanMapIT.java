@@ -13,11 +13,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.infinispan.Cache;
+import org.infinispan.distribution.DistributionManager;
+import org.jgroups.Event;
 import org.jgroups.JChannel;
 import org.jgroups.Message;
 import org.jgroups.protocols.DISCARD;
+import org.jgroups.protocols.MERGE3;
 import org.jgroups.protocols.TP;
+import org.jgroups.protocols.pbcast.GMS;
 import org.jgroups.stack.Protocol;
 import org.jgroups.stack.ProtocolStack;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +50,55 @@ class InfinispanMapIT {
       CompletableFuture.delayedExecutor(DELAY_MILLIS, TimeUnit.MILLISECONDS)
           .execute(() -> down_prot.down(message));
       return null;
+    }
+  }
+
+  /** Keeps a node from noticing that its peers have left, as a pause can. */
+  private static final class NoSuspicion extends Protocol {
+
+    @Override
+    public @Nullable Object up(Event event) {
+      return event.getType() == Event.SUSPECT ? null : up_prot.up(event);
+    }
+  }
+
+  @Test
+  void aMergeEndsTheWritesOfANodeThatWasExcludedUnawares() throws Exception {
+    try (SharedMap first = join(1);
+        SharedMap second = join(2)) {
+      await("one view").atMost(SOON).until(() -> members(first) == 2 && members(second) == 2);
+      SharedValue rules = first.rules().orElseThrow();
+      SharedMap unaware = isPrimaryOwnerOfRules(first) ? first : second;
+      SharedMap other = unaware == first ? second : first;
+      channel(unaware)
+          .getProtocolStack()
+          .insertProtocol(new NoSuspicion(), ProtocolStack.Position.BELOW, GMS.class);
+      DISCARD cut = new DISCARD().discardAll(true);
+      insert(other, cut);
+      await("the exclusion").atMost(SOON).until(() -> members(other) == 1);
+
+      Future<?> lost = unaware.rules().orElseThrow().put(new byte[] {1});
+      assertThat(members(unaware)).isEqualTo(2);
+      assertThat(lost).isNotDone();
+      cut.discardAll(false);
+
+      // Unprompted, a merge can take as long as the write's timeout.
+      await("the merge")
+          .atMost(SOON)
+          .pollInterval(Duration.ofMillis(500))
+          .until(() -> {
+            promptMerge(first);
+            promptMerge(second);
+            return members(other) == 2;
+          });
+      assertThat(lost).succeedsWithin(SOON);
+      assertThat(rules.put(new byte[] {2})).succeedsWithin(SOON);
+      await("equal copies")
+          .atMost(SOON)
+          .untilAsserted(() -> {
+            assertThat(rules.get()).containsExactly(2);
+            assertThat(second.rules().orElseThrow().get()).containsExactly(2);
+          });
     }
   }
 
@@ -92,14 +147,34 @@ class InfinispanMapIT {
     channel(map).getProtocolStack().insertProtocol(fault, ProtocolStack.Position.ABOVE, TP.class);
   }
 
+  private static void promptMerge(SharedMap map) throws Exception {
+    MERGE3 merger = channel(map).getProtocolStack().findProtocol(MERGE3.class);
+    merger.sendInfo();
+    merger.checkInconsistencies();
+  }
+
   private static int members(SharedMap map) throws Exception {
     return channel(map).getView().size();
   }
 
   private static JChannel channel(SharedMap map) throws Exception {
-    return (JChannel)
-        ReflectionSupport.tryToReadFieldValue(InfinispanMap.class.getDeclaredField("channel"), map)
-            .get();
+    return (JChannel) field(map, "channel");
+  }
+
+  /** Only a key's primary owner multicasts its writes. */
+  private static boolean isPrimaryOwnerOfRules(SharedMap map) throws Exception {
+    DistributionManager keys =
+        ((Cache<?, ?>) field(map, "cache")).getAdvancedCache().getDistributionManager();
+    await("the rebalance")
+        .atMost(SOON)
+        .until(
+            () -> !keys.isRehashInProgress() && keys.getCacheTopology().getMembers().size() == 2);
+    return keys.getCacheTopology().getDistribution(InfinispanMap.RULES).isPrimary();
+  }
+
+  private static Object field(SharedMap map, String name) throws Exception {
+    return ReflectionSupport.tryToReadFieldValue(InfinispanMap.class.getDeclaredField(name), map)
+        .get();
   }
 
   private static NodeAddress address(int number) {
