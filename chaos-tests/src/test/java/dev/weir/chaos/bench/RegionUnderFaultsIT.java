@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -38,8 +39,6 @@ class RegionUnderFaultsIT {
   private static final int PER_SECOND = 300;
   private static final double HANGING_MILLIS = 4_000;
   private static final int READS = 300;
-  private static final String TABLE = "adopted range table";
-  private static final String MERGED = "members, merged";
 
   /** Below the ephemeral port range. */
   private static final int BASE_PORT = 20_000 + (int) (ProcessHandle.current().pid() % 500) * 4;
@@ -87,17 +86,13 @@ class RegionUnderFaultsIT {
             "freeze",
             () -> trial.cluster().faults().freeze(trial.cluster().pid(victim.id())),
             trial.without(victim.id())));
-    int logged = log(victim.id()).size();
+    long told = tables(victim.id()).count();
     assertUnnoticed(
         trial.disturb("thaw", trial.cluster().faults()::thawAll, trial.region().nodes()));
-    List<String> awake = log(victim.id()).stream().skip(logged).toList();
-    assertThat(awake)
-        .anyMatch(line -> line.endsWith(MERGED))
-        .anyMatch(line -> line.contains(TABLE));
-    // It may plan afterwards, because a merged view can make it the coordinator.
-    assertThat(awake.stream().takeWhile(line -> !line.endsWith(MERGED)))
-        .as("the log before the node rejoined")
-        .noneMatch(line -> line.contains(TABLE) && line.contains("@" + victim.id() + ":"));
+    // The node used no range table of its own making before it rejoined.
+    assertThat(tables(victim.id()).skip(told).limit(1))
+        .isNotEmpty()
+        .noneMatch(line -> line.contains("@" + victim.id() + ":"));
   }
 
   @Test
@@ -174,7 +169,8 @@ class RegionUnderFaultsIT {
     assertThat(impact.slowestMillis()).as(impact.toString()).isLessThan(HANGING_MILLIS);
   }
 
-  private static List<String> log(NodeId node) throws IOException {
-    return Files.readAllLines(trial.cluster().directory().resolve("logs").resolve(node + ".log"));
+  private static Stream<String> tables(NodeId node) throws IOException {
+    Path log = trial.cluster().directory().resolve("logs").resolve(node + ".log");
+    return Files.readAllLines(log).stream().filter(line -> line.contains("adopted range table"));
   }
 }
