@@ -21,6 +21,7 @@ import org.jgroups.protocols.dns.DNS_PING;
 import org.jgroups.protocols.pbcast.GMS;
 import org.jgroups.protocols.pbcast.NAKACK2;
 import org.jgroups.protocols.pbcast.STABLE;
+import org.jgroups.stack.LargestWinningPolicy;
 import org.jgroups.stack.Protocol;
 import org.jgroups.util.TLS;
 import org.jgroups.util.TLSClientAuth;
@@ -114,6 +115,8 @@ public final class JGroupsStack {
     membership.setJoinTimeout(JOIN_MILLIS);
     membership.setViewAckCollectionTimeout(VIEW_ACK_MILLIS);
     membership.setMergeTimeout(MERGE_LIMIT_MILLIS);
+    // By default any member can lead a merged view, even one that slept through the latest changes.
+    membership.setMembershipChangePolicy(new LargestWinningPolicy());
     membership.printLocalAddress(false);
     stack.add(membership);
     stack.add(new UFC().setMaxCredits(CREDITS).setMinThreshold(CREDIT_THRESHOLD));

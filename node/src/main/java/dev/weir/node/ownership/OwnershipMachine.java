@@ -280,7 +280,7 @@ final class OwnershipMachine {
         .anyMatch(this::isNewer);
   }
 
-  /** Returns the table to plan from: the larger side's after a merge, else the current one. */
+  /** Returns the table to plan from: after a merge, the one with the most present owners. */
   private Optional<RangeTable> base() {
     if (!merging) {
       return adopted;

@@ -10,13 +10,17 @@ import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.infinispan.Cache;
 import org.infinispan.distribution.DistributionManager;
+import org.jgroups.Address;
 import org.jgroups.Event;
 import org.jgroups.JChannel;
 import org.jgroups.Message;
@@ -103,6 +107,37 @@ class InfinispanMapIT {
   }
 
   @Test
+  void aNodeThatWasExcludedUnawares_doesNotLeadTheMergedView() throws Exception {
+    try (SharedMap first = join(1, 3);
+        SharedMap second = join(2, 3);
+        SharedMap third = join(3, 3)) {
+      // JGroups' default policy would pick the lowest address.
+      List<JChannel> all =
+          Stream.of(channel(first), channel(second), channel(third))
+              .sorted(Comparator.comparing(JChannel::getAddress))
+              .toList();
+      await("one view").atMost(SOON).until(() -> haveViewsOf(3, all));
+      ProtocolStack unaware = all.getFirst().getProtocolStack();
+      List<JChannel> others = all.subList(1, 3);
+      unaware.insertProtocol(new NoSuspicion(), ProtocolStack.Position.BELOW, GMS.class);
+      DISCARD cut = new DISCARD().discardAll(true);
+      unaware.insertProtocol(cut, ProtocolStack.Position.ABOVE, TP.class);
+      await("the exclusion").atMost(SOON).until(() -> haveViewsOf(2, others));
+      Address leader = others.getFirst().getView().getCoord();
+      assertThat(all.getFirst().getView().size()).isEqualTo(3);
+
+      cut.discardAll(false);
+
+      await("the merge").atMost(SOON).until(() -> haveViewsOf(3, others));
+      assertThat(others.getFirst().getView().getCoord()).isEqualTo(leader);
+    }
+  }
+
+  private static boolean haveViewsOf(int size, List<JChannel> channels) {
+    return channels.stream().allMatch(channel -> channel.getView().size() == size);
+  }
+
+  @Test
   void copiesAgreeAfterAMerge_onASlowLink() throws Exception {
     try (SharedMap first = join(1);
         SharedMap second = join(2)) {
@@ -127,7 +162,13 @@ class InfinispanMapIT {
   }
 
   private static SharedMap join(int number) {
-    var discovery = new Discovery.Fixed(List.of(address(1), address(2)));
+    return join(number, 2);
+  }
+
+  private static SharedMap join(int number, int size) {
+    var discovery =
+        new Discovery.Fixed(
+            IntStream.rangeClosed(1, size).mapToObj(InfinispanMapIT::address).toList());
     var cluster =
         new ClusterConfig(address(number), discovery, Optional.empty(), Duration.ofSeconds(2));
     return SharedMap.join(cluster, new Region("eu"), new NodeId("eu-" + number));
