@@ -115,7 +115,7 @@ public final class JGroupsStack {
     membership.setJoinTimeout(JOIN_MILLIS);
     membership.setViewAckCollectionTimeout(VIEW_ACK_MILLIS);
     membership.setMergeTimeout(MERGE_LIMIT_MILLIS);
-    // By default any member can lead a merged view, even one that slept through the latest changes.
+    // By default the lowest address leads a merged view, even if it comes from the smaller side.
     membership.setMembershipChangePolicy(new LargestWinningPolicy());
     membership.printLocalAddress(false);
     stack.add(membership);

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Epochs only grow: the coordinator picks a number above all that it has seen. A node whose
  * table is newer than the map's publishes that epoch in its record. In a partition a minority keeps
  * its table, while equal halves each plan their own. After the merge, the coordinator starts from
- * the larger side's table.
+ * the table with the most present owners.
  */
 final class OwnershipMachine {
 

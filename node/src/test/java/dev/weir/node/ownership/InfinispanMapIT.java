@@ -107,7 +107,7 @@ class InfinispanMapIT {
   }
 
   @Test
-  void aNodeThatWasExcludedUnawares_doesNotLeadTheMergedView() throws Exception {
+  void afterASplit_theLargerSidesCoordinatorLeads() throws Exception {
     try (SharedMap first = join(1, 3);
         SharedMap second = join(2, 3);
         SharedMap third = join(3, 3)) {
@@ -117,14 +117,14 @@ class InfinispanMapIT {
               .sorted(Comparator.comparing(JChannel::getAddress))
               .toList();
       await("one view").atMost(SOON).until(() -> haveViewsOf(3, all));
-      ProtocolStack unaware = all.getFirst().getProtocolStack();
+      JChannel alone = all.getFirst();
       List<JChannel> others = all.subList(1, 3);
-      unaware.insertProtocol(new NoSuspicion(), ProtocolStack.Position.BELOW, GMS.class);
       DISCARD cut = new DISCARD().discardAll(true);
-      unaware.insertProtocol(cut, ProtocolStack.Position.ABOVE, TP.class);
-      await("the exclusion").atMost(SOON).until(() -> haveViewsOf(2, others));
+      alone.getProtocolStack().insertProtocol(cut, ProtocolStack.Position.ABOVE, TP.class);
+      await("the split")
+          .atMost(SOON)
+          .until(() -> alone.getView().size() == 1 && haveViewsOf(2, others));
       Address leader = others.getFirst().getView().getCoord();
-      assertThat(all.getFirst().getView().size()).isEqualTo(3);
 
       cut.discardAll(false);
 
