@@ -9,8 +9,6 @@ import dev.weir.messages.Acknowledged;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.topology.NodeAddress;
-import java.io.IOException;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -26,7 +24,7 @@ class ConnectTest extends ClientFixture {
 
   @Test
   void contacts_areTriedInOrder() throws Exception {
-    NodeAddress unreachable = unusedAddress();
+    NodeAddress unreachable = FakeNode.unusedAddress();
     FakeNode second = node(FakeNode.ACKNOWLEDGE);
     FakeNode third = node(FakeNode.ACKNOWLEDGE);
     ClientConfig config = config(second, third);
@@ -96,7 +94,7 @@ class ConnectTest extends ClientFixture {
 
   @Test
   void noNodeListens_connectSaysWhere_andWhy() throws Exception {
-    NodeAddress unreachable = unusedAddress();
+    NodeAddress unreachable = FakeNode.unusedAddress();
     ClientConfig config =
         ClientConfig.of(List.of(unreachable))
             .withConnecting(
@@ -147,11 +145,5 @@ class ConnectTest extends ClientFixture {
         .isInstanceOfSatisfying(
             WeirException.class,
             e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION));
-  }
-
-  private static NodeAddress unusedAddress() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0)) {
-      return new NodeAddress("127.0.0.1", socket.getLocalPort());
-    }
   }
 }

@@ -36,6 +36,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -54,6 +55,7 @@ final class FakeNode implements AutoCloseable {
   static final Script RESET = (peer, frame) -> peer.reset();
 
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+  private static final Set<Integer> USED_PORTS = ConcurrentHashMap.newKeySet();
 
   private final ServerSocket server;
   private final List<Peer> peers = new CopyOnWriteArrayList<>();
@@ -114,8 +116,25 @@ final class FakeNode implements AutoCloseable {
     this.name = new NodeId(name);
     this.script = script;
     this.server = server;
-    bind(port);
+    bind(port == 0 ? unusedAddress().port() : port);
     start(this::accept, "fake-node-accept");
+  }
+
+  /**
+   * A closed port that no test has had. Tests run side by side, and their clients keep dialling
+   * closed ports: a node on such a port would get another test's connections.
+   */
+  static NodeAddress unusedAddress() {
+    while (true) {
+      try (Socket probe = new Socket()) {
+        probe.bind(new InetSocketAddress(LOOPBACK, 0));
+        if (USED_PORTS.add(probe.getLocalPort())) {
+          return new NodeAddress(LOOPBACK.getHostAddress(), probe.getLocalPort());
+        }
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
   }
 
   /** Retries, because a client dialling a closed port may briefly get it as its source port. */

@@ -13,8 +13,6 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.Region;
-import java.io.IOException;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Arrays;
@@ -59,7 +57,7 @@ class RegionLinkTest extends RegionFixture {
 
   @Test
   void noNodeListens_isReportedAtOnce() throws Exception {
-    RegionLink link = link("eu", unusedAddress());
+    RegionLink link = link("eu", FakeNode.unusedAddress());
     await().until(() -> link.lastFailure().isPresent());
     assertThat(link.isReachable()).isFalse();
     // Must fail early: the deadline is 20 s, and the test waits 10 s.
@@ -238,11 +236,5 @@ class RegionLinkTest extends RegionFixture {
   private static RegionLink connected(RegionLink link) {
     await().atMost(SOON).until(link::isReachable);
     return link;
-  }
-
-  private static NodeAddress unusedAddress() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0)) {
-      return new NodeAddress("127.0.0.1", socket.getLocalPort());
-    }
   }
 }

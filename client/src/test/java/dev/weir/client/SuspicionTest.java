@@ -154,9 +154,9 @@ class SuspicionTest extends RegionFixture {
 
     // A reconnect shows that the client has noticed the closed connection.
     await()
-        .until(() -> {
+        .untilAsserted(() -> {
           send(client, 8);
-          return owner.peers().size() == 2;
+          assertThat(owner.peers()).hasSize(2);
         });
     standby.lastPeer().answer(held.get(0).id(), new Acknowledged());
     answer(answer);
@@ -182,7 +182,7 @@ class SuspicionTest extends RegionFixture {
   @Test
   void backlogOfAStalledNode_movesToANewNode() throws Exception {
     owner.onHello(owner.welcoming(2));
-    int port = unusedPort();
+    int port = FakeNode.unusedAddress().port();
     WeirClient client = connect(impatient(SUSPECT_AFTER, owner, port));
     answer(send(client, 6));
     owner.freeze();
@@ -199,7 +199,7 @@ class SuspicionTest extends RegionFixture {
 
   @Test
   void requestsOfASilentDrainingNode_moveToANewNode() throws Exception {
-    int port = unusedPort();
+    int port = FakeNode.unusedAddress().port();
     WeirClient client = connect(impatient(SUSPECT_AFTER, owner, port));
     answer(send(client, 6));
     owner.script(FakeNode.SILENCE);
@@ -226,13 +226,6 @@ class SuspicionTest extends RegionFixture {
   private static void awaitSuspicion(WeirClient client) {
     assertThat(failure(send(client, append(1), SUSPECT_AFTER.multipliedBy(3))).code())
         .isIn(ErrorCode.DEADLINE_EXCEEDED, ErrorCode.NOT_CONNECTED);
-  }
-
-  /** A free port for a node that starts later. */
-  private static int unusedPort() {
-    try (FakeNode node = new FakeNode(FakeNode.ACKNOWLEDGE)) {
-      return node.address().port();
-    }
   }
 
   private static ClientConfig impatient(Duration suspectAfter, FakeNode node, int port) {
