@@ -68,6 +68,18 @@ class RegionSelectorTest {
     }
   }
 
+  /** A node that works off its backlog can be suspect several times within a second. */
+  @Test
+  void failuresDuringTheHoldDown_restartIt_butDoNotDoubleIt() {
+    for (int stall = 0; stall < 4; stall++) {
+      pass(300);
+      selector.update(GONE, now);
+      selector.update(REACHED, now);
+    }
+    assertShares(0, 1_999, 0);
+    assertShares(1, 0, 25);
+  }
+
   @Test
   void failureAfterAMinute_isNoRelapse() {
     selector.update(GONE, now);
@@ -136,6 +148,7 @@ class RegionSelectorTest {
   void adviceThatEndsInAHoldDown_doesNotShortenIt() {
     selector.update(GONE, now);
     selector.update(REACHED, now);
+    pass(2_000);
     selector.update(GONE, now);
     selector.update(REACHED, now);
     selector.advise(50, now);

@@ -11,8 +11,9 @@ import java.time.Duration;
  * </pre>
  *
  * <p>The steps protect a region whose caches are cold. An outage within a minute of the last step
- * doubles the hold-down, so a region that cannot carry its load is tried less often. A channel
- * belongs to the share if its {@link ChannelId#place} is below it.
+ * doubles the hold-down, so a region that cannot carry its load is tried less often. An outage
+ * during the hold-down only restarts it, because the region had no load to carry. A channel belongs
+ * to the share if its {@link ChannelId#place} is below it.
  *
  * <p>Times are nanoseconds of the caller's monotonic clock. Not thread-safe.
  */
@@ -40,11 +41,13 @@ public final class GradualReturn {
 
   /** Records an outage and starts its hold-down. */
   public void recordOutage(long sinceNanos) {
-    boolean relapse = hadOutage && sinceNanos - recoveredNanos < RELAPSE_NANOS;
-    holdDownNanos =
-        relapse
-            ? Math.min(MAX_HOLD_DOWN_FACTOR * firstHoldDownNanos, 2 * holdDownNanos)
-            : firstHoldDownNanos;
+    if (mayReturn(sinceNanos)) {
+      boolean relapse = hadOutage && sinceNanos - recoveredNanos < RELAPSE_NANOS;
+      holdDownNanos =
+          relapse
+              ? Math.min(MAX_HOLD_DOWN_FACTOR * firstHoldDownNanos, 2 * holdDownNanos)
+              : firstHoldDownNanos;
+    }
     hadOutage = true;
     outageNanos = sinceNanos;
   }
