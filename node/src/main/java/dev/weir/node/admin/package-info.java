@@ -3,7 +3,7 @@
  * overrides.
  *
  * <p>Start at {@link dev.weir.node.admin.AdminServer}. The node implements {@link
- * dev.weir.node.admin.AdminOperations}. Each request runs on its own virtual thread. Only {@link
+ * dev.weir.node.admin.AdminOperations}. Each request runs on its own thread. Only {@link
  * dev.weir.node.admin.RequestMetrics} is on the path of client requests.
  */
 @NullMarked

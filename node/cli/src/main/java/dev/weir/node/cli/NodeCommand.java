@@ -96,7 +96,8 @@ final class NodeCommand implements CliCommand {
     CountDownLatch stop = new CountDownLatch(1);
     try (var _ = context.onInterrupt(stop::countDown, LONGEST_STOP).keepingStatus()) {
       if (untilInputEnds) {
-        Thread.ofVirtual().start(() -> awaitEndOfInput(context, stop));
+        // On a virtual thread, the read would hold a carrier for the node's whole life.
+        Thread.ofPlatform().daemon().name("weir-input").start(() -> awaitEndOfInput(context, stop));
       }
       serve(context, config, stop);
     }

@@ -21,7 +21,9 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -36,8 +38,13 @@ public final class HttpListener implements AutoCloseable {
   /** Small, because the only body is a copy's file. */
   private static final int MAX_BODY_BYTES = 64 << 10;
 
+  /** Exceeds the connections, because a request can outlive its own. Further requests are cut. */
+  private static final int MAX_THREADS = 256;
+
+  private static final long IDLE_SECONDS = 60;
+
   private final EventLoops loops = EventLoops.start("weir-operators", 1);
-  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final ExecutorService threads = requestThreads();
   private final HttpConnectionLimiter limiter;
   private final Optional<Tls> tls;
   private final InstantSource wall;
@@ -90,6 +97,17 @@ public final class HttpListener implements AutoCloseable {
       Function<HttpCall, HttpAnswer> handler)
       throws IOException {
     return new HttpListener(listen, tls, limits, wall, handler);
+  }
+
+  /** Virtual threads are not preempted, so they would delay JGroups' heartbeats on few cores. */
+  private static ExecutorService requestThreads() {
+    return new ThreadPoolExecutor(
+        0,
+        MAX_THREADS,
+        IDLE_SECONDS,
+        TimeUnit.SECONDS,
+        new SynchronousQueue<>(),
+        Thread.ofPlatform().daemon().name("weir-admin-", 1).factory());
   }
 
   private Channel listen(NodeAddress listen) throws IOException {

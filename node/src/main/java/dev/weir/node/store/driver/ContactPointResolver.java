@@ -63,10 +63,11 @@ public final class ContactPointResolver {
     return latest;
   }
 
-  /** Resolves again on a background thread. */
+  /** Resolves again on a platform thread, because a lookup blocks a virtual thread's carrier. */
   void refresh() {
     if (refreshing.compareAndSet(false, true)) {
-      Thread.ofVirtual()
+      Thread.ofPlatform()
+          .daemon()
           .name("weir-database-names")
           .start(() -> {
             try {

@@ -12,11 +12,14 @@ import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -128,6 +131,35 @@ class HttpListenerTest {
       assertThat(answering.join(Duration.ofSeconds(20))).isTrue();
       assertThat(failures).isEmpty();
       assertThat(ends(socket)).isTrue();
+    }
+  }
+
+  /** JGroups sends its heartbeats from virtual threads. */
+  @Test
+  void busyRequests_leaveVirtualThreadsRunning() throws Exception {
+    int carriers = Runtime.getRuntime().availableProcessors();
+    CountDownLatch busy = new CountDownLatch(carriers);
+    AtomicBoolean isOver = new AtomicBoolean();
+    Function<HttpCall, HttpAnswer> spinning =
+        call -> {
+          busy.countDown();
+          while (!isOver.get()) {
+            Thread.onSpinWait();
+          }
+          return HttpAnswer.text(200, "done\n");
+        };
+    List<Socket> callers = new ArrayList<>();
+    try (HttpListener port = open(carriers, LONG, spinning)) {
+      for (int i = 0; i < carriers; i++) {
+        callers.add(connect(port, "GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n"));
+      }
+      assertThat(busy.await(20, TimeUnit.SECONDS)).isTrue();
+      assertThat(Thread.startVirtualThread(() -> {}).join(Duration.ofSeconds(20))).isTrue();
+    } finally {
+      isOver.set(true);
+      for (Socket caller : callers) {
+        caller.close();
+      }
     }
   }
 
