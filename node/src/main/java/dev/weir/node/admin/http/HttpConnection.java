@@ -36,6 +36,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
   private static final Logger log = LoggerFactory.getLogger(HttpConnection.class);
   private static final int BAD_REQUEST = 400;
+  private static final int UNAVAILABLE = 503;
 
   /** The most pipelined requests per connection. */
   private static final int MAX_WAITING = 16;
@@ -116,8 +117,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
           // The listener has been closed, and the connection with it.
         }
       });
-    } catch (RejectedExecutionException e) {
-      var _ = context.close();
+    } catch (RejectedExecutionException _) {
+      String busy = "the limit of %d requests in progress is reached\n";
+      send(context, HttpAnswer.text(UNAVAILABLE, busy.formatted(HttpListener.MAX_THREADS)), true);
     }
   }
 

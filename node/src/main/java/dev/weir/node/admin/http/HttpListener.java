@@ -38,8 +38,8 @@ public final class HttpListener implements AutoCloseable {
   /** Small, because the only body is a copy's file. */
   private static final int MAX_BODY_BYTES = 64 << 10;
 
-  /** Exceeds the connections, because a request can outlive its own. Further requests are cut. */
-  private static final int MAX_THREADS = 256;
+  /** Above the connection limit, because a request can outlive its connection. */
+  static final int MAX_THREADS = 256;
 
   private static final long IDLE_SECONDS = 60;
 
@@ -99,7 +99,7 @@ public final class HttpListener implements AutoCloseable {
     return new HttpListener(listen, tls, limits, wall, handler);
   }
 
-  /** Virtual threads are not preempted, so they would delay JGroups' heartbeats on few cores. */
+  /** Platform threads, because busy virtual ones would delay JGroups' heartbeats. */
   private static ExecutorService requestThreads() {
     return new ThreadPoolExecutor(
         0,

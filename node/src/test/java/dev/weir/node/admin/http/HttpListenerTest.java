@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -160,6 +161,30 @@ class HttpListenerTest {
       for (Socket caller : callers) {
         caller.close();
       }
+    }
+  }
+
+  @Test
+  void requestBeyondTheThreadLimit_isRefused() throws Exception {
+    String request = "GET /a HTTP/1.1\r\nHost: x\r\n\r\n";
+    Semaphore started = new Semaphore(0);
+    CompletableFuture<HttpAnswer> late = new CompletableFuture<>();
+    Function<HttpCall, HttpAnswer> stalled =
+        call -> {
+          started.release();
+          return late.join();
+        };
+    try (HttpListener port = open(2 * HttpListener.MAX_THREADS, LONG, stalled)) {
+      for (int i = 0; i < HttpListener.MAX_THREADS; i++) {
+        try (var _ = connect(port, request)) {
+          assertThat(started.tryAcquire(20, TimeUnit.SECONDS)).isTrue();
+        }
+      }
+      try (Socket refused = connect(port, request)) {
+        assertThat(answer(refused)).isEqualTo("HTTP/1.1 503 Service Unavailable");
+      }
+    } finally {
+      late.complete(HttpAnswer.text(200, "late\n"));
     }
   }
 
