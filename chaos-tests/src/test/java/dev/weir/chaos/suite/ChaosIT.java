@@ -30,8 +30,9 @@ class ChaosIT {
   private static Testbed testbed;
 
   @BeforeAll
-  static void start() {
+  static void start() throws InterruptedException {
     testbed = Testbed.start(Optional.empty(), directory, RECORDS, System::nanoTime, step -> {});
+    testbed.warmUp();
   }
 
   @AfterAll

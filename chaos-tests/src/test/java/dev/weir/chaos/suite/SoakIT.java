@@ -39,8 +39,7 @@ class SoakIT {
     Duration interval = Duration.ofMinutes(Long.getLong("weir.soak")).dividedBy(INTERVALS);
     try (Testbed testbed =
         Testbed.start(Optional.empty(), directory, ChaosIT.RECORDS, System::nanoTime, _ -> {})) {
-      // A cold cluster can miss its baseline, and the long run is not repeated.
-      var _ = testbed.run(FaultSchedules.named("F26").getFirst());
+      testbed.warmUp();
       CompletableFuture<List<ResourceTrend>> sampling =
           CompletableFuture.supplyAsync(
               () -> sample(testbed, interval), Thread::startVirtualThread);

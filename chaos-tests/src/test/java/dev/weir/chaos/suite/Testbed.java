@@ -1,11 +1,14 @@
 package dev.weir.chaos.suite;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.weir.chaos.checker.history.HistoryFile;
 import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.chaos.cluster.TwoRegionCluster;
 import dev.weir.chaos.cluster.cqlproxy.DatabaseFaultProxy;
+import dev.weir.chaos.fault.Fault;
 import dev.weir.chaos.suite.faults.ClusterKeyStores;
 import dev.weir.chaos.suite.faults.FaultContext;
 import dev.weir.chaos.suite.faults.FaultTools;
@@ -23,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -37,6 +41,9 @@ public final class Testbed implements AutoCloseable {
   private static final int EU_NODES = 3;
   private static final int US_NODES = 2;
   private static final long PROXY_SEED = 1;
+
+  /** The invariants with a time limit, which cold JVMs on two cores can miss. */
+  private static final Set<String> TIMED = Set.of("I12", "I13", "I15", "I18");
 
   private final TwoRegionCluster regions;
   private final FaultTools tools;
@@ -119,6 +126,14 @@ public final class Testbed implements AutoCloseable {
         extras.put(
             FaultTools.MISTIMED, new ClusterTuning.NodeExtras(List.of(), own.environment())));
     return new ClusterTuning(ClusterTuning.SMALL.database(), flags, extras, List.of());
+  }
+
+  /** Warms the JVMs with a mild fault. That run must keep all invariants but the timed ones. */
+  void warmUp() throws InterruptedException {
+    ChaosRunResult result = run(FaultSchedules.named(Fault.LOST_CLIENT.number()).getFirst());
+    assertThat(result.breaches())
+        .as("warm-up %s", result.describe())
+        .allMatch(breach -> TIMED.contains(breach.invariant()));
   }
 
   /** Runs a schedule; blocks until all is healed and checked. */
