@@ -11,11 +11,12 @@ import dev.weir.messages.WeirException;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Faults caused by load: misdirected clients, a hot channel and overload. */
@@ -149,7 +150,8 @@ final class LoadFaults {
 
     private @Nullable CounterDelta refused;
     private long refusedHere;
-    private final List<CpuQuota> quotas = new ArrayList<>();
+    private @Nullable CpuQuota limit;
+    private @Nullable CpuQuota favour;
 
     Overload(FaultContext context, PlannedFault plan) {
       super(context, plan);
@@ -159,9 +161,9 @@ final class LoadFaults {
     void inject() {
       refused = new CounterDelta(context, "weir_work_refused_total");
       refusedHere = context.crowd().refused();
-      quotas.add(context.faults().limitDatabase(context.eu(), PROCESSOR));
+      limit = context.faults().limitDatabase(context.eu(), PROCESSOR);
       // Otherwise the clients' deadlines would time this host's run queue.
-      quotas.add(CpuQuota.favourThisProcess());
+      favour = CpuQuota.favourThisProcess();
       repeat(
           PAUSE,
           () -> {
@@ -186,8 +188,16 @@ final class LoadFaults {
     @Override
     void heal() {
       stopRepeating();
-      quotas.forEach(CpuQuota::close);
-      quotas.clear();
+      if (limit != null) {
+        limit.close();
+        limit = null;
+      }
+      if (favour != null) {
+        // The last reads' deadlines pass while the database catches up and takes both cores.
+        CompletableFuture.delayedExecutor(TwoRegionCluster.TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+            .execute(favour::close);
+        favour = null;
+      }
     }
   }
 }
