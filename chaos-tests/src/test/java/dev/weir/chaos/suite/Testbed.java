@@ -26,8 +26,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /**
  * The cluster shared by consecutive runs. Faults target eu, which has three nodes and a database
@@ -42,8 +42,8 @@ public final class Testbed implements AutoCloseable {
   private static final int US_NODES = 2;
   private static final long PROXY_SEED = 1;
 
-  /** The invariants with a time limit, which cold JVMs on two cores can miss. */
-  private static final Set<String> TIMED = Set.of("I12", "I13", "I15", "I18");
+  /** How the I13 check reports an outcome that came, but late. */
+  private static final Pattern LATE_OUTCOME = Pattern.compile(": \\d+ ms after the deadline");
 
   private final TwoRegionCluster regions;
   private final FaultTools tools;
@@ -128,12 +128,12 @@ public final class Testbed implements AutoCloseable {
     return new ClusterTuning(ClusterTuning.SMALL.database(), flags, extras, List.of());
   }
 
-  /** Warms the JVMs with a mild fault. That run must keep all invariants but the timed ones. */
+  /** Warms the JVMs with a mild fault. That run may have late outcomes, and no other violation. */
   void warmUp() throws InterruptedException {
     ChaosRunResult result = run(FaultSchedules.named(Fault.LOST_CLIENT.number()).getFirst());
     assertThat(result.breaches())
         .as("warm-up %s", result.describe())
-        .allMatch(breach -> TIMED.contains(breach.invariant()));
+        .allMatch(breach -> LATE_OUTCOME.matcher(breach.description()).find());
   }
 
   /** Runs a schedule; blocks until all is healed and checked. */
