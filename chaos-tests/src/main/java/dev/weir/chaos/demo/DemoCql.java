@@ -38,6 +38,7 @@ final class DemoCql implements AutoCloseable {
   private final RegionPlan home;
   private final Ticker ticker;
   private final AtomicReference<Totals> totals = new AtomicReference<>(new Totals(0, 0, 0, 0));
+  private volatile String lastFailure = "";
   private @Nullable CqlApplication application;
   private @Nullable CqlLoad load;
 
@@ -57,14 +58,16 @@ final class DemoCql implements AutoCloseable {
             () -> {
               connected.createKeyspace(regions.stream().map(each -> each.region().name()).toList());
               connected.createTables();
-              return new CqlLoad(
-                  connected,
-                  ticker.nanos(),
-                  call -> totals.updateAndGet(sum -> sum.plus(call)),
-                  Long.MAX_VALUE,
-                  ticker);
+              return new CqlLoad(connected, ticker.nanos(), this::count, Long.MAX_VALUE, ticker);
             },
             ticker);
+  }
+
+  private void count(CqlCall call) {
+    if (!call.isOk()) {
+      lastFailure = "; the last error: " + call.detail().replaceFirst("^[a-z.]+", "");
+    }
+    totals.updateAndGet(sum -> sum.plus(call));
   }
 
   /** Starts the prepared load. Repairs first, because the last demo may have ended in an outage. */
@@ -101,13 +104,14 @@ final class DemoCql implements AutoCloseable {
   /** Says where each region's CQL traffic runs, and how the application has fared. */
   String status() {
     Totals sum = totals();
-    return "CQL: %s; %,d of %,d reads and %,d of %,d writes failed so far"
+    return "CQL: %s; %,d of %,d reads and %,d of %,d writes failed so far%s"
         .formatted(
             regions.stream().map(DemoCql::describe).collect(Collectors.joining("; ")),
             sum.failedReads(),
             sum.reads() + sum.failedReads(),
             sum.failedWrites(),
-            sum.writes() + sum.failedWrites());
+            sum.writes() + sum.failedWrites(),
+            lastFailure);
   }
 
   private static String describe(RegionPlan region) {
