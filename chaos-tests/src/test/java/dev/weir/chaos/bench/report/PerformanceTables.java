@@ -34,6 +34,9 @@ final class PerformanceTables {
   /** The sizing keeps CPUs half idle. At 10^6 reads a second, a microsecond a read is one CPU. */
   private static final double HEADROOM = 2;
 
+  /** The query time that the CQL endpoint's sizing assumes. */
+  private static final double QUERY_SECONDS = 0.001;
+
   private final List<JsonNode> reports;
 
   PerformanceTables(List<JsonNode> reports) {
@@ -50,11 +53,14 @@ final class PerformanceTables {
     return switch (name) {
       case "results" -> results();
       case "machines" -> machines();
-      case "headline" -> headline();
+      case "bystander" -> bystander();
+      case "price" -> price();
+      case "crowd" -> crowd();
+      case "client" -> client();
       case "storm" -> storm();
       case "sharing" -> sharing();
       case "sizing" -> sizing();
-
+      case "cqlSizing" -> cqlSizing();
       default -> throw new IllegalArgumentException("no block " + name);
     };
   }
@@ -104,39 +110,65 @@ final class PerformanceTables {
         .collect(joining("; ", "Machine: ", ".\n"));
   }
 
-  /** The README's figures: the best case, and the cases in which Weir loses. */
-  private String headline() {
-    return """
-    | Load | Weir ÷ bare driver |
-    |---|---|
-    | Best case: 1,000 readers of one page, in 50 clients | %s times the throughput |
-    | 2,000 reads/s of one page, 50 clients | %s times the p99 |
-    | 500 reads/s of one page, 50 clients | %s times the p99 |
-    | Reads that never overlap | **%s times the median latency** |
-    | Many small channels | **%s times the operations per CPU** |
-
-    In the best case, Weir has %s times the throughput of an in-process map with one API process, and %s times with 50.
-    """
-        .formatted(
-            Stream.of(
-                    "P1_50",
-                    "P2_50_at_2000",
-                    "P2_50_at_500",
-                    "P7",
-                    "spread",
-                    "single_flight",
-                    "single_flight_50")
-                .map(this::estimate)
-                .toArray());
+  private String bystander() {
+    return table(
+        List.of("1,000 CQL callers on one partition", "Bystander's p99, direct", "Through Weir"),
+        List.of(
+            bystanderRow("Read one page", "page"),
+            bystanderRow("Read different pages", "cursors"),
+            bystanderRow("Write small rows", "writers")));
   }
 
-  private String estimate(String id) {
+  private List<String> bystanderRow(String label, String load) {
+    List<String> row = new ArrayList<>(List.of(label));
+    for (String side : List.of("direct", "endpoint")) {
+      JsonNode figures = find(rows("bystander", "bystander"), load, side).orElseThrow();
+      row.add(twoDigits(figures.required("p99_millis").asDouble()) + " ms");
+    }
+    return row;
+  }
+
+  private String price() {
+    return """
+    Each request takes one more network hop. CQL reads that do not overlap have **%s %% more median latency**. The same CPUs
+    serve %s times as many of them, or %s times with three database nodes and a token-aware driver.
+    """
+        .formatted(
+            twoDigits(100 * (estimate("unshared_p50") - 1)),
+            ratio("unshared_throughput"),
+            ratio("ring_aware"));
+  }
+
+  private String crowd() {
+    return """
+    With a stock CQL driver, 1,000 concurrent readers of one page get %s times their direct throughput.
+    """
+        .formatted(ratio("hot_throughput"));
+  }
+
+  private String client() {
+    return """
+    | Load | Java client ÷ bare driver |
+    |---|---|
+    | 2,000 reads/s of one page, 50 clients | %s times the p99 |
+    | 500 reads/s of one page, 50 clients | %s times the p99 |
+    | Reads that never overlap | %s times the median latency |
+    | Many small channels | %s times the operations per CPU |
+    """
+        .formatted(ratio("P2_50_at_2000"), ratio("P2_50_at_500"), ratio("P7"), ratio("spread"));
+  }
+
+  private String ratio(String id) {
+    return twoDigits(estimate(id));
+  }
+
+  private double estimate(String id) {
     return reports.stream()
         .map(report -> report.path("ratios").path(id).path("estimate"))
         .filter(JsonNode::isNumber)
-        .map(PerformanceTables::text)
         .findFirst()
-        .orElseThrow();
+        .orElseThrow()
+        .asDouble();
   }
 
   private String storm() {
@@ -167,7 +199,9 @@ final class PerformanceTables {
         row.add(
             side("storm", rate, side)
                 .map(each ->
-                    isCarried(each) ? text(each.path("queries_per_answer")) : "not sustained")
+                    isCarried(each)
+                        ? twoDigits(each.path("queries_per_answer").asDouble())
+                        : "not sustained")
                 .orElse(""));
       }
       rows.add(row);
@@ -181,32 +215,51 @@ final class PerformanceTables {
     if (unshared.isEmpty() || shared.isEmpty()) {
       return NO_RUN;
     }
-    Costs costs =
-        new Costs(
-            unshared.get().path("node_cpu_micros").asDouble(),
-            unshared.get().path("database_cpu_micros").asDouble(),
-            shared.get().path("node_cpu_micros").asDouble());
+    Costs costs = Costs.of(unshared.get(), shared.get());
     List<List<String>> rows = new ArrayList<>(List.of(costs.row("no overlap", 1)));
     for (String rate : openRates()) {
       side("storm", rate, MANY_CLIENTS)
           .filter(PerformanceTables::isCarried)
           .ifPresent(row -> rows.add(costs.row(rate, row.path("queries_per_answer").asDouble())));
     }
-    return "The saved runs give n = %s, d = %s and s = %s.\n\n"
-            .formatted(number(costs.node), number(costs.database), number(costs.shared))
-        + table(
-            List.of("Reads of each channel", "Queries saved", "Node CPUs", "Database CPUs"), rows);
+    return costs.describe("Reads of each channel", rows);
+  }
+
+  private String cqlSizing() {
+    Costs costs =
+        Costs.of(
+            side("cql", "128 unshared readers", "weir").orElseThrow(),
+            side("cql", "1000 hot readers", "weir").orElseThrow());
+    List<List<String>> rows = new ArrayList<>(List.of(costs.row("no overlap", 1)));
+    for (int rate : List.of(500, 2_000, 8_000)) {
+      double arrivals = rate * QUERY_SECONDS;
+      rows.add(costs.row(rate + "/s", 1 / (arrivals + Math.exp(-arrivals))));
+    }
+    return costs.describe("Identical reads", rows);
   }
 
   /** CPU µs of an unshared read on the node and the database, and of a shared one on the node. */
   private record Costs(double node, double database, double shared) {
 
+    static Costs of(JsonNode unshared, JsonNode shared) {
+      return new Costs(
+          unshared.path("node_cpu_micros").asDouble(),
+          unshared.path("database_cpu_micros").asDouble(),
+          shared.path("node_cpu_micros").asDouble());
+    }
+
+    String describe(String traffic, List<List<String>> rows) {
+      return "The saved runs give n = %s, d = %s and s = %s.\n\n"
+              .formatted(twoDigits(node), twoDigits(database), twoDigits(shared))
+          + table(List.of(traffic, "Queries saved", "Node CPUs", "Database CPUs"), rows);
+    }
+
     List<String> row(String traffic, double queries) {
       return List.of(
           traffic,
           Math.round(100 * (1 - queries)) + " %",
-          number(Math.ceil(HEADROOM * (queries * node + (1 - queries) * shared))),
-          number(Math.ceil(HEADROOM * queries * database)));
+          twoDigits(Math.ceil(HEADROOM * (queries * node + (1 - queries) * shared))),
+          twoDigits(Math.ceil(HEADROOM * queries * database)));
     }
   }
 
@@ -219,15 +272,23 @@ final class PerformanceTables {
   }
 
   private Optional<JsonNode> side(String scenario, String load, String side) {
-    return sides(scenario)
-        .filter(row -> text(row.path("load")).equals(load) && text(row.path("side")).equals(side))
+    return find(sides(scenario), load, side);
+  }
+
+  private static Optional<JsonNode> find(Stream<JsonNode> rows, String load, String side) {
+    return rows.filter(
+            row -> text(row.path("load")).equals(load) && text(row.path("side")).equals(side))
         .findFirst();
   }
 
   private Stream<JsonNode> sides(String scenario) {
+    return rows(scenario, "sides");
+  }
+
+  private Stream<JsonNode> rows(String scenario, String section) {
     return reports.stream()
         .filter(report -> name(report).equals(scenario))
-        .flatMap(report -> report.path("sides").values().stream());
+        .flatMap(report -> report.path(section).values().stream());
   }
 
   private static boolean isCarried(JsonNode side) {
@@ -261,7 +322,15 @@ final class PerformanceTables {
 
   /** Rounds to three significant digits. */
   private static String number(double value) {
-    BigDecimal rounded = BigDecimal.valueOf(value).round(new MathContext(3)).stripTrailingZeros();
+    return format(BigDecimal.valueOf(value).round(new MathContext(3)).stripTrailingZeros());
+  }
+
+  /** Rounds a figure for the users' pages, because runs differ in the second digit. */
+  private static String twoDigits(double value) {
+    return format(BigDecimal.valueOf(value).round(new MathContext(2)));
+  }
+
+  private static String format(BigDecimal rounded) {
     return String.format(Locale.ROOT, "%,." + Math.max(0, rounded.scale()) + "f", rounded);
   }
 }
