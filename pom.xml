@@ -8,7 +8,7 @@
   <packaging>pom</packaging>
 
   <name>Weir</name>
-  <description>A multi-region, peer-to-peer data-service layer for chat messages kept in ScyllaDB or Cassandra</description>
+  <description>A proxy for ScyllaDB and Cassandra that keeps one hot partition from slowing the others</description>
   <url>${release.url}</url>
 
   <licenses>

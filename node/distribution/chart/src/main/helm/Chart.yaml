@@ -1,6 +1,6 @@
 apiVersion: v2
 name: weir
-description: One region of Weir, a data service for chat messages on ScyllaDB or Cassandra
+description: One region of Weir, a proxy that protects ScyllaDB and Cassandra from hot partitions
 type: application
 version: "${project.version}"
 appVersion: "${project.version}"

@@ -8,7 +8,7 @@ import picocli.CommandLine.ScopeType;
 /** The top-level command, with the options that all commands inherit. */
 @Command(
     name = "weir",
-    header = "Weir: a multi-region data service for chat messages on ScyllaDB and Cassandra.",
+    header = "Weir: a proxy that protects ScyllaDB and Cassandra from hot partitions.",
     description = "Run weir help COMMAND for a command's options and examples.",
     footer = {
       "  weir demo                               run two regions on this machine",

@@ -27,7 +27,7 @@ public final class RoutingMetrics {
           .label("at", "clients", "database")
           .help(
               "Reads from clients, and reads sent to the database. Summed over a region,"
-                  + " their ratio shows what coalescing saves.");
+                  + " their ratio shows what coalescing saves. CQL reads do not count.");
 
   private final Function<RouteOutcome, Counter> requests;
 

@@ -27,7 +27,7 @@ import picocli.CommandLine.Mixin;
           + " clock is ahead.",
     },
     exitCodeList = {
-      " 0:every member is ready",
+      " 0:every present member is ready (a stopped node does not count)",
       " 1:a member is not ready, unreachable, cut off from its region, or without its database",
       " 2:invalid command line",
       "69:no node answered",
