@@ -27,10 +27,25 @@ import javax.tools.ToolProvider;
  */
 record OlderRelease(Path folder) {
 
-  /** Every release that has a folder. */
+  private static final String STATE_ARCHIVE = "state.zip";
+
+  /** Every release whose folder has its jars and messages. */
   static List<OlderRelease> all() {
+    return having("node");
+  }
+
+  /** Every release whose folder has its rules, an outage and a copy. */
+  static List<OlderRelease> withState() {
+    return having(STATE_ARCHIVE);
+  }
+
+  private static List<OlderRelease> having(String file) {
     try (Stream<Path> folders = Files.list(resources())) {
-      return folders.filter(Files::isDirectory).sorted().map(OlderRelease::new).toList();
+      return folders
+          .filter(folder -> Files.exists(folder.resolve(file)))
+          .sorted()
+          .map(OlderRelease::new)
+          .toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -48,6 +63,16 @@ record OlderRelease(Path folder) {
     } catch (URISyntaxException e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  /** The files of the databases of {@link OlderRegions}. */
+  Path stateArchive() {
+    return folder.resolve(STATE_ARCHIVE);
+  }
+
+  /** What every later version must read from {@link #stateArchive}. */
+  Path stateText() {
+    return folder.resolve("state.txt");
   }
 
   /** The client's jars. */
