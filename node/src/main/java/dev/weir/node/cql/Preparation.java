@@ -69,11 +69,17 @@ final class Preparation {
               "the statement to prepare has %d bytes, the limit is %d: bind its values"
                   .formatted(bytes, PreparedStatements.MAX_PREPARE_BYTES)));
     }
+    String text = request.frame().message().readLongString();
     return upstream
         .read(request.frame(), request.keyspace())
+        .thenCompose(first ->
+            first.resultKind() == ResultKind.PREPARED
+                    && PreparedStatements.hasAmbiguousId(
+                        text, request.keyspace(), MessageCodec.decode(first, Prepared.class))
+                ? upstream.read(request.frame(), request.keyspace())
+                : CompletableFuture.completedFuture(first))
         .thenApply(answer -> {
           if (answer.resultKind() == ResultKind.PREPARED) {
-            String text = request.frame().message().readLongString();
             prepared
                 .add(text, request.keyspace(), MessageCodec.decode(answer, Prepared.class))
                 .alteration()

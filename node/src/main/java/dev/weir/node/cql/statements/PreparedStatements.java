@@ -1,5 +1,7 @@
 package dev.weir.node.cql.statements;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
 import com.datastax.oss.protocol.internal.response.result.Prepared;
 import com.datastax.oss.protocol.internal.response.result.RawType;
@@ -7,6 +9,8 @@ import com.datastax.oss.protocol.internal.response.result.RowsMetadata;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -102,6 +106,23 @@ public final class PreparedStatements {
                   alterable || alteration.isPresent(),
                   alteration);
             });
+  }
+
+  /**
+   * Whether a PREPARE's answer has an id that the same text gets in every keyspace, although the
+   * text means another table in each. Cassandra gives that id to a first PREPARE while it cannot
+   * tell that all its peers have release 4.0.2. It also stores the statement under the right id,
+   * which a second PREPARE gets.
+   */
+  public static boolean hasAmbiguousId(String text, String keyspace, Prepared answer) {
+    try {
+      return !keyspace.isEmpty()
+          && Arrays.equals(
+              answer.preparedQueryId, MessageDigest.getInstance("MD5").digest(text.getBytes(UTF_8)))
+          && RowAccess.of(text, "").isEmpty();
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("the JDK lacks MD5, from which statement ids are made", e);
+    }
   }
 
   private static boolean hasUserType(RawType type) {

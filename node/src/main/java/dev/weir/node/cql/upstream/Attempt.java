@@ -165,7 +165,8 @@ final class Attempt {
 
   /** A copy's target may have further columns, which are no change of the driver's statement. */
   private boolean isUnchanged(ByteBuffer id, PreparedStatements.Entry entry, Prepared answer) {
-    node().ids.record(id, ByteBuffer.wrap(answer.preparedQueryId));
+    boolean ambiguous = PreparedStatements.hasAmbiguousId(entry.text(), entry.keyspace(), answer);
+    node().ids.record(id, ambiguous ? id : ByteBuffer.wrap(answer.preparedQueryId));
     if (entry.hasShapeOf(answer) || pool.pools.limits().dispensable()) {
       return true;
     }
