@@ -31,6 +31,7 @@ public record CqlConfig(
     int inFlight,
     int requestBytes,
     long bufferBytes,
+    long preparedBytes,
     Duration requestTimeout) {
   private static final int MEBIBYTE = 1 << 20;
   private static final int HEAP_PARTS = 8;
@@ -106,8 +107,14 @@ public record CqlConfig(
       KEYS.number("cql.buffer", 256, 1, 2_000, "MiB")
           .help(
               "The memory for unanswered requests, for arriving answers and for unread answers;"
-                  + " each at most an eighth of the heap. Further requests go to another node."
-                  + " Further reads wait until drivers have taken their answers.");
+                  + " each at most an eighth of the heap, which is 64 MiB with the shipped heap."
+                  + " Further requests go to another node. Further reads wait until drivers have"
+                  + " taken their answers.");
+  private static final ConfigKey<Integer> PREPARED_CACHE =
+      KEYS.number("cql.prepared-cache", 16, 1, 2_000, "MiB")
+          .help(
+              "The memory for the drivers' prepared statements, at most an eighth of the heap. A"
+                  + " driver prepares an evicted statement again.");
   private static final ConfigKey<Duration> REQUEST_TIMEOUT =
       KEYS.duration("cql.request-timeout", "10s", "1s", "1h")
           .help(
@@ -118,9 +125,7 @@ public record CqlConfig(
   /** Reads the {@link #KEYS}; empty if the endpoint is off. */
   public static Optional<CqlConfig> read(Settings settings) {
     Optional<NodeAddress> listen = settings.get(LISTEN);
-    long buffer =
-        Math.min(
-            (long) settings.get(BUFFER) * MEBIBYTE, Runtime.getRuntime().maxMemory() / HEAP_PARTS);
+    long buffer = withinHeap(settings.get(BUFFER));
     // Every key is read, so that a wrong value is reported even while the endpoint is off.
     CqlConfig config =
         new CqlConfig(
@@ -135,8 +140,13 @@ public record CqlConfig(
             settings.get(IN_FLIGHT),
             (int) Math.min((long) settings.get(REQUEST_SIZE) * MEBIBYTE, buffer / 2),
             buffer,
+            withinHeap(settings.get(PREPARED_CACHE)),
             settings.get(REQUEST_TIMEOUT));
     return listen.map(_ -> config);
+  }
+
+  private static long withinHeap(int mebibytes) {
+    return Math.min((long) mebibytes * MEBIBYTE, Runtime.getRuntime().maxMemory() / HEAP_PARTS);
   }
 
   boolean shares(String table) {

@@ -125,7 +125,7 @@ public final class CqlEndpoint implements AutoCloseable {
             Math.toIntExact(config.bufferBytes()),
             config.databaseConnections(),
             false);
-    PreparedStatements prepared = new PreparedStatements();
+    var prepared = new PreparedStatements(config.preparedBytes(), metrics.evictions::increment);
     var counts =
         new DatabasePools.Counts(metrics.retries::increment, metrics.reconnects::increment);
     var pools = new DatabasePools(database, limits, prepared, counts, loops, ticker);

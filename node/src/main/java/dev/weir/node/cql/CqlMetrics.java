@@ -53,6 +53,10 @@ public final class CqlMetrics {
           .help("Reads sent a second time, because their database node failed or was late.");
   private static final Metric RECONNECTS =
       METRICS.counter("weir.cql.reconnects").help("Database connections that were lost.");
+  private static final Metric EVICTIONS =
+      METRICS
+          .counter("weir.cql.prepared.evictions")
+          .help("Prepared statements that were evicted, because cql.prepared-cache was full.");
   public static final Metric REFUSED =
       METRICS
           .counter("weir.cql.refused")
@@ -80,6 +84,7 @@ public final class CqlMetrics {
   final Counter reused;
   final Counter retries;
   final Counter reconnects;
+  final Counter evictions;
   private final Function<Refusal, Counter> refused;
 
   CqlMetrics(
@@ -94,6 +99,7 @@ public final class CqlMetrics {
     reused = REUSED.counter(registry);
     retries = RETRIES.counter(registry);
     reconnects = RECONNECTS.counter(registry);
+    evictions = EVICTIONS.counter(registry);
     refused = REFUSED.counters(registry, Refusal.class);
     MEASURING.observe(registry, () -> share == Share.MEASURE ? 1 : 0);
     CONNECTIONS.observe(registry, connections);

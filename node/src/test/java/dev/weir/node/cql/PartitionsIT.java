@@ -69,7 +69,7 @@ class PartitionsIT {
   private static Ring ring;
   private static Map<String, Long> tokens;
 
-  private final PreparedStatements prepared = new PreparedStatements();
+  private final PreparedStatements prepared = new PreparedStatements(16 << 20, () -> {});
   private Partitions partitions = new Partitions(ring, prepared);
 
   @BeforeAll

@@ -6,24 +6,30 @@ import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
 import com.datastax.oss.protocol.internal.response.result.Prepared;
 import com.datastax.oss.protocol.internal.response.result.RawType;
 import com.datastax.oss.protocol.internal.response.result.RowsMetadata;
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The statements that drivers have prepared through this node, by the id that the database gave
  * them. A driver that executes an evicted statement gets UNPREPARED, as from a database node.
+ *
+ * <p>A new statement always enters, because its driver is about to execute it. A cache that admits
+ * by frequency would refuse it. The oldest statement without a recent use leaves (the CLOCK
+ * policy), so a lookup takes no lock. Thread-safe.
  */
 public final class PreparedStatements {
-  private static final int MAX_BYTES = 16 << 20;
 
   /** The longest PREPARE. Its text stays in memory, for the other database nodes. */
-  public static final int MAX_PREPARE_BYTES = MAX_BYTES / 4;
+  public static final int MAX_PREPARE_BYTES = 4 << 20;
 
   private static final int ENTRY_BYTES = 512;
   private static final int COLUMN_BYTES = 128;
@@ -58,15 +64,38 @@ public final class PreparedStatements {
     private Alteration() {}
   }
 
-  private final Cache<ByteBuffer, Entry> entries =
-      Caffeine.newBuilder()
-          .executor(Runnable::run)
-          .maximumWeight(MAX_BYTES)
-          .weigher((ByteBuffer _, Entry entry) -> weightOf(entry))
-          .build();
+  private static final class Cached {
+    final Entry entry;
+    volatile boolean used = true;
+
+    Cached(Entry entry) {
+      this.entry = entry;
+    }
+  }
+
+  private final long maxBytes;
+  private final Runnable onEviction;
+  private final Map<ByteBuffer, Cached> entries = new ConcurrentHashMap<>();
+
+  /** The ids in the order of eviction. Guarded by this, as is the next field. */
+  private final SequencedSet<ByteBuffer> order = new LinkedHashSet<>();
+
+  private long bytes;
+
+  public PreparedStatements(long maxBytes, Runnable onEviction) {
+    this.maxBytes = maxBytes;
+    this.onEviction = onEviction;
+  }
 
   public Optional<Entry> find(ByteBuffer id) {
-    return Optional.ofNullable(entries.getIfPresent(id));
+    Cached cached = entries.get(id);
+    if (cached == null) {
+      return Optional.empty();
+    }
+    if (!cached.used) {
+      cached.used = true;
+    }
+    return Optional.of(cached.entry);
   }
 
   /** Records the database's answer to a PREPARE. */
@@ -85,27 +114,44 @@ public final class PreparedStatements {
             : Arrays.stream(variables.pkIndices).mapToObj(variables.columnSpecs::get).toList();
     boolean alterable =
         statement.wildcard() || columns.stream().anyMatch(column -> hasUserType(column.type));
-    return entries
-        .asMap()
-        .compute(
-            id,
-            (_, before) -> {
-              Optional<Alteration> alteration =
-                  Optional.ofNullable(before)
-                      .flatMap(known ->
-                          known.hasShapeOf(answer)
-                              ? known.alteration()
-                              : Optional.of(new Alteration()));
-              return new Entry(
-                  statement,
-                  text,
-                  keyspace,
-                  partitionKey,
-                  variables.columnSpecs,
-                  columns,
-                  alterable || alteration.isPresent(),
-                  alteration);
-            });
+    synchronized (this) {
+      Optional<Alteration> alteration =
+          find(id)
+              .flatMap(known ->
+                  known.hasShapeOf(answer) ? known.alteration() : Optional.of(new Alteration()));
+      var entry =
+          new Entry(
+              statement,
+              text,
+              keyspace,
+              partitionKey,
+              variables.columnSpecs,
+              columns,
+              alterable || alteration.isPresent(),
+              alteration);
+      put(id, entry);
+      return entry;
+    }
+  }
+
+  private void put(ByteBuffer id, Entry entry) {
+    Cached replaced = entries.put(id, new Cached(entry));
+    bytes += weightOf(entry) - (replaced == null ? 0 : weightOf(replaced.entry));
+    order.remove(id);
+    // Concurrent lookups mark entries again, so only the first round skips any.
+    for (int skips = order.size(); bytes > maxBytes && !order.isEmpty(); skips--) {
+      ByteBuffer oldest = order.removeFirst();
+      Cached cached = Objects.requireNonNull(entries.get(oldest));
+      if (cached.used && skips > 0) {
+        cached.used = false;
+        order.addLast(oldest);
+      } else {
+        entries.remove(oldest);
+        bytes -= weightOf(cached.entry);
+        onEviction.run();
+      }
+    }
+    order.addLast(id);
   }
 
   /**

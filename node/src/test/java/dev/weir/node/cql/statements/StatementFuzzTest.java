@@ -56,7 +56,7 @@ class StatementFuzzTest {
   private static final List<String> WORDS =
       SOUND.stream().flatMap(text -> Stream.of(text.split(" "))).toList();
 
-  private final PreparedStatements prepared = new PreparedStatements();
+  private final PreparedStatements prepared = new PreparedStatements(16 << 20, () -> {});
   private DataType keyType = DataTypes.TEXT;
   private final Partitions partitions = new Partitions(new FakeRing(), prepared);
 

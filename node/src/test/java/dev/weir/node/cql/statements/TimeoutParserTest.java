@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class TimeoutParserTest {
   private static TimeoutTerms termsOf(Message request) {
-    return TimeoutParser.termsOf(MessageCodec.encode(4, request), new PreparedStatements());
+    return TimeoutParser.termsOf(
+        MessageCodec.encode(4, request), new PreparedStatements(16 << 20, () -> {}));
   }
 
   private static String typeOfBatch(byte type, Object textOrId) {

@@ -37,7 +37,12 @@ class DatabaseConnectionTest {
     try (var loops = EventLoops.start("silence-test", 1);
         var pools =
             new DatabasePools(
-                database, limits, new PreparedStatements(), counts, loops, nanos::get)) {
+                database,
+                limits,
+                new PreparedStatements(16 << 20, () -> {}),
+                counts,
+                loops,
+                nanos::get)) {
       Coordinator node = pools.coordinators().all().getFirst();
       var listener =
           new PooledConnection(
