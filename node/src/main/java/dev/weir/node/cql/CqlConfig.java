@@ -119,8 +119,8 @@ public record CqlConfig(
       KEYS.duration("cql.request-timeout", "10s", "1s", "1h")
           .help(
               "How long the node waits for the database's answer. Schema changes and TRUNCATE get"
-                  + " at least two minutes, and a statement with USING TIMEOUT gets a day. A"
-                  + " connection that ignores a heartbeat for half this time is replaced.");
+                  + " at least two minutes, and a statement with USING TIMEOUT gets that time plus"
+                  + " 2 s. A connection that ignores a heartbeat for half this time is replaced.");
 
   /** Reads the {@link #KEYS}; empty if the endpoint is off. */
   public static Optional<CqlConfig> read(Settings settings) {

@@ -315,10 +315,8 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
 
   @Override
   public long leftNanos(long nowNanos) {
-    boolean servesOthers = request.progress() instanceof SharedQuery query && query.servesOthers();
-    boolean gone = origin.upstream().isGone() || request.progress().isGone();
     long deadlineNanos = fromNanos + origin.context().config().requestTimeout().toNanos();
-    return gone && !servesOthers ? 0 : deadlineNanos - nowNanos;
+    return request.progress().isGone() ? 0 : deadlineNanos - nowNanos;
   }
 
   /** Without samples, a load of conditions or scans would keep the limit at its first value. */

@@ -225,7 +225,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   private boolean refuse(Frame header, Refusal reason, WeirException failure, Frame error) {
     if (admitted && channel.isOpen()) {
       long now = context.ticker().nanos();
-      new DriverRequest(DecodedRequest.of(header), session, now)
+      new DriverRequest(DecodedRequest.of(header), session, channel, now)
           .end(failure, now, context.observers());
     }
     context.metrics().refused(reason);
@@ -244,7 +244,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     if (admitted && !closing) {
       stalledTicks = 0;
     }
-    var arrived = new DriverRequest(decoded, session, context.ticker().nanos());
+    var arrived = new DriverRequest(decoded, session, channel, context.ticker().nanos());
     if (admitted && request.hasStatements()) {
       arrived.startSpan(context.observers());
     }

@@ -18,6 +18,7 @@ import dev.weir.node.foundation.requests.RequestObservers;
 import dev.weir.node.foundation.requests.RequestProgress;
 import dev.weir.node.foundation.requests.RequestSpan;
 import dev.weir.topology.ChannelId;
+import io.netty.channel.Channel;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ final class DriverRequest extends RequestProgress implements AnsweredRequest {
   private final DecodedRequest decoded;
   private final CallerIdentity caller;
   private final DriverSession session;
+  private final Channel connection;
 
   /** Null until the request's turn, which comes at {@link #startedNanos}. */
   private @Nullable CqlRequest inspected;
@@ -49,11 +51,12 @@ final class DriverRequest extends RequestProgress implements AnsweredRequest {
   private Ruling ruling = Ruling.NONE;
   private Source source = Source.OWN_QUERY;
 
-  DriverRequest(DecodedRequest decoded, DriverSession session, long nowNanos) {
+  DriverRequest(DecodedRequest decoded, DriverSession session, Channel connection, long nowNanos) {
     super(nowNanos);
     this.decoded = decoded;
     this.caller = session.identity();
     this.session = session;
+    this.connection = connection;
     this.fromApplication = frame().hasStatements() || frame().opcode() == Opcode.PREPARE;
   }
 
@@ -209,7 +212,7 @@ final class DriverRequest extends RequestProgress implements AnsweredRequest {
   /** Any thread may call. */
   @Override
   public boolean isGone() {
-    return withdrawn;
+    return withdrawn || !connection.isOpen();
   }
 
   @Override

@@ -40,7 +40,14 @@ import java.util.concurrent.atomic.AtomicLong;
  * @param <R> a read
  */
 final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
-  static final int MAX_FLIGHTS = 3;
+  /**
+   * With this many running queries, a key starts a further one only after {@link #DROPPED_NANOS}.
+   */
+  private static final int USUAL_FLIGHTS = 3;
+
+  /** Bounds a read's wait behind queries that the database has dropped without an answer. */
+  private static final long DROPPED_NANOS = Duration.ofSeconds(1).toNanos();
+
   private static final long MIN_USUAL_NANOS = Duration.ofMillis(1).toNanos();
   private static final long FIRST_USUAL_NANOS = Duration.ofMillis(10).toNanos();
 
@@ -59,7 +66,7 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
   private record Kept(Frame answer, long startedNanos, int bytes) {}
 
   /** What the coalescer needs from a read. Any thread may call. */
-  interface Read<R> {
+  interface Read<R extends Read<R>> {
 
     /** Runs the query, then calls {@link ReadCoalescer#complete} exactly once. */
     void lead(Flight<R> flight);
@@ -72,12 +79,15 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
 
     long maxAgeNanos();
 
+    /** Whether its driver has disconnected. */
+    boolean isGone();
+
     /** Takes a kept answer, within {@link ReadCoalescer#submit}. */
     void reuse(Frame answer);
   }
 
   /** A running query. Only reads with {@code max-age} are added after its start. */
-  static final class Flight<R> {
+  static final class Flight<R extends Read<R>> {
     private final Group<R> group;
     private final R leader;
     private final int firstReads;
@@ -104,11 +114,20 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
       return firstReads;
     }
 
-    /** Whether it has reads beside its leader's, or takes some along when it starts. */
-    boolean servesOthers() {
+    /** Whether a driver awaits one of its reads, or of those that it takes along when it starts. */
+    boolean isAwaited() {
       synchronized (group) {
-        return firstReads > 1 || reads.size() > 1 || (queued && !group.waiting.isEmpty());
+        return anyAwaited(reads) || anyAwaited(lateReads) || (queued && anyAwaited(group.waiting));
       }
+    }
+
+    private boolean anyAwaited(List<R> some) {
+      for (R read : some) {
+        if (!read.isGone()) {
+          return true;
+        }
+      }
+      return false;
     }
 
     /** Reports that the query is unsent. A successor's answer would be too old for later reads. */
@@ -132,12 +151,12 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
   }
 
   /** The queries and waiting reads of one key. Guarded by itself. */
-  private static final class Group<R> {
+  private static final class Group<R extends Read<R>> {
     private final Object key;
     private final List<Flight<R>> running = new ArrayList<>(1);
     private List<R> waiting = new ArrayList<>(1);
     private long usualNanos;
-    private boolean timerSet;
+    private OptionalLong timerNanos = OptionalLong.empty();
     private boolean removed;
 
     Group(Object key, long usualNanos) {
@@ -256,16 +275,16 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
   private void startIfDue(Group<R> group) {
     Flight<R> flight;
     synchronized (group) {
-      if (group.waiting.isEmpty()
-          || group.running.size() == MAX_FLIGHTS
-          || (!group.running.isEmpty() && group.running.getLast().queued)) {
+      if (group.waiting.isEmpty() || (!group.running.isEmpty() && group.running.getLast().queued)) {
+
         return;
       }
       long now = ticker.nanos();
-      long patience = 2 * group.usualNanos;
+      boolean crowded = group.running.size() >= USUAL_FLIGHTS;
+      long patience = Math.max(2 * group.usualNanos, crowded ? DROPPED_NANOS : 0);
       long age = group.running.isEmpty() ? patience : now - group.running.getLast().startedNanos;
       if (age < patience && !group.running.getLast().reads.isEmpty()) {
-        setTimer(group, patience - age);
+        setTimer(group, now, patience - age);
         return;
       }
       flight = new Flight<>(group, group.waiting.getFirst(), now);
@@ -275,9 +294,12 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
     flight.leader.lead(flight);
   }
 
-  private void setTimer(Group<R> group, long delayNanos) {
-    if (!group.timerSet) {
-      group.timerSet = true;
+  private void setTimer(Group<R> group, long nowNanos, long delayNanos) {
+    long dueNanos = nowNanos + delayNanos;
+    // A timer is replaced only by a much earlier one, so a busy key sets few.
+    if (group.timerNanos.isEmpty() || group.timerNanos.getAsLong() - dueNanos > group.usualNanos) {
+      var due = OptionalLong.of(dueNanos);
+      group.timerNanos = due;
       group
           .running
           .getLast()
@@ -285,7 +307,9 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
           .schedule(
               () -> {
                 synchronized (group) {
-                  group.timerSet = false;
+                  if (group.timerNanos.equals(due)) {
+                    group.timerNanos = OptionalLong.empty();
+                  }
                 }
                 startIfDue(group);
               },

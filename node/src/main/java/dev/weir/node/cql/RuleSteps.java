@@ -10,7 +10,6 @@ import dev.weir.node.cql.statements.CqlHandler;
 import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.statements.Partition;
 import dev.weir.node.cql.statements.Shape;
-import dev.weir.node.cql.upstream.Upstream;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,16 +27,14 @@ final class RuleSteps {
 
   private final EndpointContext context;
   private final DriverSession session;
-  private final Upstream upstream;
   private final EventLoop loop;
 
   /** The latest caller's names, with its name in reports first. */
   private List<String> callerNames = List.of("");
 
-  RuleSteps(EndpointContext context, DriverSession session, Upstream upstream, EventLoop loop) {
+  RuleSteps(EndpointContext context, DriverSession session, EventLoop loop) {
     this.context = context;
     this.session = session;
-    this.upstream = upstream;
     this.loop = loop;
   }
 
@@ -198,7 +195,7 @@ final class RuleSteps {
       if (placed) {
         held.add(rule);
       }
-      if (placed && isAwaited(request)) {
+      if (placed && !request.progress().isGone()) {
         advance();
       } else {
         refuse(ErrorFrames.limited(request.frame(), rule.refuse()));
@@ -218,10 +215,5 @@ final class RuleSteps {
         respond.accept(answer);
       }
     }
-  }
-
-  private boolean isAwaited(CqlRequest request) {
-    return !(upstream.isGone() || request.progress().isGone())
-        || (request.progress() instanceof SharedQuery query && query.servesOthers());
   }
 }

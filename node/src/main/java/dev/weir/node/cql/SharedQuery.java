@@ -26,11 +26,6 @@ final class SharedQuery extends RequestProgress {
     }
   }
 
-  /** Whether reads beside its leader's wait for it. Any thread may call. */
-  boolean servesOthers() {
-    return flight.servesOthers();
-  }
-
   DriverRequest leader() {
     return leader;
   }
@@ -81,7 +76,7 @@ final class SharedQuery extends RequestProgress {
 
   @Override
   public boolean isGone() {
-    return false;
+    return !flight.isAwaited();
   }
 
   @Override

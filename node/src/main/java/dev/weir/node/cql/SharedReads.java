@@ -142,6 +142,11 @@ final class SharedReads {
     }
 
     @Override
+    public boolean isGone() {
+      return request.read().progress().isGone();
+    }
+
+    @Override
     public void reuse(Frame answer) {
       countJoined(Source.REUSED);
       request.respond().accept(answer);

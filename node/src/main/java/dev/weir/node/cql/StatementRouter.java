@@ -146,7 +146,7 @@ final class StatementRouter {
     this.turnedReads = new TurnedReads(context.mirror(), loop, session::hasLogin);
     this.clock = new WriteClock(context.wall(), context.ticker());
     this.origin = new CqlWork.Origin(context, upstream, loop);
-    this.rules = new RuleSteps(context, session, upstream, loop);
+    this.rules = new RuleSteps(context, session, loop);
     this.steps = buildSteps();
   }
 

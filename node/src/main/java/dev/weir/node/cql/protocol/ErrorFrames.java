@@ -140,7 +140,13 @@ public final class ErrorFrames {
    * A timeout without any replica's reply, which default retry policies pass to the application.
    */
   public static Frame timeout(Frame request, RequestKind kind, TimeoutTerms terms) {
-    String text = PREFIX + "the database did not answer within cql.request-timeout";
+    String limit =
+        terms.clause().isPresent() ? "the statement's USING TIMEOUT" : "cql.request-timeout";
+    return timeout(request, kind, terms, PREFIX + "the database did not answer within " + limit);
+  }
+
+  /** Like the other method, with the text of another error. */
+  public static Frame timeout(Frame request, RequestKind kind, TimeoutTerms terms, String text) {
     int level = consistencyOf(request);
     return MessageCodec.encode(
         request.version(),

@@ -1,15 +1,16 @@
 package dev.weir.node.cql.protocol;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.WriteType;
+import java.time.Duration;
+import java.util.Optional;
 
 /**
  * What the statements of an overdue request say about its timeout.
  *
- * @param setByStatement whether a statement has ScyllaDB's USING TIMEOUT, which the database
- *     enforces
+ * @param clause the duration of ScyllaDB's USING TIMEOUT; the longest one in a batch
  * @param writeType the type that the database names when such a write times out
  */
-public record TimeoutTerms(boolean setByStatement, String writeType) {
+public record TimeoutTerms(Optional<Duration> clause, String writeType) {
   /** The terms of a request without a special statement. */
-  public static final TimeoutTerms PLAIN = new TimeoutTerms(false, WriteType.SIMPLE);
+  public static final TimeoutTerms PLAIN = new TimeoutTerms(Optional.empty(), WriteType.SIMPLE);
 }

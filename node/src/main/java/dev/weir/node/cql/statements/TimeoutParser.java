@@ -4,18 +4,24 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.BatchType;
 import com.datastax.oss.protocol.internal.ProtocolConstants.DataType;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.WriteType;
+import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
+import dev.weir.node.cql.protocol.CqlDurations;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MalformedFrameException;
 import dev.weir.node.cql.protocol.RequestStatements;
+import dev.weir.node.cql.protocol.StatementFrame;
 import dev.weir.node.cql.protocol.TimeoutTerms;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Reads the {@link TimeoutTerms} of a request. Only overdue requests need them, so the others pay
- * nothing.
+ * Reads the {@link TimeoutTerms} of a request. Only late or failed requests need them, so the
+ * others pay nothing.
  */
 public final class TimeoutParser {
   /** The protocol library has no constant for this write type. */
@@ -26,11 +32,19 @@ public final class TimeoutParser {
   /** A duration or a marker follows the clause's TIMEOUT. An operator follows a column's name. */
   private static final Pattern DURATION = Pattern.compile("[?:]|[0-9p].*");
 
+  /** The longest clause that counts. */
+  private static final Duration MAX_CLAUSE = Duration.ofDays(1);
+
+  /** Counts for a clause whose value this class cannot read. */
+  private static final Duration UNREADABLE_CLAUSE = Duration.ofMinutes(2);
+
   private static final Pattern INTEGER = Pattern.compile("-|[0-9]+");
   private static final Set<String> SIGNS = Set.of("+", "-");
+  private static final Set<String> BEFORE_MARKER =
+      Statement.words("= < > + - , : ( [ { in contains key like limit json ttl timestamp timeout");
 
   private final PreparedStatements prepared;
-  private boolean hasClause;
+  private final List<Duration> clauses = new ArrayList<>(0);
 
   /** Also true for an unknown statement, because a CAS timeout promises the least. */
   private boolean conditional;
@@ -62,9 +76,14 @@ public final class TimeoutParser {
           entry.stream()
               .flatMap(known -> known.variables().stream())
               .anyMatch(variable -> variable.type.id == DataType.COUNTER);
-      read(entry.map(known -> known.statement().text()).orElse(part.text()));
+      List<String> tokens =
+          CqlTokenizer.tokens(
+              entry.map(PreparedStatements.Entry::text).orElse(part.text()), MAX_TOKENS);
+      readWriteType(tokens);
+      readClauses(
+          tokens, entry.map(PreparedStatements.Entry::variables).orElse(List.of()), part.values());
     }
-    return new TimeoutTerms(hasClause, writeType());
+    return new TimeoutTerms(clauses.stream().max(Duration::compareTo), writeType());
   }
 
   private String writeType() {
@@ -78,20 +97,58 @@ public final class TimeoutParser {
     return batch ? WriteType.UNLOGGED_BATCH : WriteType.SIMPLE;
   }
 
-  private void read(String text) {
-    List<String> tokens = CqlTokenizer.tokens(text, MAX_TOKENS);
+  private void readWriteType(List<String> tokens) {
     conditional |= tokens.isEmpty() || tokens.size() == MAX_TOKENS || tokens.contains("if");
     if (tokens.size() > 1 && tokens.getFirst().equals("begin")) {
       batch = true;
       counter |= tokens.get(1).equals("counter");
     }
     for (int i = 1; i + 1 < tokens.size(); i++) {
-      hasClause |=
-          tokens.get(i).equals("timeout")
-              && (tokens.get(i - 1).equals("using") || tokens.get(i - 1).equals("and"))
-              && DURATION.matcher(tokens.get(i + 1)).matches();
       counter |= addsInteger(tokens, i);
     }
+  }
+
+  private void readClauses(
+      List<String> tokens, List<ColumnSpec> variables, List<StatementFrame.Value> values) {
+    int markers = 0;
+    for (int i = 2; i < tokens.size(); i++) {
+      String token = tokens.get(i);
+      if (tokens.get(i - 1).equals("timeout")
+          && (tokens.get(i - 2).equals("using") || tokens.get(i - 2).equals("and"))
+          && DURATION.matcher(token).matches()) {
+        Optional<Duration> found =
+            switch (token) {
+              case "?" -> bound("[timeout]", markers, variables, values);
+              case ":" ->
+                  i + 1 < tokens.size()
+                      ? bound(CqlTokenizer.name(tokens.get(i + 1)), markers, variables, values)
+                      : Optional.empty();
+              default -> CqlDurations.parse(token);
+            };
+        clauses.add(Collections.min(List.of(found.orElse(UNREADABLE_CLAUSE), MAX_CLAUSE)));
+      }
+      markers += isMarker(tokens, i) ? 1 : 0;
+    }
+  }
+
+  /**
+   * A colon also follows the key of a map's entry, which ends in a constant, a marker or a bracket.
+   */
+  private static boolean isMarker(List<String> tokens, int i) {
+    return tokens.get(i).equals("?")
+        || (tokens.get(i).equals(":") && BEFORE_MARKER.contains(tokens.get(i - 1)));
+  }
+
+  /** The database's list of variables is exact. Without it, the marker's position serves. */
+  private static Optional<Duration> bound(
+      String name, int position, List<ColumnSpec> variables, List<StatementFrame.Value> values) {
+    int index =
+        variables.stream()
+            .filter(variable -> variable.name.equals(name))
+            .map(variable -> variable.index)
+            .findFirst()
+            .orElse(position);
+    return new Term.Marker(index, name, false).valueIn(values).flatMap(CqlDurations::decode);
   }
 
   /** Finds the sign of {@code n = n + 1} or {@code n += 1}, which only a counter accepts. */

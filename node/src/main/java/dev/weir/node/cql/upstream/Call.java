@@ -40,8 +40,8 @@ public final class Call extends DatabasePools.Running {
   /** Leaves a second attempt most of the drivers' shortest default timeout, 2 s. */
   private static final Duration LATE = Duration.ofMillis(500);
 
-  /** The longest wait for a statement with USING TIMEOUT. The database enforces the clause. */
-  private static final Duration CLAUSE_TIMEOUT = Duration.ofDays(1);
+  /** The database gets this long beyond a statement's USING TIMEOUT to report the timeout. */
+  private static final Duration CLAUSE_MARGIN = Duration.ofSeconds(2);
 
   /**
    * After these errors, another coordinator may succeed. A write times out on healthy ones too, if
@@ -62,14 +62,16 @@ public final class Call extends DatabasePools.Running {
   private final List<Coordinator> candidates;
   private final List<Attempt> attempts = new ArrayList<>(1);
   private Consumer<Frame> callback = _ -> {};
-  private long deadlineNanos;
-  private boolean extended;
+  private long startedNanos;
   private boolean repeated;
   private boolean pinned;
   private boolean stranded;
   private boolean lost;
   private boolean done;
   private @Nullable Attempt answered;
+
+  /** Parsed on first use. */
+  private @Nullable TimeoutTerms terms;
 
   /** The database's latest error, which is the answer unless another attempt brings one. */
   private @Nullable Frame error;
@@ -80,7 +82,7 @@ public final class Call extends DatabasePools.Running {
     this.local = pools.local();
     this.request = request;
     this.candidates = pools.coordinators().candidates(request);
-    this.deadlineNanos = pools.nanos() + pools.limits().timeoutNanos(request.kind());
+    this.startedNanos = pools.nanos();
   }
 
   /**
@@ -257,7 +259,7 @@ public final class Call extends DatabasePools.Running {
         && (pools.limits().dispensable() || (nodeError && isOnlySuspect(attempt.node())))) {
       attempt.judge(Coordinator::onFailure);
     }
-    if (!nodeError || !request.kind().isRepeatable()) {
+    if (!nodeError || !mayRepeatAfter(answer.errorCode())) {
       finish(answer);
       return;
     }
@@ -265,6 +267,13 @@ public final class Call extends DatabasePools.Running {
     if (!isWaiting() && !tryRepeat(another(), !attempt.node().isHealthy())) {
       finish(answer);
     }
+  }
+
+  private boolean mayRepeatAfter(int nodeError) {
+    // A scan would time out on any node, and USING TIMEOUT bounds the work of a statement.
+    return request.kind().isRepeatable()
+        && (nodeError != ErrorCode.READ_TIMEOUT
+            || (request.partition().isPresent() && terms().clause().isEmpty()));
   }
 
   /** No second node tests a failed write, so its error counts only without another likely cause. */
@@ -329,6 +338,7 @@ public final class Call extends DatabasePools.Running {
     if (node == null
         || repeated
         || pinned
+        || isPastClause(Duration.ZERO).orElse(false)
         || !((moved && node.isHealthy()) || pools.retries().tryWithdraw())) {
       return false;
     }
@@ -348,18 +358,43 @@ public final class Call extends DatabasePools.Running {
         && latest.connection.isQueued()
         && latest.node().isReachable()) {
       // In a storm of logins, a driver keeps its place for as long as it is willing to wait.
-      deadlineNanos = pools.nanos() + pools.limits().timeoutNanos(request.kind());
+      startedNanos = pools.nanos();
     }
     if (!request.mayBeSent() && latest.withdraw()) {
       refuse(NOT_TAKEN);
     } else if (isHopeless()
         && ((request.home() && request.kind().isRepeatable()) || latest.withdraw())) {
       giveUp(false, NONE_ANSWERS);
-    } else if (pools.isClosed() || pools.nanos() - deadlineNanos > 0) {
+    } else if (pools.isClosed() || isOverdue()) {
       timeOut(latest);
     } else if (latest.isRunning() && latest.ageNanos() > LATE.toNanos()) {
       onLate(latest);
     }
+  }
+
+  /** USING TIMEOUT replaces the endpoint's timeout, but prolongs it only while a driver waits. */
+  private boolean isOverdue() {
+    long ageNanos = pools.nanos() - startedNanos;
+    boolean pastTimeout = ageNanos > pools.limits().timeoutNanos(request.kind());
+    if (pastTimeout && (pools.limits().dispensable() || request.sender().isGone())) {
+      return true;
+    }
+    return (pastTimeout || ageNanos > CLAUSE_MARGIN.toNanos())
+        && isPastClause(CLAUSE_MARGIN).orElse(pastTimeout);
+  }
+
+  /** Empty without USING TIMEOUT. */
+  private Optional<Boolean> isPastClause(Duration margin) {
+    return terms()
+        .clause()
+        .map(clause -> pools.nanos() - startedNanos > clause.plus(margin).toNanos());
+  }
+
+  private TimeoutTerms terms() {
+    if (terms == null) {
+      terms = TimeoutParser.termsOf(request.frame(), pools.prepared());
+    }
+    return terms;
   }
 
   /** A scan takes long on any node, and a node without the data would wait for the same replica. */
@@ -382,16 +417,10 @@ public final class Call extends DatabasePools.Running {
       refuse(NOT_TAKEN);
       return;
     }
-    TimeoutTerms terms = TimeoutParser.termsOf(request.frame(), pools.prepared());
-    if (terms.setByStatement() && !extended && !pools.limits().dispensable() && !pools.isClosed()) {
-      extended = true;
-      deadlineNanos += CLAUSE_TIMEOUT.toNanos();
-      return;
-    }
     if (request.kind() == RequestKind.WRITE) {
       latest.judge(Coordinator::onFailure);
     }
-    finish(ErrorFrames.timeout(request.frame(), request.kind(), terms));
+    finish(ErrorFrames.timeout(request.frame(), request.kind(), terms()));
   }
 
   private void refuse(String reason) {

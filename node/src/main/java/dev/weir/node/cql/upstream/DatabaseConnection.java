@@ -1,6 +1,7 @@
 package dev.weir.node.cql.upstream;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.request.Options;
 import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
@@ -43,6 +44,7 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
    */
   private static final int MIN_TICKS = 3;
 
+  private static final int MAX_FAILED_HEARTBEATS = 3;
   private static final Duration IDLE_HEARTBEAT = Duration.ofSeconds(30);
 
   /** Receives what belongs to no single request. */
@@ -75,6 +77,14 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
   private int silentTicks;
   private int overdueTicks;
   private @Nullable Exchange heartbeat;
+  private long heartbeatNanos;
+
+  /** Whether the latest answer was OVERLOADED, which a heartbeat then tests. */
+  private boolean shedding;
+
+  /** The heartbeats that got an error, since the last answer that was none. */
+  private int failedHeartbeats;
+
   private boolean heard;
   private volatile boolean frozen;
   private boolean closed;
@@ -174,10 +184,22 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
         node.onSilence(patience);
       }
     } else if (loggedIn
-        && silence > (inFlight.isEmpty() ? IDLE_HEARTBEAT : link.suspicious).toNanos()) {
+        && (shedding
+            || silence > (inFlight.isEmpty() ? IDLE_HEARTBEAT : link.suspicious).toNanos())) {
       restartSilence();
-      heartbeat = ask(MessageCodec.encode(version, Options.INSTANCE), _ -> heartbeat = null);
+      heartbeatNanos = silentSinceNanos;
+      heartbeat = ask(MessageCodec.encode(version, Options.INSTANCE), this::onHeartbeat);
     }
+  }
+
+  private void onHeartbeat(Frame answer) {
+    heartbeat = null;
+    failedHeartbeats += answer.opcode() == Opcode.ERROR ? 1 : 0;
+  }
+
+  /** After it has dropped a request, ScyllaDB can refuse all further frames of that connection. */
+  boolean refusesHeartbeats() {
+    return failedHeartbeats >= MAX_FAILED_HEARTBEATS;
   }
 
   /** Any thread may call. */
@@ -261,16 +283,28 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
     releaseReservation();
     listener.onFrame(frame);
     if (frame.stream() != 0) {
+      shedding = frame.errorCode() == ErrorCode.OVERLOADED;
+      failedHeartbeats = frame.opcode() == Opcode.ERROR ? failedHeartbeats : 0;
+      if (heartbeat != null
+          && frame.stream() != heartbeat.stream
+          && pools.nanos() - heartbeatNanos > pools.link().frozen.toNanos()) {
+        // The database answers, so it may have dropped the heartbeat.
+        dropHeartbeat();
+      }
       finish(frame.stream()).ifPresent(exchange -> exchange.end(new Exchange.Answered(frame)));
       return;
     }
     // The database may have shed the heartbeat, and is alive in any case.
+    dropHeartbeat();
+    if (frame.errorCode() == ErrorCode.PROTOCOL_ERROR) {
+      complaint = ": " + frame.errorText();
+    }
+  }
+
+  private void dropHeartbeat() {
     if (heartbeat != null) {
       heartbeat.drop();
       heartbeat = null;
-    }
-    if (frame.errorCode() == ErrorCode.PROTOCOL_ERROR) {
-      complaint = ": " + frame.errorText();
     }
   }
 

@@ -431,7 +431,9 @@ final class PooledConnection implements DatabaseConnection.Listener {
     }
     socket.tick(
         loggedIn, stuck && pools.nanos() - sentNanos > pools.limits().requestTimeout().toNanos());
-    if (orphans > MAX_ORPHANS || !pools.coordinators().contains(node)) {
+    if (orphans > MAX_ORPHANS
+        || socket.refusesHeartbeats()
+        || !pools.coordinators().contains(node)) {
       retire();
     }
   }

@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
@@ -111,7 +112,7 @@ public final class Upstream {
                   request.keyspace(),
                   request.partition(),
                   !request.isOnData(),
-                  () -> isAbandoned(request)),
+                  senderOf(request, () -> false)),
               request.progress()::onLaterAttempt,
               callback);
     }
@@ -177,7 +178,7 @@ public final class Upstream {
         request.keyspace(),
         request.partition(),
         false,
-        () -> answer.isDone() || isAbandoned(request));
+        senderOf(request, answer::isDone));
   }
 
   /** A shared query can outlive its leader's connection, and then holds the pool by itself. */
@@ -190,13 +191,21 @@ public final class Upstream {
     return held;
   }
 
-  /** A write's time counts from its arrival, wherever it has waited since. */
-  private boolean isAbandoned(CqlRequest request) {
-    return owner.isGone()
-        || request.progress().isGone()
-        || (request.kind() == RequestKind.WRITE
+  private UpstreamRequest.Sender senderOf(CqlRequest request, BooleanSupplier withdrawn) {
+    return new UpstreamRequest.Sender() {
+      @Override
+      public boolean isGone() {
+        return request.progress().isGone() || withdrawn.getAsBoolean();
+      }
+
+      /** A write's time counts from its arrival, wherever it has waited since. */
+      @Override
+      public boolean isOverdue() {
+        return request.kind() == RequestKind.WRITE
             && pools.nanos() - request.progress().arrivedNanos()
-                > pools.limits().requestTimeout().toNanos());
+                > pools.limits().requestTimeout().toNanos();
+      }
+    };
   }
 
   /** Sends a read that names its keyspace to the home node. */
@@ -500,11 +509,6 @@ public final class Upstream {
 
   private LoginPool joined() {
     return Objects.requireNonNull(pool, "the login comes first");
-  }
-
-  /** Whether the driver has disconnected. Any thread may call. */
-  public boolean isGone() {
-    return owner.isGone();
   }
 
   /** Equal for two drivers exactly if they use one pool. */

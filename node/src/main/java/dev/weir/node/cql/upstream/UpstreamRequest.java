@@ -7,14 +7,12 @@ import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.statements.Partition;
 import dev.weir.node.cql.statements.RowAccess;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 
 /**
  * A request on its way to the database.
  *
  * @param keyspace the one in which it has to run; may be empty
  * @param home whether it needs the database node that has seen the login's latest schema change
- * @param abandoned whether its sender is gone, or has waited too long. Any thread may call
  */
 public record UpstreamRequest(
     Frame frame,
@@ -22,7 +20,18 @@ public record UpstreamRequest(
     String keyspace,
     Optional<Partition> partition,
     boolean home,
-    BooleanSupplier abandoned) {
+    Sender sender) {
+
+  /** Tells whether a request is still wanted. Any thread may call. */
+  public interface Sender {
+    /** Whether no driver awaits the answer. */
+    boolean isGone();
+
+    /** Whether the request is a write that has waited too long to be sent. */
+    default boolean isOverdue() {
+      return false;
+    }
+  }
 
   /** Returns a request that concerns no user's data. */
   static UpstreamRequest atHome(Frame frame, RequestKind kind, String keyspace) {
@@ -30,7 +39,7 @@ public record UpstreamRequest(
   }
 
   UpstreamRequest withFrame(Frame other) {
-    return new UpstreamRequest(other, kind, keyspace, partition, home, abandoned);
+    return new UpstreamRequest(other, kind, keyspace, partition, home, sender);
   }
 
   boolean isConditional() {
@@ -44,7 +53,7 @@ public record UpstreamRequest(
 
   /** A driver that is gone may have sent a newer write. Other drivers may share its read. */
   boolean mayBeSent() {
-    return kind == RequestKind.READ || !abandoned.getAsBoolean();
+    return kind == RequestKind.READ || !(sender.isGone() || sender.isOverdue());
   }
 
   /** Whether it surely means the same in every keyspace. Parses its texts. */
