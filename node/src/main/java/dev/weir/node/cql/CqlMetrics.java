@@ -50,7 +50,9 @@ public final class CqlMetrics {
   private static final Metric RETRIES =
       METRICS
           .counter("weir.cql.retries")
-          .help("Reads sent a second time, because their database node failed or was late.");
+          .help(
+              "Reads and idempotent writes sent a second time, because their database node failed"
+                  + " or was late.");
   private static final Metric RECONNECTS =
       METRICS.counter("weir.cql.reconnects").help("Database connections that were lost.");
   private static final Metric EVICTIONS =

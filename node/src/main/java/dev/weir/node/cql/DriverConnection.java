@@ -26,7 +26,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -54,9 +53,6 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   /** A driver that reads none of its answers for this long is closed. */
   private static final Duration UNREAD = Duration.ofSeconds(10);
 
-  /** After a lost write, the connection's other requests get this long to end. */
-  private static final Duration AFTER_LOST_WRITE = Duration.ofSeconds(1);
-
   /** One connection stops being read when its requests hold this part of the buffer. */
   private static final int BUFFER_PARTS = 4;
 
@@ -75,6 +71,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   private final Upstream upstream;
   private final StatementRouter router;
   private final RequestQueue requests;
+  private final UnknownOutcomes unknownOutcomes;
   private final Runnable stopTicks;
 
   /** Null unless a peer has been admitted. */
@@ -106,7 +103,6 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   /** New requests are refused, and the socket closes after the last answer. */
   private boolean closing;
 
-  private OptionalLong lostWriteAtNanos = OptionalLong.empty();
   private boolean finished;
 
   DriverConnection(
@@ -124,6 +120,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     upstream = new Upstream(context.pools(), context.regions(), channel.eventLoop(), this);
     router = new StatementRouter(context, session, upstream, channel.eventLoop());
     requests = new RequestQueue(context, session, writer, this::route, this::respond);
+    unknownOutcomes = new UnknownOutcomes(context, session);
     stopTicks = timers.start(this::tick);
   }
 
@@ -262,14 +259,16 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     StatementRouter.Route route = router.route(request);
     boolean mayRunTwice =
         session.driver() == DriverKind.PYTHON && context.topology().get().isLeaving();
-    return mayRunTwice && !route.kind().isRepeatable() ? sendElsewhere(request) : route;
+    return (mayRunTwice || unknownOutcomes.refusesWrites()) && !route.kind().isRepeatable()
+        ? sendElsewhere(request)
+        : route;
   }
 
   private StatementRouter.Route sendElsewhere(DriverRequest request) {
     context.metrics().refused(Refusal.DRAINING);
     Frame error =
         ErrorFrames.notRun(request.frame(), "this connection is closing: use another node");
-    if (!upstream.isStranded() && lostWriteAtNanos.isEmpty()) {
+    if (!upstream.isStranded() && !unknownOutcomes.refusesWrites()) {
       request.redirect();
     } else if (admitted) {
       // The database is the cause, so the request counts as a failed read or write.
@@ -294,14 +293,13 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     Optional<String> denial = admitted ? Optional.empty() : checkAccess();
     report(answered, answer, denial.isPresent());
     answered.count(answer, context.statistics());
-    if (ErrorFrames.isOutcomeUnknown(answer) && !session.driver().takesServerErrorAsLoss()) {
-      onLostWrite(answer.errorText());
-    } else {
-      codec.answer(
-          answered.decoded(),
-          denial.isPresent() ? ErrorFrames.unauthenticated(request, denial.get()) : answer,
-          answered.hasAlterableColumns());
-    }
+    unknownOutcomes
+        .forDriver(
+            answered,
+            denial.isPresent() ? ErrorFrames.unauthenticated(request, denial.get()) : answer)
+        .ifPresent(
+            frame -> codec.answer(answered.decoded(), frame, answered.hasAlterableColumns()));
+    closeForLostWrite();
     updateReading();
     endIfIdle();
   }
@@ -319,12 +317,10 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   }
 
   /** The driver learns it as it would from the database: its connection ends without an answer. */
-  private void onLostWrite(String reason) {
-    closing = true;
-    if (lostWriteAtNanos.isEmpty()) {
-      lostWriteAtNanos = OptionalLong.of(context.ticker().nanos());
-      log.info(
-          "closing the CQL connection of {} for a lost write: {}", channel.remoteAddress(), reason);
+  private void closeForLostWrite() {
+    if (unknownOutcomes.shouldClose(requests) && channel.isOpen()) {
+      closing = true;
+      writer.closeWhenFlushed();
     }
   }
 
@@ -417,10 +413,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
       closeSlow("it has read none of its answers for %d s".formatted(UNREAD.toSeconds()));
     }
     checkAccess();
-    if (lostWriteAtNanos.isPresent()
-        && context.ticker().nanos() - lostWriteAtNanos.getAsLong() > AFTER_LOST_WRITE.toNanos()) {
-      writer.closeWhenFlushed();
-    }
+    closeForLostWrite();
     boolean waitsForDriver =
         closing || !admitted
             ? requests.size() == 0

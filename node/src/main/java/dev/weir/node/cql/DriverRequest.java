@@ -103,6 +103,11 @@ final class DriverRequest extends RequestProgress implements AnsweredRequest {
         || inspected.prepared().filter(PreparedStatements.Entry::alterable).isPresent();
   }
 
+  /** The keyspace that the request names, or else that of its connection. */
+  String keyspace() {
+    return decoded.keyspace().orElse(session.keyspace());
+  }
+
   RequestKind kind() {
     return inspected == null ? RequestKind.UNKNOWN : inspected.kind();
   }

@@ -58,7 +58,8 @@ final class RegionalStatement extends CqlWork implements RegionalWork<Frame> {
     if (mode == CqlConfig.Failover.SAFE && isLocal(statements.consistency())) {
       return null;
     }
-    Effects effects = origin.context().pools().partitions().effectsOf(statements, request);
+    Effects effects =
+        origin.context().pools().partitions().effectsOf(statements, request.keyspace());
     return reachOf(mode, statements, effects.conditional())
         .map(reach -> new RegionalStatement(origin, request, caller, forwarded, effects, reach))
         .orElse(null);
@@ -171,10 +172,14 @@ final class RegionalStatement extends CqlWork implements RegionalWork<Frame> {
 
   private Failure judge(Frame error) {
     return switch (error.errorCode()) {
-      case ProtocolConstants.ErrorCode.IS_BOOTSTRAPPING -> Failure.UNREACHED;
+      case ProtocolConstants.ErrorCode.IS_BOOTSTRAPPING ->
+          isIdempotent() || ErrorFrames.isFromWeir(error) ? Failure.UNREACHED : Failure.REFUSED;
       // A later partition, or a later round of Paxos, can lack replicas after a first has run.
+      // ScyllaDB applies a counter update before it counts the live replicas.
       case ProtocolConstants.ErrorCode.UNAVAILABLE ->
-          effects.single() && !effects.conditional() ? Failure.NOT_RUN : Failure.REFUSED;
+          effects.single() && !effects.conditional() && isIdempotent()
+              ? Failure.NOT_RUN
+              : Failure.REFUSED;
       default -> ErrorFrames.isOutcomeUnknown(error) ? Failure.LOST : Failure.FINAL;
     };
   }

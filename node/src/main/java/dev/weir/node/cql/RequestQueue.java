@@ -40,6 +40,7 @@ final class RequestQueue {
   private final Queue<DriverRequest> waiting = new ArrayDeque<>();
   private final Queue<Deferred> deferred = new ArrayDeque<>(0);
   private int running;
+  private int runningWrites;
 
   /** The average size of answers since the first that found no room; 0 before that. */
   private long answerBytes;
@@ -89,6 +90,11 @@ final class RequestQueue {
   /** The number of unanswered requests. */
   int size() {
     return running + waiting.size() + deferred.size();
+  }
+
+  /** Whether a request runs that changes data or schema. */
+  boolean isWriting() {
+    return runningWrites > 0;
   }
 
   /** Runs no read again, because the driver has disconnected. */
@@ -171,12 +177,14 @@ final class RequestQueue {
 
   private void start(DriverRequest request, StatementRouter.Route route) {
     running++;
+    runningWrites += route.kind().isRepeatable() ? 0 : 1;
     request.start(route.request(), ticker.nanos());
     route.handler().handle(route.request(), answer -> onAnswer(request, route, answer));
   }
 
   private void onAnswer(DriverRequest request, StatementRouter.Route route, Frame answer) {
     running--;
+    runningWrites -= route.kind().isRepeatable() ? 0 : 1;
     blocked &= !route.kind().isExclusive();
     int bytes = answer.body().length;
     if (route.kind() == RequestKind.READ

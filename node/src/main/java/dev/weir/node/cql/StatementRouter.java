@@ -166,7 +166,7 @@ final class StatementRouter {
     return switch (frame.opcode()) {
       case Opcode.QUERY -> {
         String text = frame.message().readLongString();
-        yield statement(request, frame, Statement.of(text, keyspaceOf(request)), Optional.empty());
+        yield statement(request, frame, Statement.of(text, request.keyspace()), Optional.empty());
       }
       case Opcode.EXECUTE -> {
         ByteBuffer id = StatementFrame.preparedId(frame);
@@ -205,8 +205,7 @@ final class StatementRouter {
     var parameters = Optional.of(new StatementFrame(frame));
     servesApplication = servesApplication || !Statement.isSystemTable(statement.table());
     return new Route(
-        new CqlRequest(frame, statement, keyspaceOf(request), parameters, prepared, request),
-        steps);
+        new CqlRequest(frame, statement, request.keyspace(), parameters, prepared, request), steps);
   }
 
   private Route batch(DriverRequest request, RequestStatements batch) {
@@ -214,22 +213,18 @@ final class StatementRouter {
     if (unknown.isPresent()) {
       return unprepared(request, unknown.get());
     }
-    String keyspace = keyspaceOf(request);
+    String keyspace = request.keyspace();
     Shape shape = preparation.shapeOf(batch, keyspace);
     return new Route(
         CqlRequest.other(batch.frame(), RequestKind.WRITE, shape, keyspace, request), steps);
   }
 
   private Route other(DriverRequest request, Frame frame, RequestKind kind) {
-    return new Route(CqlRequest.other(frame, kind, keyspaceOf(request), request), steps);
+    return new Route(CqlRequest.other(frame, kind, request.keyspace(), request), steps);
   }
 
   private static Route unprepared(DriverRequest request, ByteBuffer id) {
     return Route.answering(request, ErrorFrames.unprepared(request.frame(), id));
-  }
-
-  private String keyspaceOf(DriverRequest request) {
-    return request.decoded().keyspace().orElse(session.keyspace());
   }
 
   private void answerHeartbeat(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {

@@ -1,6 +1,8 @@
 package dev.weir.node.cql.discovery;
 
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /** The drivers that need special treatment. */
 public enum DriverKind {
@@ -8,24 +10,37 @@ public enum DriverKind {
   NODE_JS,
   /** Closes a removed node's connections at once, and repeats their running writes elsewhere. */
   PYTHON,
-  JAVA,
+  /** Repeats a request after SERVER_ERROR only if the application has marked it as idempotent. */
+  JAVA_OR_RUST,
+  /** Closes its connection after SERVER_ERROR. */
+  CPP,
+  /** The C# driver and Apache's Go driver, whose default policies pass a write timeout on. */
+  CSHARP_OR_GO,
+  /** Repeats any request after any error, but only an idempotent one after a lost connection. */
+  SCYLLA_GO,
   /** Another Weir node, whose connection carries the hops of many drivers. */
   PEER,
   OTHER;
 
-  /** Whether it repeats the same requests after SERVER_ERROR as after a lost connection. */
-  public boolean takesServerErrorAsLoss() {
-    return this != OTHER;
-  }
+  /** The first match counts. */
+  private static final List<Map.Entry<String, DriverKind>> BY_NAME =
+      List.of(
+          Map.entry("node.js driver", NODE_JS),
+          Map.entry("python driver", PYTHON),
+          Map.entry("java driver", JAVA_OR_RUST),
+          Map.entry("rust driver", JAVA_OR_RUST),
+          Map.entry("c/c++ driver", CPP),
+          Map.entry("c# driver", CSHARP_OR_GO),
+          Map.entry("scylladb gocql", SCYLLA_GO),
+          Map.entry("gocql", CSHARP_OR_GO));
 
   /** Recognises a driver, or a fork of it, by the DRIVER_NAME of its STARTUP. */
   public static DriverKind of(String name) {
-    if (name.contains("Node.js Driver")) {
-      return NODE_JS;
-    }
-    if (name.toLowerCase(Locale.ROOT).contains("java driver")) {
-      return JAVA;
-    }
-    return name.contains("Python Driver") ? PYTHON : OTHER;
+    String lower = name.toLowerCase(Locale.ROOT);
+    return BY_NAME.stream()
+        .filter(entry -> lower.contains(entry.getKey()))
+        .map(Map.Entry::getValue)
+        .findFirst()
+        .orElse(OTHER);
   }
 }

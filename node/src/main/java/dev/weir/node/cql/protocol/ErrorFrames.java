@@ -63,8 +63,8 @@ public final class ErrorFrames {
   }
 
   /**
-   * The request may have had an effect. Only known drivers get this frame, because some repeat any
-   * request after an error. All of them know what a lost connection means.
+   * The request may have had an effect. The driver's connection gives this frame the form that its
+   * driver needs.
    */
   public static Frame outcomeUnknown(Frame request, String reason) {
     Frame error = error(request.version(), ErrorCode.SERVER_ERROR, PREFIX + reason);
@@ -92,6 +92,11 @@ public final class ErrorFrames {
         LIMITED + rule + ": too many statements wait at its limit");
   }
 
+  /** Whether an answer is an error of this endpoint or another, and not of the database. */
+  public static boolean isFromWeir(Frame answer) {
+    return answer.errorText().startsWith(PREFIX);
+  }
+
   public static boolean isRefusedByRule(Frame answer) {
     return answer.opcode() == Opcode.ERROR
         && (answer.errorText().startsWith(BLOCKED) || answer.errorText().startsWith(LIMITED));
@@ -111,14 +116,14 @@ public final class ErrorFrames {
           ErrorCode.READ_FAILURE,
           ErrorCode.WRITE_FAILURE,
           ErrorCode.UNAVAILABLE ->
-          !answer.errorText().startsWith(PREFIX);
+          !isFromWeir(answer);
       default -> false;
     };
   }
 
   /** Restores the mark of {@link #outcomeUnknown} on another node's answer. */
   static Frame received(Frame answer) {
-    return answer.errorCode() == ErrorCode.SERVER_ERROR && answer.errorText().startsWith(PREFIX)
+    return answer.errorCode() == ErrorCode.SERVER_ERROR && isFromWeir(answer)
         ? outcomeUnknown(answer, answer.errorText().substring(PREFIX.length()))
         : answer;
   }

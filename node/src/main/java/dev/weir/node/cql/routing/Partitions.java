@@ -7,7 +7,9 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MalformedFrameException;
+import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.protocol.RequestStatements.Part;
 import dev.weir.node.cql.statements.CqlRequest;
@@ -155,11 +157,19 @@ public final class Partitions {
   }
 
   /** Describes all statements of a request. */
-  public Effects effectsOf(RequestStatements statements, CqlRequest request) {
+  public Effects effectsOf(RequestStatements statements, String keyspace) {
     return statements.parts().stream()
-        .map(part -> planOf(part, request).map(KeyPlan::effects).orElse(Effects.UNKNOWN))
+        .map(part ->
+            planOf(part, Optional.empty(), keyspace).map(KeyPlan::effects).orElse(Effects.UNKNOWN))
         .reduce(Effects::and)
         .orElse(Effects.UNKNOWN);
+  }
+
+  /** Whether a second run of a request provably does no harm. */
+  public boolean isIdempotent(Frame request, RequestKind kind, String keyspace) {
+    return kind.isRepeatable()
+        || (kind == RequestKind.WRITE
+            && effectsOf(new RequestStatements(request), keyspace).idempotent());
   }
 
   /** Hashes {@link CqlRequest#partition}, or else the first statement. All nodes agree on it. */
@@ -208,16 +218,19 @@ public final class Partitions {
   }
 
   private Optional<KeyPlan> planOf(Part part, CqlRequest request) {
+    return planOf(part, request.prepared(), request.keyspace());
+  }
+
+  private Optional<KeyPlan> planOf(
+      Part part, Optional<PreparedStatements.Entry> known, String keyspace) {
     if (part.id().isPresent()) {
-      return request
-          .prepared()
+      return known
           .or(() -> part.id().flatMap(prepared::find))
           .map(entry -> cached(preparedPlans, entry, this::planPrepared));
     }
     return part.text().length() > KeyPlan.MAX_TEXT
         ? Optional.empty()
-        : Optional.of(
-            cached(simplePlans, new Simple(request.keyspace(), part.text()), this::planSimple));
+        : Optional.of(cached(simplePlans, new Simple(keyspace, part.text()), this::planSimple));
   }
 
   private KeyPlan planPrepared(PreparedStatements.Entry entry) {

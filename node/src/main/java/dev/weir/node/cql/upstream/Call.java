@@ -23,12 +23,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * One request, from the choice of its database node to its one answer.
  *
- * <p><b>A write that may have run is never sent again.</b> It moves to another node only while it
- * is unsent. A read is also repeated once: after a loss, after an error that may be its
- * coordinator's, or beside a late attempt.
+ * <p><b>A write that is not idempotent is never sent again once a database node has it,</b> unless
+ * that node lacks its prepared statement. Any write moves to another node while it is unsent, and
+ * an idempotent one also moves once after a refusal. A read is also repeated once: after a loss,
+ * after an error that may be its coordinator's, or beside a late attempt.
  *
- * <p>A read counts against a node only if another node then serves it, because the statement may be
- * at fault. Runs on the event loop that creates it.
+ * <p>A repeated request counts against a node only if another node then serves it, because the
+ * statement may be at fault. Runs on the event loop that creates it.
  */
 public final class Call extends DatabasePools.Running {
 
@@ -54,6 +55,10 @@ public final class Call extends DatabasePools.Running {
           ErrorCode.IS_BOOTSTRAPPING,
           ErrorCode.SERVER_ERROR,
           ErrorCode.READ_TIMEOUT);
+
+  /** With these errors a coordinator refuses a request at once, so a second try adds no load. */
+  private static final Set<Integer> REFUSALS =
+      Set.of(ErrorCode.UNAVAILABLE, ErrorCode.IS_BOOTSTRAPPING);
 
   private final LoginPool pool;
   private final DatabasePools pools;
@@ -253,30 +258,40 @@ public final class Call extends DatabasePools.Running {
       finish(answer);
       return;
     }
-    boolean nodeError = NODE_ERRORS.contains(answer.errorCode());
-
+    int code = answer.errorCode();
+    boolean nodeError = NODE_ERRORS.contains(code);
+    boolean mayRepeat = nodeError && mayRepeatAfter(code);
     if (request.kind() == RequestKind.WRITE
+        && !mayRepeat
         && (pools.limits().dispensable() || (nodeError && isOnlySuspect(attempt.node())))) {
       attempt.judge(Coordinator::onFailure);
     }
-    if (!nodeError || !mayRepeatAfter(answer.errorCode())) {
+    if (!mayRepeat) {
       finish(answer);
       return;
     }
-    error = answer;
-    if (!isWaiting() && !tryRepeat(another(), !attempt.node().isHealthy())) {
-      finish(answer);
+    // IS_BOOTSTRAPPING would deny that the first attempt may have run a part of a batch.
+    Frame reported = error != null && code == ErrorCode.IS_BOOTSTRAPPING ? error : answer;
+    error = reported;
+    if (!isWaiting()
+        && !tryRepeat(another(), REFUSALS.contains(code) || !attempt.node().isHealthy())) {
+      finish(reported);
     }
   }
 
   private boolean mayRepeatAfter(int nodeError) {
+    if (!request.kind().isRepeatable()) {
+      // A copy repairs the writes that its target refuses.
+      return REFUSALS.contains(nodeError)
+          && !pools.limits().dispensable()
+          && pools.isIdempotent(request);
+    }
     // A scan would time out on any node, and USING TIMEOUT bounds the work of a statement.
-    return request.kind().isRepeatable()
-        && (nodeError != ErrorCode.READ_TIMEOUT
-            || (request.partition().isPresent() && terms().clause().isEmpty()));
+    return nodeError != ErrorCode.READ_TIMEOUT
+        || (request.partition().isPresent() && terms().clause().isEmpty());
   }
 
-  /** No second node tests a failed write, so its error counts only without another likely cause. */
+  /** No second node tests this write, so its error counts only without another likely cause. */
   private boolean isOnlySuspect(Coordinator node) {
     int level = new RequestStatements(request.frame()).consistency();
     return level != ConsistencyLevel.ALL
@@ -329,7 +344,7 @@ public final class Call extends DatabasePools.Running {
   }
 
   /**
-   * Sends a read a second time.
+   * Sends the request a second time.
    *
    * @param moved whether it leaves a failed node for a healthy one, which adds no load and so needs
    *     no budget
@@ -343,7 +358,7 @@ public final class Call extends DatabasePools.Running {
       return false;
     }
     repeated = true;
-    pools.counts().onRepeatedRead().run();
+    pools.counts().onRetry().run();
     sendOrFail(node, false, "");
     return true;
   }

@@ -62,7 +62,7 @@ public final class DatabasePools implements AutoCloseable {
   }
 
   /** What the pools report. */
-  public record Counts(Runnable onRepeatedRead, Runnable onLostConnection) {}
+  public record Counts(Runnable onRetry, Runnable onLostConnection) {}
 
   /** A request that its event loop checks regularly. */
   abstract static class Running extends Chain.Member<Running> {
@@ -273,6 +273,10 @@ public final class DatabasePools implements AutoCloseable {
   /** Finds a request's partition in this database. */
   public Partitions partitions() {
     return partitions;
+  }
+
+  boolean isIdempotent(UpstreamRequest request) {
+    return partitions.isIdempotent(request.frame(), request.kind(), request.keyspace());
   }
 
   /** The number of pooled connections. */

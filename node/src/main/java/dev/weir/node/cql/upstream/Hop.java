@@ -4,6 +4,7 @@ import static com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode.IS_
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -149,7 +150,7 @@ final class Hop extends DatabasePools.Running {
 
   private void onOutcome(Attempt ended, Exchange.Outcome outcome) {
     switch (outcome) {
-      case Exchange.Answered(Frame frame) when frame.errorCode() == IS_BOOTSTRAPPING -> {
+      case Exchange.Answered(Frame frame) when mayMoveAfter(frame) -> {
         refusals++;
         moveOn();
       }
@@ -161,6 +162,12 @@ final class Hop extends DatabasePools.Running {
       case Exchange.Unsent _ -> moveOn();
       case Exchange.Lost _, Exchange.NoRoom _ -> onLost();
     }
+  }
+
+  /** A write that a database node has had moves only if it is idempotent. */
+  private boolean mayMoveAfter(Frame frame) {
+    return frame.errorCode() == IS_BOOTSTRAPPING
+        && (ErrorFrames.isFromWeir(frame) || pool.pools.isIdempotent(request));
   }
 
   private void onLost() {
