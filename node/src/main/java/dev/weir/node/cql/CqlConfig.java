@@ -32,7 +32,9 @@ public record CqlConfig(
     int requestBytes,
     long bufferBytes,
     long preparedBytes,
-    Duration requestTimeout) {
+    Duration requestTimeout,
+    boolean alwaysVersion5,
+    boolean lendsCertificateRole) {
   private static final int MEBIBYTE = 1 << 20;
   private static final int HEAP_PARTS = 8;
   private static final Pattern TABLE = Pattern.compile("(\\w+|\"\\w+\")\\.(\\w+|\"\\w+\")");
@@ -122,6 +124,18 @@ public record CqlConfig(
                   + " at least two minutes, and a statement with USING TIMEOUT gets that time plus"
                   + " 2 s. A connection that ignores a heartbeat for half this time is replaced.");
 
+  private static final ConfigKey<Boolean> ALWAYS_VERSION_5 =
+      KEYS.flag("cql.always-protocol-5", false)
+          .help(
+              "Whether drivers get protocol version 5 also in front of ScyllaDB, or of Cassandra"
+                  + " before 4.0. The Java driver 3.11 must then be set to version 4.");
+  private static final ConfigKey<Boolean> LEND_CERTIFICATE_ROLE =
+      KEYS.flag("cql.lend-certificate-role", false)
+          .help(
+              "Whether drivers may act under the role that the database derives from"
+                  + " database.tls.certificate. If false, the endpoint refuses drivers in front of"
+                  + " such a database.");
+
   /** Reads the {@link #KEYS}; empty if the endpoint is off. */
   public static Optional<CqlConfig> read(Settings settings) {
     Optional<NodeAddress> listen = settings.get(LISTEN);
@@ -141,7 +155,9 @@ public record CqlConfig(
             (int) Math.min((long) settings.get(REQUEST_SIZE) * MEBIBYTE, buffer / 2),
             buffer,
             withinHeap(settings.get(PREPARED_CACHE)),
-            settings.get(REQUEST_TIMEOUT));
+            settings.get(REQUEST_TIMEOUT),
+            settings.get(ALWAYS_VERSION_5),
+            settings.get(LEND_CERTIFICATE_ROLE));
     return listen.map(_ -> config);
   }
 

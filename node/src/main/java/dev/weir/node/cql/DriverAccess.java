@@ -88,8 +88,8 @@ final class DriverAccess {
    * Returns why a connection that has finished its handshake may not be used, if there is a reason.
    */
   Optional<String> refusal(Channel channel, DriverSession session) {
-    if (security.authenticator().isOpen()) {
-      return Optional.empty();
+    if (session.refusal().isPresent() || security.authenticator().isOpen()) {
+      return session.refusal();
     }
     Optional<X509Certificate> certificate = certificateOf(channel);
     boolean trustsNodes = security.drivers().isEmpty() || channel.hasAttr(TRUSTS_NODES);

@@ -114,7 +114,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     this.channel = channel;
     this.ended = ended;
     writer = new FrameWriter(channel, context.buffers()::holdAnswer, this::onBacklog);
-    codec = new DriverCodec(writer, this);
+    codec = new DriverCodec(writer, this, context.greatestVersion());
     session = new DriverSession(((InetSocketAddress) channel.remoteAddress()).getHostString());
     events = new DriverEvents(session, codec, channel.eventLoop());
     upstream = new Upstream(context.pools(), context.regions(), channel.eventLoop(), this);

@@ -11,11 +11,13 @@ import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.protocol.MalformedFrameException;
 import dev.weir.node.cql.protocol.MessageCodec;
+import dev.weir.node.cql.routing.Sharding;
 import dev.weir.node.cql.upstream.Login;
 import dev.weir.node.foundation.requests.CallerIdentity;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -39,6 +41,7 @@ final class DriverSession {
   private DriverKind driver = DriverKind.OTHER;
 
   private boolean ready;
+  private Optional<String> refusal = Optional.empty();
 
   DriverSession(String host) {
     this.host = host;
@@ -47,15 +50,18 @@ final class DriverSession {
   }
 
   /** Turns the database's SUPPORTED frame into the endpoint's. */
-  static Frame supported(int version, Frame answer, boolean servesHops, String datacenter) {
+  static Frame supported(
+      int version, int greatestVersion, Frame answer, boolean servesHops, String datacenter) {
     if (answer.opcode() != Opcode.SUPPORTED) {
       return answer;
     }
     Map<String, List<String>> options =
         new TreeMap<>(MessageCodec.decode(answer, Supported.class).options);
+    Optional<Sharding> sharding = Sharding.of(options);
     options.keySet().removeIf(DriverSession::isHidden);
+    sharding.map(Sharding::describeAsOne).ifPresent(options::putAll);
     options.put(COMPRESSION, DriverCodec.COMPRESSIONS);
-    options.replace("PROTOCOL_VERSIONS", DriverCodec.VERSIONS);
+    options.replace("PROTOCOL_VERSIONS", DriverCodec.versionsUpTo(greatestVersion));
     options.put(HopFrames.REGION_OPTION, List.of(datacenter));
     if (servesHops) {
       options.put(HopFrames.OPTION, List.of(""));
@@ -80,6 +86,15 @@ final class DriverSession {
   /** Whether the database asked for credentials. */
   boolean hasLogin() {
     return loginSteps > 1;
+  }
+
+  /** Why the driver may not be served, although the database accepts its handshake. */
+  Optional<String> refusal() {
+    return refusal;
+  }
+
+  void refuse(String reason) {
+    refusal = Optional.of(reason);
   }
 
   /** Empty before the first USE. */

@@ -1,9 +1,11 @@
 package dev.weir.node.cql;
 
+import com.datastax.oss.protocol.internal.ProtocolConstants.Version;
 import dev.weir.messages.Ticker;
 import dev.weir.node.admission.SharedStage;
 import dev.weir.node.cql.discovery.CqlTopology;
 import dev.weir.node.cql.mirror.Mirror;
+import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.rules.Rules;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.cql.statistics.StatementStatistics;
@@ -35,4 +37,21 @@ record EndpointContext(
     CqlMetrics metrics,
     RequestObservers observers,
     Ticker ticker,
-    InstantSource wall) {}
+    InstantSource wall) {
+
+  /** The first major release of Cassandra with protocol version 5. ScyllaDB reports 3.0.8. */
+  private static final int RELEASE_WITH_VERSION_5 = 4;
+
+  /**
+   * With version 5, the Java driver 3.11 ignores each restarted node that reports an older release.
+   */
+  int greatestVersion() {
+    boolean fits =
+        database
+            .ring()
+            .oldestMajorRelease()
+            .map(major -> major >= RELEASE_WITH_VERSION_5)
+            .orElseGet(() -> !regions.isScylla());
+    return fits || config.alwaysVersion5() ? Frame.GREATEST_VERSION : Version.V4;
+  }
+}

@@ -45,6 +45,8 @@ final class StatementRouter {
         List.of(
             // Answers OPTIONS from memory, so a busy database fails no heartbeat.
             this::answerHeartbeat,
+            // Refuses a request that names a missing keyspace, before it has any effect.
+            sessionSteps::checkKeyspace,
             // Records the login and USE. They change one connection, so no later step sees them.
             this::updateSession,
             // Learns the text behind each id, which the steps below need for an EXECUTE.
@@ -124,6 +126,7 @@ final class StatementRouter {
   private final DriverSession session;
   private final Upstream upstream;
   private final EventLoop loop;
+  private final SessionSteps sessionSteps;
   private final Preparation preparation;
   private final SystemTables systemTables;
   private final MirroredWrites mirror;
@@ -140,6 +143,7 @@ final class StatementRouter {
     this.session = session;
     this.upstream = upstream;
     this.loop = loop;
+    this.sessionSteps = new SessionSteps(context, session, upstream);
     this.preparation = new Preparation(context.prepared(), upstream);
     this.systemTables = new SystemTables(context.topology(), context.database(), upstream, loop);
     this.mirror = new MirroredWrites(context.mirror());
@@ -240,7 +244,11 @@ final class StatementRouter {
             .supported(options)
             .thenApply(answer ->
                 DriverSession.supported(
-                    options.version(), answer, servesHops, context.database().datacenter())),
+                    options.version(),
+                    context.greatestVersion(),
+                    answer,
+                    servesHops,
+                    context.database().datacenter())),
         respond);
   }
 
@@ -249,12 +257,7 @@ final class StatementRouter {
       next.handle(request, respond);
       return;
     }
-    send(
-        request,
-        answer -> {
-          session.update(request.frame(), answer);
-          respond.accept(answer);
-        });
+    sessionSteps.update(request, this::send, respond);
   }
 
   private void learnStatement(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {

@@ -43,7 +43,8 @@ class DriverSessionTest {
     Frame startup = RawDriver.frame(new Startup(Map.of(MARK, "", "TABLETS_ROUTING_V1", "")));
 
     assertThat(
-            MessageCodec.decode(DriverSession.supported(4, supported, false, "eu"), Supported.class)
+            MessageCodec.decode(
+                    DriverSession.supported(4, 4, supported, false, "eu"), Supported.class)
                 .options)
         .containsOnlyKeys(MARK, RATE_LIMIT, "COMPRESSION", "WEIR_REGION");
     assertThat(new DriverSession("host").admit(startup).message().readStringMap())

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class DriverCodec {
-  public static final List<String> VERSIONS = List.of("3/v3", "4/v4", "5/v5");
   public static final List<String> COMPRESSIONS =
       Arrays.stream(Compression.values()).map(Compression::option).toList();
 
@@ -49,6 +49,7 @@ public final class DriverCodec {
 
   private final FrameWriter writer;
   private final Listener listener;
+  private final int greatestVersion;
   private final FrameDecoder frames = new FrameDecoder(new FrameListener());
 
   /** Set by the first frame. */
@@ -64,9 +65,17 @@ public final class DriverCodec {
 
   private Optional<KnownColumns> translatedFor = Optional.empty();
 
-  public DriverCodec(FrameWriter writer, Listener listener) {
+  public DriverCodec(FrameWriter writer, Listener listener, int greatestVersion) {
     this.writer = writer;
     this.listener = listener;
+    this.greatestVersion = greatestVersion;
+  }
+
+  /** Lists the protocol versions as SUPPORTED does. */
+  public static List<String> versionsUpTo(int greatest) {
+    return IntStream.rangeClosed(Frame.LOWEST_VERSION, greatest)
+        .mapToObj(each -> each + "/v" + each)
+        .toList();
   }
 
   /** The version of the frames that the listener gets and sends. */
@@ -175,15 +184,15 @@ public final class DriverCodec {
       if (stopped) {
         return false;
       }
-      if (wanted < Frame.LOWEST_VERSION || wanted > Frame.GREATEST_VERSION) {
-        refuseVersion(header, ErrorFrames.unsupportedVersion(wanted));
+      if (wanted < Frame.LOWEST_VERSION || wanted > greatestVersion) {
+        refuseVersion(header, ErrorFrames.unsupportedVersion(wanted, greatestVersion));
         return false;
       }
       version = version == 0 ? wanted : version;
       Frame inner = inner(header);
       if (wanted != version || header.stream() < 0 || (header.flags() & ~knownFlags()) != 0) {
         String reason =
-            "a frame has version %d, stream %d and flags 0x%02x: use one version, no negative stream, no beta flag, and only the compression of STARTUP"
+            "a frame has version %d, stream %d and flags 0x%02x: use one version, no negative stream, and only the compression of STARTUP"
                 .formatted(wanted, header.stream(), header.flags());
         listener.onBadRequest(inner, ErrorFrames.malformed(inner, reason));
         return false;
@@ -230,12 +239,13 @@ public final class DriverCodec {
       return Optional.of(DecodedRequest.of(plain));
     }
 
-    /** Version 5 ignores the flag of compression, and some drivers still mark it as a beta. */
+    /** Version 5 ignores the flag of compression, and the databases ignore the beta flag. */
     private int knownFlags() {
       return Frame.TRACING
+          | BETA
           | (version > Version.V3 ? Frame.CUSTOM_PAYLOAD : 0)
           | (compression.isPresent() ? COMPRESSED : 0)
-          | (version == Version.V5 ? COMPRESSED | BETA : 0);
+          | (version == Version.V5 ? COMPRESSED : 0);
     }
 
     private Frame inner(Frame frame) {

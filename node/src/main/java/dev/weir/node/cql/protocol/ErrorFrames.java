@@ -23,8 +23,8 @@ public final class ErrorFrames {
 
   private ErrorFrames() {}
 
-  public static Frame unsupportedVersion(int version) {
-    return otherVersion("(%d)".formatted(version), Frame.GREATEST_VERSION);
+  public static Frame unsupportedVersion(int version, int greatest) {
+    return otherVersion("(%d)".formatted(version), greatest);
   }
 
   /** A driver that negotiates goes on with version 4, as it does in front of ScyllaDB. */

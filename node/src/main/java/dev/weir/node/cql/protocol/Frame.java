@@ -108,6 +108,43 @@ public record Frame(int versionByte, int flags, int stream, int opcode, byte[] b
     }
   }
 
+  /**
+   * Returns a request without its trace, because ScyllaDB before 2026.2 can parse no custom
+   * payload.
+   */
+  public Frame withoutTrace() {
+    if ((flags & CUSTOM_PAYLOAD) == 0) {
+      return this;
+    }
+    try {
+      BodyReader reader = new BodyReader(body);
+      for (int entries = reader.readShort(); entries > 0; entries--) {
+        int entryAt = reader.position();
+        String key = reader.readString();
+        reader.readValue();
+        if (key.equals(TRACEPARENT)) {
+          return withoutPayloadEntry(0, entryAt, reader.position());
+        }
+      }
+      return this;
+    } catch (MalformedFrameException _) {
+      return this;
+    }
+  }
+
+  /**
+   * Removes one entry of the custom payload. The payload's count and flag go with its last entry.
+   */
+  public Frame withoutPayloadEntry(int countAt, int entryAt, int end) {
+    int others = ByteBuffer.wrap(body).getChar(countAt) - 1;
+    int start = others == 0 ? countAt : entryAt;
+    ByteBuffer rest = ByteBuffer.allocate(body.length - (end - start));
+    rest.put(body, 0, start).put(body, end, body.length - end);
+    return others > 0
+        ? withBody(rest.putShort(countAt, (short) others).array())
+        : new Frame(versionByte, flags & ~CUSTOM_PAYLOAD, stream, opcode, rest.array());
+  }
+
   /** Whether a request has no flags, or only a custom payload that holds nothing but a trace. */
   boolean isPlain() {
     if (flags != CUSTOM_PAYLOAD) {

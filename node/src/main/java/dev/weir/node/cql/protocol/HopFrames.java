@@ -8,7 +8,6 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.StatusChangeType;
 import com.datastax.oss.protocol.internal.response.event.StatusChangeEvent;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 
 /**
  * What two Weir nodes add to CQL on the hop to a partition's owner, or to another region. The
@@ -100,13 +99,7 @@ public final class HopFrames {
             value.readByte() != 0,
             // An older node sends no such byte.
             link.regional() || (value.hasMore() && value.readByte() != 0));
-    int from = reader.position() - (entries > 1 ? Short.BYTES : 0);
-    byte[] body = Arrays.copyOfRange(request.body(), from, request.body().length);
-    if (entries == 1) {
-      return new Unwrapped(with(request, request.flags() & ~Frame.CUSTOM_PAYLOAD, body), caller);
-    }
-    ByteBuffer.wrap(body).putShort((short) (entries - 1));
-    return new Unwrapped(request.withBody(body), caller);
+    return new Unwrapped(request.withoutPayloadEntry(0, Short.BYTES, reader.position()), caller);
   }
 
   /** Asks the owner to leave the write on the same stream unsent. Only the write gets an answer. */

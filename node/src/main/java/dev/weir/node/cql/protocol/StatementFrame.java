@@ -116,7 +116,10 @@ public final class StatementFrame {
         && consistency != ConsistencyLevel.SERIAL
         && consistency != ConsistencyLevel.LOCAL_SERIAL
         && !has(UNKNOWN_FLAGS)
-        && timestampAt + timestampBytes() == frame.body().length;
+        && timestampAt + timestampBytes() == frame.body().length
+        // The databases refuse this timestamp, which the key of a read leaves out.
+        && !(has(TIMESTAMP)
+            && ByteBuffer.wrap(frame.body()).getLong(timestampAt) == Long.MIN_VALUE);
   }
 
   /**

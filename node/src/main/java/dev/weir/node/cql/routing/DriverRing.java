@@ -1,6 +1,7 @@
 package dev.weir.node.cql.routing;
 
 import com.datastax.oss.driver.api.core.CqlIdentifier;
+import com.datastax.oss.driver.api.core.Version;
 import com.datastax.oss.driver.api.core.metadata.Metadata;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.metadata.TokenMap;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Reads the ring from a driver session's metadata, which follows the database's events. */
 public final class DriverRing implements Ring {
@@ -77,5 +79,13 @@ public final class DriverRing implements Ring {
         .getKeyspace(CqlIdentifier.fromInternal(keyspace))
         .map(KeyspaceMetadata::getReplication)
         .orElse(Map.of());
+  }
+
+  @Override
+  public Optional<Integer> oldestMajorRelease() {
+    return session.get().getNodes().values().stream()
+        .flatMap(node -> Stream.ofNullable(node.getCassandraVersion()))
+        .map(Version::getMajor)
+        .min(Integer::compare);
   }
 }

@@ -3,6 +3,7 @@ package dev.weir.node.cql.routing;
 import com.datastax.oss.driver.api.core.metadata.schema.ColumnMetadata;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 
 /** The database's token ring and partition keys. Names have no quotes. */
@@ -23,5 +24,10 @@ public interface Ring {
   /** Returns a keyspace's replication options; empty if it is unknown. */
   default Map<String, String> replication(String keyspace) {
     return Map.of();
+  }
+
+  /** Returns the first number of the oldest release among the database's nodes, if one is known. */
+  default Optional<Integer> oldestMajorRelease() {
+    return Optional.empty();
   }
 }

@@ -36,6 +36,24 @@ public record Sharding(
             number(supported, "SCYLLA_SHARD_AWARE_PORT_SSL", 1, MAX_PORT)));
   }
 
+  /**
+   * Returns the options that describe one shard, without a shard-aware port. Some versions of
+   * ScyllaDB's Go driver recognise their database only by these.
+   */
+  public Map<String, List<String>> describeAsOne() {
+    return Map.of(
+        "SCYLLA_SHARD",
+        List.of("0"),
+        "SCYLLA_NR_SHARDS",
+        List.of("1"),
+        "SCYLLA_SHARDING_IGNORE_MSB",
+        List.of(Integer.toString(ignoredBits)),
+        "SCYLLA_PARTITIONER",
+        List.of("org.apache.cassandra.dht.Murmur3Partitioner"),
+        "SCYLLA_SHARDING_ALGORITHM",
+        List.of("biased-token-round-robin"));
+  }
+
   /** Returns the shard that owns a token of a keyspace without tablets. */
   public int shardOf(long token) {
     return (int) Math.unsignedMultiplyHigh((token ^ Long.MIN_VALUE) << ignoredBits, shards);

@@ -79,27 +79,13 @@ public final class Tablets {
         ByteBuffer value = field(body);
         if (key.equals(PAYLOAD_KEY)) {
           partition.flatMap(known -> parse(known, value)).ifPresent(this::add);
-          return withoutEntry(answer, countAt, entryAt, body.position());
+          return answer.withoutPayloadEntry(countAt, entryAt, body.position());
         }
       }
       return answer;
     } catch (BufferUnderflowException | IndexOutOfBoundsException _) {
       return answer;
     }
-  }
-
-  /** The payload's count and flag go with its last entry. */
-  private static Frame withoutEntry(Frame answer, int countAt, int entryAt, int end) {
-    byte[] body = answer.body();
-    int others = ByteBuffer.wrap(body).getChar(countAt) - 1;
-    int start = others == 0 ? countAt : entryAt;
-    ByteBuffer rest = ByteBuffer.allocate(body.length - (end - start));
-    rest.put(body, 0, start).put(body, end, body.length - end);
-    if (others > 0) {
-      return answer.withBody(rest.putShort(countAt, (short) others).array());
-    }
-    int flags = answer.flags() & ~Frame.CUSTOM_PAYLOAD;
-    return new Frame(answer.versionByte(), flags, answer.stream(), answer.opcode(), rest.array());
   }
 
   /** Reads a {@code tuple<bigint, bigint, list<tuple<uuid, int>>>}. */

@@ -3,6 +3,7 @@ package dev.weir.node.cql.statements;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.RequestKind;
+import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.protocol.StatementFrame;
 import dev.weir.node.foundation.requests.RequestProgress;
 import java.util.Locale;
@@ -99,6 +100,14 @@ public record CqlRequest(
 
   public CqlRequest withPartition(Optional<Partition> found) {
     return new CqlRequest(frame, statement, keyspace, parameters, prepared, progress, found);
+  }
+
+  /** Whether it has statements, and names each by its id. */
+  public boolean isPrepared() {
+    return prepared.isPresent()
+        || (frame.opcode() == Opcode.BATCH
+            && new RequestStatements(frame)
+                .parts().stream().allMatch(part -> part.id().isPresent()));
   }
 
   /** Whether it reads or writes the users' tables. */

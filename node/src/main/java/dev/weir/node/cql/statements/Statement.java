@@ -81,7 +81,7 @@ public record Statement(
       return new Statement(text, kind, "", false, false, shape, 0);
     }
     int from = tokens.indexOf("from");
-    String table = from < 0 ? "" : tableOf(tokens.subList(from + 1, tokens.size()), keyspace);
+    String table = from < 0 ? "" : sourceOf(tokens.subList(from + 1, tokens.size()), keyspace);
 
     boolean shareable = !table.isEmpty() && !isSystemTable(table) && isPure(tokens);
     return new Statement(
@@ -92,6 +92,15 @@ public record Statement(
         from > 0 && tokens.get(from - 1).equals("*"),
         shape,
         shareable ? hashOf(table, text) : 0);
+  }
+
+  /** ScyllaDB's {@code MUTATION_FRAGMENTS(t)} shows one node's storage, as a system table does. */
+  private static String sourceOf(List<String> tokens, String keyspace) {
+    boolean fragments =
+        tokens.size() > 1
+            && tokens.get(0).equals("mutation_fragments")
+            && tokens.get(1).equals("(");
+    return tableOf(tokens, fragments ? "system" : keyspace);
   }
 
   private static long hashOf(String table, String text) {

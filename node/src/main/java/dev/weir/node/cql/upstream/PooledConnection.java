@@ -4,7 +4,6 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ResultKind;
 import com.datastax.oss.protocol.internal.request.Options;
-import com.datastax.oss.protocol.internal.request.Query;
 import com.datastax.oss.protocol.internal.request.Startup;
 import com.datastax.oss.protocol.internal.response.Supported;
 import com.datastax.oss.protocol.internal.response.result.SetKeyspace;
@@ -234,7 +233,8 @@ final class PooledConnection implements DatabaseConnection.Listener {
     pools.onSupported(options.keySet());
     // Version 3 has no custom payload, in which a tablet arrives.
     offersTablets = options.containsKey(Tablets.OPTION) && login.version() > Frame.LOWEST_VERSION;
-    Optional<Sharding> sharding = Sharding.of(options);
+    // A peer's one shard is meant for drivers.
+    Optional<Sharding> sharding = pools.leadToPeers() ? Optional.empty() : Sharding.of(options);
     node.setSharding(sharding);
     int actual = sharding.map(Sharding::shard).orElse(lane);
     if (usesShardPort && actual != lane) {
@@ -370,14 +370,14 @@ final class PooledConnection implements DatabaseConnection.Listener {
 
   private void write(Exchange exchange, UpstreamRequest request) {
     if (request.mayBeSent() && exchange.claim()) {
-      socket.send(withTablets(request.frame()), exchange);
+      Frame frame = withTablets(request.frame());
+      socket.send(pools.leadToPeers() ? frame : frame.withoutTrace(), exchange);
     }
   }
 
   private void use(String wanted) {
-    var use = new Query("USE \"%s\"".formatted(wanted.replace("\"", "\"\"")));
     socket.ask(
-        MessageCodec.encode(login.version(), use),
+        UpstreamRequest.use(login.version(), wanted).frame(),
         answer -> {
           changing = false;
           if (!wanted.equals(keyspace)) {
@@ -395,8 +395,7 @@ final class PooledConnection implements DatabaseConnection.Listener {
     }
     if (error.opcode() != Opcode.ERROR) {
       socket.close("it has chosen another keyspace than " + wanted);
-    } else if (request.isQualified()
-        || (keyspace.isEmpty() && request.kind() == RequestKind.ADMIN)) {
+    } else if (request.isQualified() || (keyspace.isEmpty() && request.isAdministrative())) {
       write(waiting.remove(), request);
     } else {
       waiting.remove().end(new Exchange.Answered(error));

@@ -220,6 +220,11 @@ public final class Upstream {
     return answer;
   }
 
+  /** Runs a USE without changing the driver's keyspace. */
+  public void tryKeyspace(String keyspace, Consumer<Frame> callback) {
+    call(UpstreamRequest.use(joined().login.version(), keyspace), callback);
+  }
+
   /** Answers OPTIONS, from memory if it can. The answer may have another version. */
   public CompletableFuture<Frame> supported(Frame options) {
     if (pool != null && pool.isEmpty()) {

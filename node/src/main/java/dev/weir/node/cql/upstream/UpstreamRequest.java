@@ -1,11 +1,14 @@
 package dev.weir.node.cql.upstream;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import com.datastax.oss.protocol.internal.request.Query;
 import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.statements.Partition;
 import dev.weir.node.cql.statements.RowAccess;
+import dev.weir.node.cql.statements.Statement;
 import java.util.Optional;
 
 /**
@@ -38,6 +41,11 @@ public record UpstreamRequest(
     return new UpstreamRequest(frame, kind, keyspace, Optional.empty(), true, () -> false);
   }
 
+  static UpstreamRequest use(int version, String keyspace) {
+    var use = new Query("USE \"%s\"".formatted(keyspace.replace("\"", "\"\"")));
+    return atHome(MessageCodec.encode(version, use), RequestKind.SESSION, "");
+  }
+
   UpstreamRequest withFrame(Frame other) {
     return new UpstreamRequest(other, kind, keyspace, partition, home, sender);
   }
@@ -54,6 +62,13 @@ public record UpstreamRequest(
   /** A driver that is gone may have sent a newer write. Other drivers may share its read. */
   boolean mayBeSent() {
     return kind == RequestKind.READ || !(sender.isGone() || sender.isOverdue());
+  }
+
+  /** Whether it runs or prepares a statement on schema, roles or whole tables. */
+  boolean isAdministrative() {
+    return kind == RequestKind.ADMIN
+        || (frame.opcode() == Opcode.PREPARE
+            && Statement.of(frame.message().readLongString(), "").kind() == RequestKind.ADMIN);
   }
 
   /** Whether it surely means the same in every keyspace. Parses its texts. */

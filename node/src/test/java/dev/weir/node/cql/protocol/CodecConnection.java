@@ -27,7 +27,7 @@ final class CodecConnection implements DriverCodec.Listener {
   CodecConnection(byte[] startup) {
     channel.config().setAllocator(new UnpooledByteBufAllocator(false, true));
     writer = new FrameWriter(channel, (_, _) -> {}, _ -> {});
-    codec = new DriverCodec(writer, this);
+    codec = new DriverCodec(writer, this, Frame.GREATEST_VERSION);
     receive(startup);
     if (!requests.isEmpty()) {
       codec.answer(
