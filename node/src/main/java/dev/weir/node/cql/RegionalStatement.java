@@ -49,13 +49,11 @@ final class RegionalStatement extends CqlWork implements RegionalWork<Frame> {
   static @Nullable CqlWork of(
       Origin origin, CqlRequest request, HopFrames.Caller caller, boolean forwarded) {
     CqlConfig.Failover mode = origin.context().config().failover();
-    if (mode == CqlConfig.Failover.OFF
-        || caller.regional()
-        || origin.context().regions().isEmpty()) {
+    if (caller.regional() || origin.context().regions().isEmpty()) {
       return null;
     }
     var statements = new RequestStatements(request.frame(), request.parameters());
-    if (mode == CqlConfig.Failover.SAFE && isLocal(statements.consistency())) {
+    if (!mayFailOver(origin.context(), statements)) {
       return null;
     }
     Effects effects =
@@ -63,6 +61,16 @@ final class RegionalStatement extends CqlWork implements RegionalWork<Frame> {
     return reachOf(mode, statements, effects.conditional())
         .map(reach -> new RegionalStatement(origin, request, caller, forwarded, effects, reach))
         .orElse(null);
+  }
+
+  /** Whether the settings let a statement of this consistency level leave the region. */
+  static boolean mayFailOver(EndpointContext context, RequestStatements request) {
+    return !context.regions().isEmpty()
+        && switch (context.config().failover()) {
+          case OFF -> false;
+          case SAFE -> !isLocal(request.consistency());
+          case REGION -> true;
+        };
   }
 
   private static Optional<Reach> reachOf(

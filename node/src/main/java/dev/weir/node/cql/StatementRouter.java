@@ -65,9 +65,9 @@ final class StatementRouter {
             turnedReads::read,
             // Tells a copy of ALTER, DROP and TRUNCATE, which run on its source only.
             mirror::administer,
-            // Dates a write without a timestamp, so both databases of a copy get the same one.
+            // Sets the timestamp of a write that may run twice, so both runs get the same one.
             clock::stamp,
-            // Waits for a place under a rule's limit. A write that waits keeps its date.
+            // Waits for a place under a rule's limit. A write that waits keeps its timestamp.
             rules::limit,
             // Repeats a write on a copy's target, once the source has given its last answer.
             mirror::write,
@@ -148,7 +148,7 @@ final class StatementRouter {
     this.systemTables = new SystemTables(context.topology(), context.database(), upstream, loop);
     this.mirror = new MirroredWrites(context.mirror());
     this.turnedReads = new TurnedReads(context.mirror(), loop, session::hasLogin);
-    this.clock = new WriteClock(context.wall(), context.ticker());
+    this.clock = new WriteClock(context);
     this.origin = new CqlWork.Origin(context, upstream, loop);
     this.rules = new RuleSteps(context, session, loop);
     this.steps = buildSteps();

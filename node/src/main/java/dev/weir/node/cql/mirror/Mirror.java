@@ -134,6 +134,10 @@ public final class Mirror {
         underWay.get());
   }
 
+  public boolean isActive() {
+    return active.isPresent();
+  }
+
   Optional<Active> active() {
     return active;
   }

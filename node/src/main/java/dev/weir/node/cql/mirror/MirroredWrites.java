@@ -161,7 +161,9 @@ public final class MirroredWrites {
     Optional<CopyTarget> target =
         active
             .target()
-            .filter(_ -> admitted && write.repeatable() && answer.opcode() == Opcode.RESULT);
+            .filter(_ -> admitted && write.repeatable() && answer.opcode() == Opcode.RESULT)
+            // A write that has waited since before the copy may lack a timestamp.
+            .filter(_ -> request.hasTimestamp());
     int[] slots = write.slots();
     int bytes = request.frame().body().length;
     // The write is on record before the driver hears of it, so that its next read finds it.
