@@ -95,8 +95,8 @@ public record CqlConfig(
   private static final ConfigKey<Integer> DATABASE_CONNECTIONS =
       KEYS.number("cql.database-connections", 8_192, 1, 100_000, "connections")
           .help(
-              "The most pooled database connections. At this limit a login uses those that it has,"
-                  + " whatever their node or shard.");
+              "The most pooled database connections. At this limit, the first connection of a login"
+                  + " and keyspace to a database node displaces one to a further shard.");
   private static final ConfigKey<Integer> IN_FLIGHT =
       KEYS.number("cql.in-flight", 4_096, 1, 16_384, "requests")
           .help(

@@ -43,7 +43,12 @@ final class CopyTarget {
         byVersion.computeIfAbsent(
             frame.version(), version -> pools.join(Login.of(version, saslToken))),
         new UpstreamRequest(
-            frame, request.kind(), keyspace, pools.partitions().of(request), false, () -> false));
+            frame,
+            request.kind(),
+            pools.keyspaceFor(request, keyspace),
+            pools.partitions().of(request),
+            false,
+            () -> false));
   }
 
   /** Fails all requests, also later ones. */

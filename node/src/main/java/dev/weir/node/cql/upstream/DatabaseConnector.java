@@ -12,6 +12,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslHandler;
 import java.net.ConnectException;
@@ -32,6 +33,15 @@ final class DatabaseConnector implements AutoCloseable {
   private static final int FIRST_PORT = 49_152;
   private static final int PORTS = 16_384;
   private static final int MAX_BINDS = 32;
+
+  /**
+   * A source port that already leads to the same node fails like a closed target port, so that gets
+   * a few tries too.
+   */
+  private static final int MAX_CONNECTS = 4;
+
+  /** A prime, so that consecutive tries leave a run of taken ports. */
+  private static final int PORT_STRIDE = 16_411;
 
   /** A firewall may drop the packets for the shard-aware port. */
   private static final Duration SHARD_PORT_TIMEOUT = Duration.ofMillis(500);
@@ -75,7 +85,7 @@ final class DatabaseConnector implements AutoCloseable {
         .filter(sharding -> sharding.port(database.tls().isPresent()).isPresent())
         .filter(_ -> avoidedShardPorts.getIfPresent(node) == null)
         .ifPresentOrElse(
-            sharding -> dial.shardPort(sharding, shard, MAX_BINDS), () -> dial.usualPort(() -> {}));
+            sharding -> dial.shardPort(sharding, shard, 1), () -> dial.usualPort(() -> {}));
   }
 
   void avoidShardPort(Coordinator node, String reason) {
@@ -107,9 +117,9 @@ final class DatabaseConnector implements AutoCloseable {
       this.connected = connected;
     }
 
-    void shardPort(Sharding sharding, int shard, int bindsLeft) {
+    void shardPort(Sharding sharding, int shard, int tries) {
       int shards = sharding.shards();
-      int round = Math.floorMod(nextPort.incrementAndGet(), Math.max(1, PORTS / shards - 1));
+      int round = Math.floorMod(nextPort.addAndGet(PORT_STRIDE), Math.max(1, PORTS / shards - 1));
       var source =
           new InetSocketAddress(
               (Math.ceilDiv(FIRST_PORT, shards) + round) * shards + shard % shards);
@@ -118,12 +128,16 @@ final class DatabaseConnector implements AutoCloseable {
               node.node().address().getAddress(),
               sharding.port(database.tls().isPresent()).orElseThrow());
       whenDone(
-          bootstrap(SHARD_PORT_TIMEOUT).connect(target, source),
+          // One source port can then serve a connection to each node.
+          bootstrap(SHARD_PORT_TIMEOUT)
+              .option(ChannelOption.SO_REUSEADDR, true)
+              .connect(target, source),
           done -> {
             if (done.isSuccess()) {
               attach(done.channel(), true);
-            } else if (!(done.cause() instanceof ConnectException) && bindsLeft > 0) {
-              shardPort(sharding, shard, bindsLeft - 1);
+            } else if (!(done.cause() instanceof ConnectTimeoutException)
+                && tries < (done.cause() instanceof ConnectException ? MAX_CONNECTS : MAX_BINDS)) {
+              shardPort(sharding, shard, tries + 1);
             } else {
               usualPort(() -> avoidShardPort(node, String.valueOf(done.cause().getMessage())));
             }

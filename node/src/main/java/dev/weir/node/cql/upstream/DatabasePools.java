@@ -7,6 +7,7 @@ import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.routing.Partitions;
+import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
@@ -27,9 +28,12 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** All of an endpoint's connections to one database, in a pool for each login. Thread-safe. */
 public final class DatabasePools implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(DatabasePools.class);
 
   /** The most connections of one login and keyspace to a Cassandra node. Event loops share them. */
   static final int MAX_LANES = 8;
@@ -42,6 +46,14 @@ public final class DatabasePools implements AutoCloseable {
    * closes.
    */
   private static final Duration UNUSED = Duration.ofMinutes(1);
+
+  /**
+   * A pool outlives its last driver by this time, if each new connection costs the database a
+   * password check.
+   */
+  private static final Duration LINGER = Duration.ofMinutes(1);
+
+  private static final Duration WARNING_INTERVAL = Duration.ofMinutes(10);
 
   /**
    * The limits of the connections.
@@ -91,7 +103,7 @@ public final class DatabasePools implements AutoCloseable {
   private final List<PeriodicTask> timers = new ArrayList<>();
   private final AtomicLong privatePools = new AtomicLong();
 
-  /** Changes are guarded by this. No pool is called under that lock. */
+  /** Changes are guarded by this. No pool's lock is taken under that lock. */
   private final Map<String, LoginPool> pools = new ConcurrentHashMap<>();
 
   private final Set<PooledConnection> admitted = ConcurrentHashMap.newKeySet();
@@ -101,6 +113,9 @@ public final class DatabasePools implements AutoCloseable {
 
   /** The nodes that have a probe to answer. Only the first event loop uses it. */
   private final Set<Coordinator> probed = new HashSet<>();
+
+  /** Only the first event loop uses it. */
+  private long nextWarningNanos;
 
   private volatile boolean replaceable;
   private volatile boolean scylla;
@@ -131,6 +146,7 @@ public final class DatabasePools implements AutoCloseable {
     this.counts = counts;
     this.loops = loops;
     this.ticker = ticker;
+    nextWarningNanos = ticker.nanos();
     arrivingBytes = new Semaphore(limits.answerBytes());
     coordinators = new Coordinators(database, link.noun, ticker);
     connector = new DatabaseConnector(database, loops.transport(), limits.requestTimeout(), ticker);
@@ -205,6 +221,23 @@ public final class DatabasePools implements AutoCloseable {
     return scylla;
   }
 
+  /**
+   * ScyllaDB's statement ids hold the keyspace. Cassandra logs an error for an EXECUTE in another.
+   */
+  boolean executesInAnyKeyspace() {
+    return scylla && !leadToPeers();
+  }
+
+  /** Returns {@code keyspace}, or none if the request can use the connections of all keyspaces. */
+  public String keyspaceFor(CqlRequest request, String keyspace) {
+    return !keyspace.isEmpty()
+            && executesInAnyKeyspace()
+            && request.isOnData()
+            && request.isPrepared()
+        ? ""
+        : keyspace;
+  }
+
   /** Returns a login's pool, which stays open until each user has left. */
   public synchronized LoginPool join(Login login) {
     LoginPool pool = pools.computeIfAbsent(login.key(), key -> new LoginPool(this, key, login));
@@ -219,25 +252,49 @@ public final class DatabasePools implements AutoCloseable {
 
   void leave(LoginPool pool) {
     synchronized (this) {
-      if (--pool.users > 0) {
+      pool.users--;
+      pool.leftNanos = nanos();
+    }
+    closeIfUnused(pool);
+  }
+
+  private void closeIfUnused(LoginPool pool) {
+    synchronized (this) {
+      boolean lingers =
+          pool.login.hasCredentials()
+              && !pool.isSealed()
+              && nanos() - pool.leftNanos < LINGER.toNanos();
+      if (pool.users > 0 || lingers) {
         return;
       }
-      pools.remove(pool.key);
+      pools.remove(pool.key, pool);
     }
     pool.close();
   }
 
-  /** Counts a connection against the limit. One that is {@code needed} displaces an idle one. */
-  boolean tryAdmit(PooledConnection connection, BooleanSupplier needed) {
-    if (isFull() && needed.getAsBoolean()) {
-      admitted.stream()
-          .filter(each -> each.idleNanos() > 0)
-          .max(Comparator.comparingLong(PooledConnection::idleNanos))
+  /**
+   * Counts a connection against the limit.
+   *
+   * @param first whether it is the first to its node for its login and keyspace. It then displaces
+   *     a further lane of any pool
+   * @param needed whether they have none to any node. It then displaces any idle connection too
+   */
+  synchronized boolean tryAdmit(
+      PooledConnection connection, boolean first, BooleanSupplier needed) {
+    if (isFull() && first) {
+      pools.values().stream()
+          .flatMap(LoginPool::furtherLanes)
+          .findAny()
+          .or(() -> needed.getAsBoolean() ? longestIdle() : Optional.empty())
           .ifPresent(PooledConnection::retire);
     }
-    synchronized (this) {
-      return !closed && !isFull() && admitted.add(connection);
-    }
+    return !closed && !isFull() && admitted.add(connection);
+  }
+
+  private Optional<PooledConnection> longestIdle() {
+    return admitted.stream()
+        .filter(each -> each.idleNanos() > 0)
+        .max(Comparator.comparingLong(PooledConnection::idleNanos));
   }
 
   boolean isFull() {
@@ -258,7 +315,15 @@ public final class DatabasePools implements AutoCloseable {
           .filter(each -> each.idleNanos() > UNUSED.toNanos())
           .forEach(PooledConnection::retire);
     }
+    pools.values().forEach(this::closeIfUnused);
     pools.values().forEach(LoginPool::sweep);
+    if (isFull() && !limits.dispensable() && nanos() - nextWarningNanos >= 0) {
+      nextWarningNanos = nanos() + WARNING_INTERVAL.toNanos();
+      log.warn(
+          "all {} pooled connections are open, so statements can miss their shard or replica: raise"
+              + " cql.database-connections",
+          limits.connections());
+    }
   }
 
   /** Returns the SUPPORTED frame of an open connection. */

@@ -58,6 +58,10 @@ public record Login(int version, List<Frame> steps, boolean complete) {
     return MessageCodec.encode(step.version(), new Startup(options));
   }
 
+  boolean hasCredentials() {
+    return steps.size() > 1;
+  }
+
   /** Only SASL PLAIN, with its two separators, surely means the same on a second connection. */
   boolean isReplayable() {
     return steps.size() == 1 || (steps.size() == 2 && isPlain(steps.getLast()));

@@ -1,5 +1,6 @@
 package dev.weir.node.cql.upstream;
 
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.request.Prepare;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
@@ -14,6 +15,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -37,16 +39,36 @@ public final class LoginPool {
 
   private static final Duration SURPLUS_TIME = Duration.ofMinutes(1);
 
-  /** USE and REGISTER run alone on a connection, so they get a {@code control} group. */
-  private record Group(Coordinator node, String keyspace, boolean control) {}
+  /**
+   * A keyspace's last connection to a node stays longer, because the next request would wait for a
+   * login.
+   */
+  private static final Duration LAST_CONNECTION_TIME = Duration.ofMinutes(10);
+
+  private enum Purpose {
+    /** Statements in the group's keyspace, on a connection for each lane. */
+    STATEMENTS,
+    /** Requests that change the state of a connection, such as USE and REGISTER. */
+    CONTROL,
+    /** Connections that have checked a driver's login, until another group needs one. */
+    SPARE
+  }
+
+  private record Group(Coordinator node, String keyspace, Purpose purpose) {
+    boolean control() {
+      return purpose == Purpose.CONTROL;
+    }
+  }
 
   private record Preparing(Coordinator node, ByteBuffer id) {}
 
   final DatabasePools pools;
   final String key;
 
-  /** Guarded by {@link #pools}. */
+  /** Guarded by {@link #pools}, as is the next field. */
   int users;
+
+  long leftNanos;
 
   final Login login;
 
@@ -81,8 +103,11 @@ public final class LoginPool {
   /** Returns the best connection to a node in the request's keyspace; null if none may open. */
   @Nullable PooledConnection connection(
       Coordinator node, UpstreamRequest request, int lane, EventLoop loop) {
-    boolean control = request.kind().isExclusive();
-    var group = new Group(node, control ? "" : request.keyspace(), control);
+    boolean control = request.kind().isExclusive() || needsKeyspaceOnce(request);
+    var group =
+        control
+            ? new Group(node, "", Purpose.CONTROL)
+            : new Group(node, request.keyspace(), Purpose.STATEMENTS);
     for (PooledConnection each : groups.getOrDefault(group, List.of())) {
       if ((control || each.lane() == lane) && each.isReady() && suits(each, group)) {
         return each;
@@ -94,6 +119,17 @@ public final class LoginPool {
         lane,
         loop,
         pools.link() == Link.PEER || (pools.link() == Link.REGION && !request.home()));
+  }
+
+  /**
+   * On ScyllaDB the EXECUTE that follows a PREPARE needs no keyspace, so one connection prepares
+   * for all.
+   */
+  private boolean needsKeyspaceOnce(UpstreamRequest request) {
+    return request.frame().opcode() == Opcode.PREPARE
+        && !request.keyspace().isEmpty()
+        && pools.executesInAnyKeyspace()
+        && !request.isAdministrative();
   }
 
   /** A connection that {@link #any} has lent to a keyspace cannot return to none. */
@@ -110,27 +146,76 @@ public final class LoginPool {
     boolean failed = usable.stream().anyMatch(each -> each.isRetired() && !each.isReady());
     usable.removeIf(each -> !suits(each, group));
     int shards = group.node().sharding().map(Sharding::shards).orElse(DatabasePools.MAX_LANES);
+    boolean first = usable.isEmpty();
     if (usable.size() < (group.control() ? 1 : TRIES_PER_SHARD * shards)
-        && usable.stream().noneMatch(each -> each.lane() == lane)
-        && (!failed || (usable.isEmpty() && !paced))
-        && mayLogIn()) {
-      var opened = new PooledConnection(pools, login, group.node(), lane, loop, this::onRejected);
-      if (!login.complete()
-          || pools.tryAdmit(opened, () -> !has(group.keyspace(), group.control()))) {
-        add(group, opened);
-        usable.add(opened);
-        group.node().handshakes.add(opened, login.complete());
-      }
+        && usable.stream().noneMatch(each -> each.lane() == lane)) {
+      boolean mayOpen = (!failed || (first && !paced)) && (first || !pools.isFull()) && mayLogIn();
+      takeOver(group, each -> first || each.lane() == lane)
+          .or(() -> mayOpen ? logIn(group, lane, loop, first) : Optional.empty())
+          .ifPresent(connection -> {
+            add(group, connection);
+            usable.add(connection);
+          });
     }
-    return usable.stream().min(Comparator.comparing(each -> !each.isReady())).orElse(null);
+    Optional<PooledConnection> opening = usable.stream().findFirst();
+    usable.removeIf(each -> !each.isReady());
+    return usable.isEmpty()
+        ? opening.orElse(null)
+        : usable.stream()
+            .filter(each -> each.lane() == lane)
+            .findAny()
+            .orElse(usable.get(lane % usable.size()));
   }
 
-  private boolean has(String keyspace, boolean control) {
+  /**
+   * Saves a login: takes a spare connection, or the one on which a driver's USE has just chosen the
+   * group's keyspace.
+   */
+  private Optional<PooledConnection> takeOver(Group group, Predicate<PooledConnection> wanted) {
+    for (Purpose purpose : List.of(Purpose.SPARE, Purpose.CONTROL)) {
+      List<PooledConnection> offered =
+          groups.getOrDefault(new Group(group.node(), "", purpose), List.of());
+      for (PooledConnection each : offered) {
+        boolean fits =
+            purpose == Purpose.SPARE
+                ? suits(each, group)
+                : !sealed
+                    && !each.isRetired()
+                    && each.subscribers.isEmpty()
+                    && !group.keyspace().isEmpty()
+                    && each.keyspace().equals(group.keyspace());
+        if (fits && wanted.test(each)) {
+          offered.remove(each);
+          return Optional.of(each);
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<PooledConnection> logIn(Group group, int lane, EventLoop loop, boolean first) {
+    var opened = new PooledConnection(pools, login, group.node(), lane, loop, this::onRejected);
+    if (login.complete() && !pools.tryAdmit(opened, first, () -> !hasAtAnyNode(group))) {
+      return Optional.empty();
+    }
+    group.node().handshakes.add(opened, login.complete());
+    return Optional.of(opened);
+  }
+
+  private boolean hasAtAnyNode(Group group) {
     return groups.entrySet().stream()
         .filter(entry ->
-            entry.getKey().keyspace().equals(keyspace) && entry.getKey().control() == control)
+            entry.getKey().keyspace().equals(group.keyspace())
+                && entry.getKey().purpose() == group.purpose())
         .flatMap(entry -> entry.getValue().stream())
         .anyMatch(each -> !each.isRetired() && each.node.isHealthy());
+  }
+
+  /** The connections whose group has another one. Takes no lock. */
+  Stream<PooledConnection> furtherLanes() {
+    return groups.values().stream()
+        .filter(group -> group.size() > 1)
+        .flatMap(group -> group.stream().filter(each -> !each.isRetired()).skip(1));
   }
 
   private boolean mayLogIn() {
@@ -177,12 +262,13 @@ public final class LoginPool {
   synchronized boolean adopt(PooledConnection connection) {
     rejectedNanos = OptionalLong.empty();
     offerHome(connection.node);
-    var group = new Group(connection.node, "", false);
+    var group = new Group(connection.node, "", Purpose.SPARE);
     boolean wanted =
         !closed
-            && groups.getOrDefault(group, List.of()).stream()
+            && Stream.of(group, new Group(connection.node, "", Purpose.STATEMENTS))
+                .flatMap(each -> groups.getOrDefault(each, List.of()).stream())
                 .noneMatch(each -> each.lane() == connection.lane() && suits(each, group))
-            && pools.tryAdmit(connection, this::isEmpty);
+            && pools.tryAdmit(connection, isEmpty(), this::isEmpty);
     if (wanted) {
       add(group, connection);
     }
@@ -192,7 +278,7 @@ public final class LoginPool {
   /** Makes this the pool of a login that cannot be replayed, with its one connection. */
   synchronized void seal(PooledConnection only) {
     sealed = true;
-    add(new Group(only.node, "", true), only);
+    add(new Group(only.node, "", Purpose.CONTROL), only);
   }
 
   boolean isSealed() {
@@ -226,17 +312,21 @@ public final class LoginPool {
   }
 
   /**
-   * Forgets closed connections, and retires unused ones whose lane has another or whose USE has
-   * failed.
+   * Forgets closed connections, and retires unused ones. Each lane keeps one without a keyspace, as
+   * in a driver.
    */
   synchronized void sweep() {
     groups.forEach((group, connections) -> {
       connections.removeIf(PooledConnection::isRetired);
       Set<Integer> lanes = new HashSet<>();
       for (PooledConnection each : connections) {
-        boolean useless = each.keyspace().isEmpty() && !group.keyspace().isEmpty();
-        if ((useless || (suits(each, group) && !lanes.add(each.lane())))
-            && each.idleNanos() > SURPLUS_TIME.toNanos()) {
+        boolean inKeyspace = !group.keyspace().isEmpty();
+        boolean surplus = inKeyspace || (suits(each, group) && !lanes.add(each.lane()));
+        boolean last =
+            inKeyspace
+                && each.keyspace().equals(group.keyspace())
+                && each.equals(connections.getFirst());
+        if (surplus && each.idleNanos() > (last ? LAST_CONNECTION_TIME : SURPLUS_TIME).toNanos()) {
           each.retire();
         }
       }

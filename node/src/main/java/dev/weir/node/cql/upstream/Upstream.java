@@ -109,7 +109,7 @@ public final class Upstream {
               new UpstreamRequest(
                   frame,
                   request.kind(),
-                  request.keyspace(),
+                  pools.keyspaceFor(request, request.keyspace()),
                   request.partition(),
                   !request.isOnData(),
                   senderOf(request, () -> false)),

@@ -73,7 +73,8 @@ public final class DriverEventLoops implements AutoCloseable {
 
   private CqlSessionBuilder builder(EventLoopGroup own) {
     Timer timer = new EventLoopTimer(() -> nearest(own));
-    NettyOptions options = new SessionNettyOptions(own, loops.transport(), adminLoop, timer);
+    NettyOptions options =
+        new SessionNettyOptions(own, loops.transport(), adminLoop, timer, new ShardHeartbeats());
     return new CqlSessionBuilder() {
       @Override
       protected DriverContext buildContext(

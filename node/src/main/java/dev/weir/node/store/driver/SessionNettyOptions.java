@@ -20,7 +20,11 @@ import io.netty.util.concurrent.GlobalEventExecutor;
  * @param adminLoop runs the driver's admin tasks
  */
 record SessionNettyOptions(
-    EventLoopGroup loops, Transport transport, EventExecutorGroup adminLoop, Timer timer)
+    EventLoopGroup loops,
+    Transport transport,
+    EventExecutorGroup adminLoop,
+    Timer timer,
+    ShardHeartbeats heartbeats)
     implements NettyOptions {
 
   /** Short, because connecting to an abandoned address hangs instead of failing. */
@@ -56,6 +60,7 @@ record SessionNettyOptions(
   @Override
   public void afterChannelInitialized(Channel channel) {
     StreamZeroGuard.addTo(channel);
+    heartbeats.addTo(channel);
   }
 
   @Override

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
  */
 final class SessionOpener {
 
-  private static final Duration HEARTBEAT = Duration.ofSeconds(1);
+  static final Duration HEARTBEAT = Duration.ofSeconds(1);
 
   /**
    * With the interval, closes a connection after two seconds of silence. A shorter GC pause ends
