@@ -65,7 +65,7 @@ record CqlEndpointFactory(
                 core.membership()::isCutOff));
     StoreConnection connection = store.connection();
     String datacenter = connection.localDatacenter();
-    var ring = DriverRing.ofPending(() -> store.opened().map(CqlStore::metadata), datacenter);
+    var ring = new DriverRing(() -> store.opened().map(CqlStore::session), datacenter);
     Database database =
         database(
             connection,

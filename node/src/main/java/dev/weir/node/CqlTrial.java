@@ -81,7 +81,7 @@ public final class CqlTrial implements AutoCloseable {
               List::of,
               OtherRegions.Contacts.NONE);
       var retries = new RetryBudget(config.failover().retryCredit());
-      var ring = new DriverRing(topology::metadata, datacenter);
+      var ring = new DriverRing(topology.session(), datacenter);
       admission =
           AdmissionControl.withoutNativePort(
               config.limits(),

@@ -98,7 +98,7 @@ final class MirrorPlans {
             access.tls().map(tls -> tls::engine),
             access.tls().flatMap(tls -> tls.tls().expiry()).isPresent(),
             new RetryBudget(0),
-            new DriverRing(session::getMetadata, access.datacenter()),
+            new DriverRing(session, access.datacenter()),
             Optional.empty());
     return new MirrorPlan.Target(database, access.saslToken());
   }

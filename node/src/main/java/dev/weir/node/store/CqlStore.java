@@ -5,7 +5,6 @@ import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
-import com.datastax.oss.driver.api.core.metadata.Metadata;
 import dev.weir.messages.Acknowledged;
 import dev.weir.messages.Append;
 import dev.weir.messages.AppendAll;
@@ -372,11 +371,6 @@ public final class CqlStore implements Store, AutoCloseable {
     } catch (DriverException e) {
       throw DriverErrors.ofRead(e);
     }
-  }
-
-  /** Returns the driver's view of the ring and the schema. Does not block. */
-  public Metadata metadata() {
-    return database.metadata();
   }
 
   /** Lists the database's nodes in all data centres. Does not block. */

@@ -81,7 +81,7 @@ class PartitionsIT {
             StoreConnection.of(List.of(contact), "eu", "partitions_it").creating(Map.of("eu", 1)),
             new DriverResources(
                 EventLoops.start("partitions", 1), new SimpleMeterRegistry(), new Random(1), true));
-    ring = new DriverRing(sessions.first()::getMetadata, "eu");
+    ring = new DriverRing(sessions.first(), "eu");
     TestEndpoint.direct(TestEndpoint.schema(KEYSPACE));
     Frame pair =
         direct(
@@ -110,9 +110,9 @@ class PartitionsIT {
 
     assertThat(ring.replicas(KEYSPACE, 1)).containsExactlyElementsOf(metadata.getNodes().keySet());
     assertThat(ring.replicas("system_auth", 1)).isEmpty();
-    assertThat(new DriverRing(() -> metadata, "us").replicas(KEYSPACE, 1)).isEmpty();
+    assertThat(new DriverRing(sessions.first(), "us").replicas(KEYSPACE, 1)).isEmpty();
     metadata.getKeyspace(KEYSPACE).orElseThrow().setUsingTablets(true);
-    assertThat(new DriverRing(() -> metadata, "eu").replicas(KEYSPACE, 1)).isEmpty();
+    assertThat(new DriverRing(sessions.first(), "eu").replicas(KEYSPACE, 1)).isEmpty();
   }
 
   @ParameterizedTest

@@ -1,6 +1,7 @@
 package dev.weir.node.cql.routing;
 
 import com.datastax.oss.driver.api.core.CqlIdentifier;
+import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.Version;
 import com.datastax.oss.driver.api.core.metadata.Metadata;
 import com.datastax.oss.driver.api.core.metadata.Node;
@@ -11,6 +12,7 @@ import com.datastax.oss.driver.api.core.metadata.schema.RelationMetadata;
 import com.datastax.oss.driver.internal.core.metadata.DefaultMetadata;
 import com.datastax.oss.driver.internal.core.metadata.token.Murmur3Token;
 import com.datastax.oss.driver.internal.core.metadata.token.Murmur3TokenFactory;
+import dev.weir.node.cql.statements.Partition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,22 +23,27 @@ import java.util.stream.Stream;
 
 /** Reads the ring from a driver session's metadata, which follows the database's events. */
 public final class DriverRing implements Ring {
-  private final Supplier<Metadata> session;
+  private final Supplier<Optional<CqlSession>> session;
   private final String datacenter;
+  private final TabletReader tablets = new TabletReader();
 
-  public DriverRing(Supplier<Metadata> session, String datacenter) {
+  public DriverRing(CqlSession session, String datacenter) {
+    this(() -> Optional.of(session), datacenter);
+  }
+
+  /** Creates a ring that is empty until its session has opened. */
+  public DriverRing(Supplier<Optional<CqlSession>> session, String datacenter) {
     this.session = session;
     this.datacenter = datacenter;
   }
 
-  /** Returns a ring that is empty until its session has opened. */
-  public static DriverRing ofPending(Supplier<Optional<Metadata>> session, String datacenter) {
-    return new DriverRing(() -> session.get().orElse(DefaultMetadata.EMPTY), datacenter);
+  private Metadata metadata() {
+    return session.get().map(CqlSession::getMetadata).orElse(DefaultMetadata.EMPTY);
   }
 
   @Override
   public List<UUID> replicas(String keyspace, long token) {
-    Metadata metadata = session.get();
+    Metadata metadata = metadata();
     CqlIdentifier name = CqlIdentifier.fromInternal(keyspace);
     // A copy's target may have any partitioner.
     Optional<TokenMap> tokens =
@@ -61,21 +68,28 @@ public final class DriverRing implements Ring {
   @Override
   public List<ColumnMetadata> partitionKey(String keyspace, String table) {
     CqlIdentifier name = CqlIdentifier.fromInternal(table);
-    return session
-        .get()
+    return metadata()
         .getKeyspace(CqlIdentifier.fromInternal(keyspace))
-        .flatMap(known ->
-            known
-                .getTable(name)
-                .map(RelationMetadata::getPartitionKey)
-                .or(() -> known.getView(name).map(RelationMetadata::getPartitionKey)))
+        .flatMap(known -> relationOf(known, name))
+        .map(RelationMetadata::getPartitionKey)
         .orElse(List.of());
+  }
+
+  static Optional<RelationMetadata> relationOf(KeyspaceMetadata keyspace, CqlIdentifier name) {
+    return keyspace
+        .getTable(name)
+        .map(RelationMetadata.class::cast)
+        .or(() -> keyspace.getView(name));
+  }
+
+  @Override
+  public boolean tryReadTablets(Partition partition, Tablets into) {
+    return session.get().map(open -> tablets.tryRead(open, partition, into)).orElse(false);
   }
 
   @Override
   public Map<String, String> replication(String keyspace) {
-    return session
-        .get()
+    return metadata()
         .getKeyspace(CqlIdentifier.fromInternal(keyspace))
         .map(KeyspaceMetadata::getReplication)
         .orElse(Map.of());
@@ -83,7 +97,7 @@ public final class DriverRing implements Ring {
 
   @Override
   public Optional<Integer> oldestMajorRelease() {
-    return session.get().getNodes().values().stream()
+    return metadata().getNodes().values().stream()
         .flatMap(node -> Stream.ofNullable(node.getCassandraVersion()))
         .map(Version::getMajor)
         .min(Integer::compare);

@@ -1,6 +1,7 @@
 package dev.weir.node.cql.routing;
 
 import com.datastax.oss.driver.api.core.metadata.schema.ColumnMetadata;
+import dev.weir.node.cql.statements.Partition;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,5 +30,10 @@ public interface Ring {
   /** Returns the first number of the oldest release among the database's nodes, if one is known. */
   default Optional<Integer> oldestMajorRelease() {
     return Optional.empty();
+  }
+
+  /** Starts to read the tablets of a partition's table; false if it has none or is unknown. */
+  default boolean tryReadTablets(Partition partition, Tablets into) {
+    return false;
   }
 }

@@ -2,10 +2,12 @@ package dev.weir.node.cql.routing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.weir.messages.Ticker;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.statements.Partition;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,7 +21,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * The tablets of one ScyllaDB cluster. The database describes a tablet in its answer to a request
- * that has reached the wrong node or shard. Lookups take no lock.
+ * that has reached the wrong node or shard. The tablets of a table in use are also read once a
+ * minute. Lookups take no lock.
  */
 public final class Tablets {
   /** The option of SUPPORTED and STARTUP, whose value is empty. */
@@ -28,6 +31,7 @@ public final class Tablets {
   /** About 25 MiB with three replicas. Beyond it, the oldest tablet is forgotten. */
   static final int MAX_TABLETS = 65_536;
 
+  private static final Duration READ_INTERVAL = Duration.ofMinutes(1);
   private static final ByteBuffer PAYLOAD_KEY = UTF_8.encode("tablets-routing-v1");
   private static final int WARNINGS = 0x08;
   private static final int TRACING_ID_BYTES = 16;
@@ -46,6 +50,22 @@ public final class Tablets {
 
   private final Map<Table, NavigableMap<Long, Tablet>> byLastToken = new ConcurrentHashMap<>();
   private final SequencedSet<Tablet> byAge = new LinkedHashSet<>();
+
+  /** When the tablets of each table were last read. */
+  private final Map<Table, Long> readNanos = new ConcurrentHashMap<>();
+
+  /** Starts to read the tablets of a partition's table, if that is due. */
+  public void refresh(Partition partition, Ring ring, Ticker ticker) {
+    var table = new Table(partition);
+    if (!readNanos.containsKey(table) && ring.tryReadTablets(partition, this)) {
+      readNanos.put(table, ticker.nanos());
+    }
+  }
+
+  /** Call this regularly. */
+  public void tick(long nowNanos) {
+    readNanos.values().removeIf(then -> nowNanos - then > READ_INTERVAL.toNanos());
+  }
 
   /** Returns the replicas in all data centres, in the database's order; empty if unknown. */
   public List<Replica> replicas(Partition partition) {
@@ -119,6 +139,11 @@ public final class Tablets {
     ByteBuffer view = bytes.slice(bytes.position(), length);
     bytes.position(bytes.position() + length);
     return view;
+  }
+
+  /** Records a tablet of the partition's table. */
+  void add(Partition partition, long after, long last, List<Replica> replicas) {
+    add(new Tablet(new Table(partition), after, last, replicas));
   }
 
   private synchronized void add(Tablet tablet) {

@@ -6,6 +6,7 @@ import dev.weir.node.cql.routing.Sharding;
 import dev.weir.node.cql.routing.Tablets;
 import dev.weir.node.cql.statements.Partition;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,6 +76,7 @@ final class Coordinators {
     all = List.copyOf(latest.values());
     if (ticker.nanos() - secondNanos >= TimeUnit.SECONDS.toNanos(1)) {
       secondNanos = ticker.nanos();
+      tablets.tick(secondNanos);
       all.forEach(node -> node.endSecond(node.mayBeSlow() ? medianBesides(node) : 0));
     }
   }
@@ -101,6 +103,9 @@ final class Coordinators {
         tablet.isEmpty()
             ? database.ring().replicas(partition.keyspace(), partition.token())
             : tablet.stream().map(Replica::hostId).toList();
+    if (ids.isEmpty() || !tablet.isEmpty()) {
+      tablets.refresh(partition, database.ring(), ticker);
+    }
     List<Coordinator> replicas = new ArrayList<>(ids.size());
     for (UUID id : ids) {
       Coordinator replica = byId.get(id);
@@ -108,7 +113,17 @@ final class Coordinators {
         replicas.add(replica);
       }
     }
-    return replicas.isEmpty() ? all : replicas;
+    return replicas.isEmpty() ? allFor(request) : replicas;
+  }
+
+  /** A lightweight transaction takes the first node, so its token decides on the order. */
+  private List<Coordinator> allFor(UpstreamRequest request) {
+    if (!request.isConditional()) {
+      return all;
+    }
+    List<Coordinator> rotated = new ArrayList<>(all);
+    Collections.rotate(rotated, Long.hashCode(request.partition().orElseThrow().token()));
+    return rotated;
   }
 
   /**
@@ -122,7 +137,7 @@ final class Coordinators {
       RandomGenerator random) {
     Coordinator best = best(candidates, request.isConditional(), tried, random);
     if (best == null || faults(best, tried) >= TRIED) {
-      return best(all, request.isConditional(), tried, random);
+      return best(allFor(request), request.isConditional(), tried, random);
     }
     if (best.mayBeSlow() && request.isTimed()) {
       // The other racks get no requests otherwise, so their speed would be unknown.

@@ -6,7 +6,6 @@ import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
 import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.datastax.oss.driver.api.core.cql.Row;
-import com.datastax.oss.driver.api.core.metadata.Metadata;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import java.net.InetAddress;
@@ -15,7 +14,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Follows the nodes and the schema of a database in which Weir has no keyspace. It reads only the
+ * Follows the nodes and the schema of a database in which Weir has no keyspace. It needs only the
  * system tables that every login may read.
  */
 public final class DatabaseTopology implements AutoCloseable {
@@ -89,9 +88,9 @@ public final class DatabaseTopology implements AutoCloseable {
     return String.valueOf(local.getString("partitioner"));
   }
 
-  /** Returns the driver's view of the ring and the schema. Does not block. */
-  public Metadata metadata() {
-    return session.getMetadata();
+  /** Returns the session that follows the ring and the schema. */
+  public CqlSession session() {
+    return session;
   }
 
   /** Lists the database's nodes in all data centres. Does not block. */
