@@ -37,9 +37,9 @@ enum CorpusDriver {
     };
   }
 
-  /** The Java drivers take a release below 4.0, such as ScyllaDB's, for one without version 5. */
+  /** A release below 4.0, such as ScyllaDB's, has no version 5. */
   int negotiates(Version release, String compression) {
-    return speaks(5, compression) && (this == PYTHON || release.getMajor() >= 4) ? 5 : 4;
+    return speaks(5, compression) && release.getMajor() >= 4 ? 5 : 4;
   }
 
   /** Runs the steps in a new process. With version 0, the driver negotiates the protocol. */

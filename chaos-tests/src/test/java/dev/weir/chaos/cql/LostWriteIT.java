@@ -75,19 +75,22 @@ class LostWriteIT {
 
   @ParameterizedTest
   @EnumSource
-  void lostAnswer_endsAsWithoutWeir(Driver driver) throws Exception {
+  void lostAnswer_endsNoWorseThanWithoutWeir(Driver driver) throws Exception {
     Outcome direct = increment(driver, testbed.database().target().address());
     Outcome proxied = increment(driver, testbed.endpoints().getFirst());
 
     System.out.printf("%s: directly %s, through Weir %s%n", driver, direct, proxied);
-    // These two keep their connection, and report a server's error in place of its loss.
+    // These keep their connection, and report an error in place of its loss.
     String expected =
         switch (driver) {
           case JAVA -> ServerError.class.getName();
           case NODE_JS -> "ResponseError";
-          case PYTHON, GO, GO_TOKEN_AWARE -> direct.application();
+          case PYTHON -> "WriteTimeout";
+          case GO, GO_TOKEN_AWARE -> direct.application();
         };
-    assertThat(proxied).isEqualTo(new Outcome(expected, direct.counter()));
+    // Directly, the Python driver repeats the update.
+    assertThat(proxied)
+        .isEqualTo(new Outcome(expected, driver == Driver.PYTHON ? 1 : direct.counter()));
     // A driver either reports the loss, or repeats the update.
     assertThat(direct.counter()).isEqualTo(direct.application().equals("ok") ? 2 : 1);
   }

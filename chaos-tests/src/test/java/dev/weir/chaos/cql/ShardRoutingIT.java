@@ -194,7 +194,8 @@ class ShardRoutingIT {
   void statements_followTheirTablet_whichNoDriverSees() throws IOException {
     try (var driver = askForTablets(endpoint)) {
       assertThat(options(driver))
-          .doesNotContainKeys(ScyllaTablets.EXTENSION, "SCYLLA_SHARD", "SCYLLA_SHARD_AWARE_PORT");
+          .doesNotContainKeys(ScyllaTablets.EXTENSION, "SCYLLA_SHARD_AWARE_PORT")
+          .containsEntry("SCYLLA_NR_SHARDS", List.of("1"));
       Client client = client(driver, TABLETS);
       run(client, WARM_UP);
       assertThat(measure("Weir", TABLETS, client).right()).isGreaterThanOrEqualTo(WANTED);

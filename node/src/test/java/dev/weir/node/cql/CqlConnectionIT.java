@@ -124,7 +124,7 @@ class CqlConnectionIT {
       weir.listSpare();
       weir.relay.hold();
       driver.send(1, new Query("SELECT v FROM t WHERE k = 1"));
-      driver.send(2, WRITE);
+      driver.send(2, new Query(WRITE.query + " IF NOT EXISTS"));
       driver.sync();
       weir.relay.close();
 

@@ -249,7 +249,7 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
       weir.relay.awaitHeldAnswer();
       weir.relay.cut();
 
-      driver.awaitClosed();
+      assertThat(driver.receive().errorCode()).isEqualTo(ErrorCode.SERVER_ERROR);
       assertThat(missed)
           .containsExactly(
               "19", "20", "'alter' ran on mirrored.t, in the source only", "22 unsettled");

@@ -137,19 +137,26 @@ class CqlObservedIT {
 
   @Test
   void requestBehindALostWrite_failsAsWhatItIs() throws IOException {
-    weir.listSpare();
-    weir.spare.hold();
-    weir.relay.hold();
-    driver.send(1, READ);
-    driver.send(2, WRITE);
-    driver.sync();
-    weir.relay.close();
+    weir.relay.intercept((request, connection) -> {
+      if (RawDriver.text(request).contains("IF EXISTS")) {
+        connection.close();
+      }
+      return RawDriver.text(request).contains("DELETE");
+    });
+    driver.send(1, new Query("DELETE FROM a.t WHERE k = 1"));
+    // The keyspace gives the next write another database connection.
+    driver.query("USE system");
+    heard.clear();
+    driver.send(2, new Query("DELETE FROM a.t WHERE k = 2 IF EXISTS"));
     TestEndpoint.eventually(() -> heard.size() == 1);
+    driver.sync();
+    weir.pass(Duration.ofSeconds(6));
 
     driver.call(WRITE);
 
     assertThat(heard).containsExactly("cql_write outcome_unknown", "cql_write unavailable");
     assertThat(weir.metric("refused", "reason", "draining")).isOne();
+    weir.relay.cut();
   }
 
   @Test

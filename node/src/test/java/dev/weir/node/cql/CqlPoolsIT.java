@@ -129,11 +129,46 @@ class CqlPoolsIT {
       RawDriver driver = weir.connect();
       driver.query("USE pool_gone");
       direct("DROP KEYSPACE pool_gone");
+      weir.relay.cut();
+      eventually(() -> weir.metric("database.connections") == 0);
       driver.call(UNQUALIFIED);
-      assertThat(weir.metric("database.connections")).isEqualTo(3);
+      assertThat(weir.metric("database.connections")).isOne();
 
       weir.pass(Duration.ofSeconds(61));
-      eventually(() -> weir.metric("database.connections") == 2);
+
+      eventually(() -> weir.metric("database.connections") == 0);
+    }
+  }
+
+  @Test
+  void connectionsOfUnusedKeyspaces_close() throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      RawDriver driver = weir.connect();
+      driver.call(READ);
+      for (String keyspace : List.of("pool_a", "pool_b")) {
+        driver.query("USE " + keyspace);
+        driver.call(UNQUALIFIED);
+      }
+      weir.pass(Duration.ofMinutes(11));
+
+      eventually(() -> weir.relay.connections() == 1);
+      assertThat(cell(driver.call(UNQUALIFIED))).isEqualTo("pool_b");
+    }
+  }
+
+  @Test
+  void atTheLimit_eachNodeStillGetsAConnection() throws IOException {
+    try (var weir = new TestEndpoint(Map.of("cql.database-connections", "2", "rack", "far"))) {
+      RawDriver driver = weir.connect();
+      driver.call(READ);
+      weir.connect().call(READ);
+      assertThat(weir.metric("database.connections")).isEqualTo(2);
+      weir.listHealthySpare();
+
+      assertThat(cell(driver.call(READ))).isEqualTo("pool_a");
+
+      assertThat(weir.spare.connections()).isOne();
+      eventually(() -> weir.relay.connections() == 1);
     }
   }
 
@@ -270,9 +305,7 @@ class CqlPoolsIT {
     try (var weir = new TestEndpoint(IN_RACK)) {
       weir.listHealthySpare();
       RawDriver driver = weir.connect();
-      Query impossible =
-          new Query(
-              "DELETE FROM pool_a.t WHERE k = 9", RawDriver.options(ConsistencyLevel.THREE, 1));
+      Query impossible = new Query(like(9).query, RawDriver.options(ConsistencyLevel.THREE, 1));
       for (int i = 0; i < 60; i++) {
         assertThat(driver.call(impossible).errorCode()).isEqualTo(ErrorCode.UNAVAILABLE);
       }

@@ -100,6 +100,10 @@ class CqlProtocolIT {
       assertThatThrownBy(() -> session.execute(READ.setKeyspace("absent")))
           .isInstanceOf(InvalidQueryException.class)
           .hasMessageContaining("absent");
+      var qualified = SimpleStatement.newInstance("INSERT INTO wire_a.t (k) VALUES (44)");
+      assertThatThrownBy(() -> session.execute(qualified.setKeyspace("absent")))
+          .isInstanceOf(InvalidQueryException.class);
+      assertThat(RawDriver.rows(direct("SELECT k FROM wire_a.t WHERE k = 44"))).isEmpty();
       assertThatThrownBy(() -> session.execute(READ.setNowInSeconds(1)))
           .isInstanceOf(InvalidQueryException.class)
           .hasMessageContaining("now_in_seconds");
@@ -115,6 +119,7 @@ class CqlProtocolIT {
   void readsOfDifferentKeyspaces_shareNoAnswer() throws IOException {
     try (var weir = new TestEndpoint(Map.of());
         CqlSession session = session(weir, 5, "lz4")) {
+      weir.keyspaces.addAll(List.of("wire_a", "wire_b"));
       List<String> keyspaces = List.of("wire_a", "wire_b", "wire_a", "wire_b", "wire_a", "wire_b");
       weir.relay.hold();
       var answers =

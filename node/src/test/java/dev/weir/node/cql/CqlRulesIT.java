@@ -157,8 +157,7 @@ class CqlRulesIT {
     set(TABLE, new Action.Limit(1));
     driver.call(driver.prepare(WRITE, key(41)));
     var work = (CqlWork) weir.latest;
-    var steps =
-        new RuleSteps(work.origin.context(), null, work.origin.upstream(), work.origin.loop());
+    var steps = new RuleSteps(work.origin.context(), null, work.origin.loop());
     List<Consumer<Frame>> late = new ArrayList<>();
     List<Frame> answers = new ArrayList<>();
     CqlHandler throwing =

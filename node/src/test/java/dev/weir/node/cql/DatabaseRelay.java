@@ -1,6 +1,10 @@
 package dev.weir.node.cql;
 
 import com.datastax.oss.protocol.internal.Message;
+import dev.weir.node.cql.protocol.Frame;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -27,6 +31,13 @@ final class DatabaseRelay implements AutoCloseable {
   private volatile CompletableFuture<Boolean> gate = CompletableFuture.completedFuture(true);
 
   private volatile UnaryOperator<byte[]> rewrite = bytes -> bytes;
+  private volatile Optional<Interceptor> interceptor = Optional.empty();
+
+  /** Sees each request before the database does. */
+  interface Interceptor {
+    /** Returns true to keep the request from the database. */
+    boolean takes(Frame request, Socket connection) throws IOException;
+  }
 
   DatabaseRelay(InetSocketAddress database) throws IOException {
     acceptor =
@@ -56,12 +67,61 @@ final class DatabaseRelay implements AutoCloseable {
           gate.join();
         }
         byte[] bytes = Arrays.copyOf(buffer, length);
-        to.getOutputStream().write(answers ? rewrite.apply(bytes) : bytes);
+        to.getOutputStream().write(answers ? rewrite.apply(bytes) : intercepted(bytes, from));
       }
     } catch (IOException _) {
       // One side has closed.
     }
     accepted.remove(from);
+  }
+
+  private byte[] intercepted(byte[] bytes, Socket connection) throws IOException {
+    Optional<Interceptor> current = interceptor;
+    if (current.isEmpty()) {
+      return bytes;
+    }
+    var passed = new ByteArrayOutputStream();
+    for (var in = new DataInputStream(new ByteArrayInputStream(bytes)); in.available() > 0; ) {
+      Frame request = RawDriver.read(in);
+      if (!current.get().takes(request, connection)) {
+        passed.write(RawDriver.bytes(request.stream(), request));
+      }
+    }
+    return passed.toByteArray();
+  }
+
+  /** Only for small requests without TLS. */
+  void intercept(Interceptor next) {
+    interceptor = Optional.of(next);
+  }
+
+  /** Drops the requests that contain a text, as an overloaded ScyllaDB does, and counts them. */
+  AtomicInteger drop(String text) {
+    var dropped = new AtomicInteger();
+    intercept(
+        (request, _) -> RawDriver.text(request).contains(text) && dropped.incrementAndGet() > 0);
+    return dropped;
+  }
+
+  /** Answers the requests that contain a text in the database's place, and counts them. */
+  AtomicInteger answer(String text, Message answer) {
+    var answered = new AtomicInteger();
+    intercept((request, connection) ->
+        RawDriver.text(request).contains(text)
+            && answered.incrementAndGet() > 0
+            && answer(request, connection, answer));
+    return answered;
+  }
+
+  /** Returns true, for an {@link Interceptor}. */
+  static boolean answer(Frame request, Socket connection, Message answer) throws IOException {
+    connection.getOutputStream().write(RawDriver.bytes(request.stream(), RawDriver.frame(answer)));
+    return true;
+  }
+
+  /** Changes the bytes of answers, with the limits of {@link #replace}. */
+  void rewrite(UnaryOperator<byte[]> change) {
+    rewrite = change;
   }
 
   InetSocketAddress address() {

@@ -124,6 +124,7 @@ class FrameParsingTest {
     Frame offered =
         DriverSession.supported(
             4,
+            5,
             RawDriver.frame(
                 new Supported(
                     Map.of(

@@ -14,6 +14,7 @@ import com.datastax.oss.protocol.internal.request.Register;
 import com.datastax.oss.protocol.internal.request.Startup;
 import com.datastax.oss.protocol.internal.response.Supported;
 import dev.weir.messages.WeirException;
+import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.upstream.PeerPools;
 import dev.weir.node.foundation.auth.TestCertificateAuthority;
@@ -210,7 +211,12 @@ class OtherRegionIT {
     assertThat(RawDriver.text(fresh.receive())).contains("announced");
 
     link.close();
-    assertThat(old.call(new Query(DATACENTER)).errorCode()).isEqualTo(ErrorCode.IS_BOOTSTRAPPING);
+    // A request that meets the dying connections reports their loss, and closes nothing.
+    eventually(() -> {
+      Frame refusal = old.call(new Query(DATACENTER));
+      assertThat(refusal.errorCode()).isEqualTo(ErrorCode.IS_BOOTSTRAPPING);
+      return refusal.errorText().contains("no database node is reachable");
+    });
     old.awaitClosed();
   }
 

@@ -106,6 +106,10 @@ public final class RawDriver implements AutoCloseable {
   }
 
   Frame receive() throws IOException {
+    return read(in);
+  }
+
+  static Frame read(DataInputStream in) throws IOException {
     return new Frame(
         in.readUnsignedByte(),
         in.readUnsignedByte(),

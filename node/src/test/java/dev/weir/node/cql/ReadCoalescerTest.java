@@ -25,9 +25,15 @@ class ReadCoalescerTest {
     private final int arrived = step++;
     private OptionalLong earliest = OptionalLong.empty();
     private boolean reused;
+    private boolean gone;
 
     @Override
     public void lead(ReadCoalescer.Flight<FakeRead> flight) {
+      if (running.size() >= 3 && running.getLast().flight().isAwaited()) {
+        assertThat(Duration.ofNanos(now - running.getLast().flight().startedNanos()))
+            .as("the wait for a fourth query")
+            .isGreaterThanOrEqualTo(Duration.ofSeconds(1));
+      }
       running.add(new Started(this, flight, step++));
     }
 
@@ -39,6 +45,11 @@ class ReadCoalescerTest {
     @Override
     public long maxAgeNanos() {
       return Duration.ofSeconds(1).toNanos();
+    }
+
+    @Override
+    public boolean isGone() {
+      return gone;
     }
 
     @Override
@@ -75,16 +86,16 @@ class ReadCoalescerTest {
 
   @Test
   void heldQuery_servesTheReadsBehindIt_soItOutlivesItsLeader() {
-    read();
+    read().gone = true;
     ReadCoalescer.Flight<FakeRead> flight = running.getFirst().flight();
     flight.onQueued();
-    assertThat(flight.servesOthers()).isFalse();
+    assertThat(flight.isAwaited()).isFalse();
 
     read();
 
-    assertThat(flight.servesOthers()).isTrue();
+    assertThat(flight.isAwaited()).isTrue();
     flight.onStarted(0);
-    assertThat(flight.servesOthers()).as("after it has moved to another queue").isTrue();
+    assertThat(flight.isAwaited()).as("after it has moved to another queue").isTrue();
   }
 
   @Test
@@ -117,7 +128,6 @@ class ReadCoalescerTest {
         assertThat(complete(index, random.nextInt(5) > 0))
             .allMatch(read -> read.arrived < started && open.remove(read));
       }
-      assertThat(running.size()).isLessThanOrEqualTo(3);
     }
     assertThat(open).isEmpty();
     assertThat(coalescer.keys()).isZero();

@@ -13,8 +13,10 @@ import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.protocol.internal.Message;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
+import com.datastax.oss.protocol.internal.ProtocolConstants.EventType;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.request.Query;
+import com.datastax.oss.protocol.internal.request.Register;
 import com.datastax.oss.protocol.internal.response.error.WriteTimeout;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
@@ -187,11 +189,11 @@ class SickDatabaseIT {
       weir.spare.hold();
       weir.relay.hold();
       driver.send(1, READ);
-      driver.send(2, insert(9));
+      driver.send(2, new Query(insert(9).query + " IF NOT EXISTS"));
       eventually(() -> isStored(9));
       weir.relay.close();
       weir.spare.awaitHeldAnswer();
-      weir.nanos.addAndGet(Duration.ofSeconds(2).toNanos());
+      weir.pass(Duration.ofSeconds(6));
 
       driver.awaitClosed();
     }
@@ -245,7 +247,8 @@ class SickDatabaseIT {
   void waitsForTheTurnAndForAConnection_addUp() throws IOException {
     try (var weir = new TestEndpoint(Map.of())) {
       RawDriver driver = weir.connect();
-      driver.query("USE system");
+      // A connection that brings events is not given to a keyspace.
+      driver.call(new Register(List.of(EventType.STATUS_CHANGE)));
       weir.relay.hold();
       driver.send(1, new Query("USE sick"));
       driver.send(2, insert(20));

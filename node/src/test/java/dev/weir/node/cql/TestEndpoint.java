@@ -70,6 +70,10 @@ final class TestEndpoint implements AutoCloseable {
   final List<Database.Node> peers = new CopyOnWriteArrayList<>();
   final List<Database.Node> far = new CopyOnWriteArrayList<>();
   final List<OwnerRouting.RouteOutcome> routes = new CopyOnWriteArrayList<>();
+
+  /** The keyspaces in the node's copy of the schema. */
+  final List<String> keyspaces = new CopyOnWriteArrayList<>();
+
   final AtomicBoolean draining = new AtomicBoolean();
   final AtomicBoolean isolated = new AtomicBoolean();
   final AtomicLong nanos = new AtomicLong();
@@ -95,6 +99,11 @@ final class TestEndpoint implements AutoCloseable {
   }
 
   TestEndpoint(InetSocketAddress database, Map<String, String> settings) throws IOException {
+    this(database, settings, settings.containsKey("database.tls.certificate"));
+  }
+
+  TestEndpoint(InetSocketAddress database, Map<String, String> settings, boolean showsCertificate)
+      throws IOException {
     relay = new DatabaseRelay(database);
     spare = new DatabaseRelay(database);
     Map<String, String> flags = new HashMap<>(settings);
@@ -128,9 +137,9 @@ final class TestEndpoint implements AutoCloseable {
                 datacenter,
                 () -> nodes,
                 config.store().connection().tls().map(tls -> tls::engine),
-                settings.containsKey("database.tls.certificate"),
+                showsCertificate,
                 retries,
-                Ring.UNKNOWN,
+                new KnownKeyspaces(),
                 config.rack()),
             routing().then(this::serve),
             config.security().load(InstantSource.system()),
@@ -139,6 +148,18 @@ final class TestEndpoint implements AutoCloseable {
             nanos::get,
             InstantSource.system());
     address = endpoint.start();
+  }
+
+  private final class KnownKeyspaces implements Ring {
+    @Override
+    public List<UUID> replicas(String keyspace, long token) {
+      return List.of();
+    }
+
+    @Override
+    public Map<String, String> replication(String keyspace) {
+      return keyspaces.contains(keyspace) ? Map.of("class", "SimpleStrategy") : Map.of();
+    }
   }
 
   private <T> void serve(Work<T> work, Consumer<Reply<T>> rest, Reply<T> reply) {
@@ -258,8 +279,16 @@ final class TestEndpoint implements AutoCloseable {
   }
 
   RawDriver connect() throws IOException {
+    return connect(new Startup());
+  }
+
+  RawDriver connectAs(String driverName) throws IOException {
+    return connect(new Startup(Map.of("DRIVER_NAME", driverName)));
+  }
+
+  private RawDriver connect(Startup startup) throws IOException {
     RawDriver driver = open();
-    assertThat(driver.call(new Startup()).opcode()).isEqualTo(Opcode.READY);
+    assertThat(driver.call(startup).opcode()).isEqualTo(Opcode.READY);
     return driver;
   }
 
@@ -287,10 +316,10 @@ final class TestEndpoint implements AutoCloseable {
       for (RawDriver driver : drivers) {
         driver.close();
       }
-      eventually(() ->
-          metric("connections") == 0
-              && metric("buffered.bytes") == 0
-              && relay.connections() + spare.connections() == 0);
+      eventually(() -> metric("connections") == 0 && metric("buffered.bytes") == 0);
+      // The pool of a login with a password outlives its drivers.
+      pass(Duration.ofMinutes(1));
+      eventually(() -> relay.connections() + spare.connections() == 0);
     }
   }
 }

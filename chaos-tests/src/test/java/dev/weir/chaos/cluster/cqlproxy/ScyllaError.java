@@ -4,6 +4,7 @@ package dev.weir.chaos.cluster.cqlproxy;
 final class ScyllaError {
 
   private static final int PROTOCOL = 0x000A;
+  private static final int OVERLOADED = 0x1001;
   private static final int READ_FAILURE = 0x1300;
   private static final int INVALID = 0x2200;
   private static final int CONFIG = 0x2300;
@@ -22,6 +23,18 @@ final class ScyllaError {
 
   static byte[] version(int asked) {
     return of(PROTOCOL, "Invalid or unsupported protocol version: " + asked, body -> {});
+  }
+
+  static byte[] customPayload() {
+    return of(PROTOCOL, "truncated frame", body -> {});
+  }
+
+  static byte[] unknownTable(String name) {
+    return of(INVALID, "unconfigured table " + name, body -> {});
+  }
+
+  static byte[] shed() {
+    return of(OVERLOADED, "request shed due to coordinator overload", body -> {});
   }
 
   static byte[] conditionOnTablets() {

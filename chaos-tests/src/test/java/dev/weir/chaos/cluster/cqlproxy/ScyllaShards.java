@@ -1,5 +1,7 @@
 package dev.weir.chaos.cluster.cqlproxy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.datastax.oss.driver.internal.core.metadata.token.Murmur3Token;
 import com.datastax.oss.driver.internal.core.metadata.token.Murmur3TokenFactory;
 import com.datastax.oss.driver.internal.core.protocol.ByteBufPrimitiveCodec;
@@ -14,7 +16,10 @@ import com.datastax.oss.protocol.internal.request.Query;
 import com.datastax.oss.protocol.internal.request.Startup;
 import com.datastax.oss.protocol.internal.request.query.QueryOptions;
 import com.datastax.oss.protocol.internal.response.Supported;
+import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
+import com.datastax.oss.protocol.internal.response.result.DefaultRows;
 import com.datastax.oss.protocol.internal.response.result.Prepared;
+import com.datastax.oss.protocol.internal.response.result.Rows;
 import com.datastax.oss.protocol.internal.response.result.RowsMetadata;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -24,15 +29,19 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
@@ -51,6 +60,8 @@ public final class ScyllaShards {
       "SELECT keyspace_name, (int) %d AS initial_tablets FROM system_schema.keyspaces WHERE"
           + " keyspace_name = '%s'";
 
+  private static final Pattern LITERAL_KEY = Pattern.compile("FROM (\\w+)\\.t WHERE k = (\\d+)");
+  private static final String RELEASE = "3.0.8";
   private static final int IGNORED_BITS = 12;
   private static final ByteBufPrimitiveCodec BUFFERS =
       new ByteBufPrimitiveCodec(ByteBufAllocator.DEFAULT);
@@ -168,7 +179,13 @@ public final class ScyllaShards {
 
     @Override
     public void onRequest(CqlFrame request, ProxiedCqlConnection line) throws IOException {
-      line.sendToDatabase(count == 0 ? request : inspect(request));
+      if (tablets.isPresent()
+          && decode(SERVER, request).message instanceof Query query
+          && query.query.contains("system.tablets")) {
+        line.answer(changed(decode(SERVER, request), Map.of(), tablets.orElseThrow().rows()));
+      } else {
+        line.sendToDatabase(count == 0 ? request : inspect(request));
+      }
     }
 
     private CqlFrame inspect(CqlFrame request) throws IOException {
@@ -188,6 +205,15 @@ public final class ScyllaShards {
           waiting.put(request.stream(), request);
           return changed(request, new Prepare(query.query));
         }
+        case Query query ->
+            LITERAL_KEY
+                .matcher(query.query)
+                .results()
+                .forEach(found ->
+                    count(
+                        found.group(1),
+                        ByteBuffer.allocate(Integer.BYTES)
+                            .putInt(0, Integer.parseInt(found.group(2)))));
         default -> {}
       }
       return request;
@@ -204,15 +230,21 @@ public final class ScyllaShards {
               IntStream.of(variables.pkIndices)
                   .mapToObj(options.positionalValues::get)
                   .toArray(ByteBuffer[]::new));
+      count(variables.columnSpecs.getFirst().ksName, key)
+          .filter(_ -> wantsTablets)
+          .ifPresent(bytes -> corrections.put(stream, bytes));
+    }
+
+    /** Returns the key's tablet if this shard is no replica of it. */
+    private Optional<ByteBuffer> count(String keyspace, ByteBuffer key) {
       long token = ((Murmur3Token) new Murmur3TokenFactory().hash(key)).getValue();
-      String keyspace = variables.columnSpecs.getFirst().ksName;
       Optional<ScyllaTablets> own = tablets.filter(each -> each.keyspace().equals(keyspace));
       Optional<ByteBuffer> correction =
           own.flatMap(each -> each.correction(token, new ScyllaTablets.Replica(host, shard)));
       boolean right = own.isPresent() ? correction.isEmpty() : shardOf(token) == shard;
       countsByKeyspace.merge(
           keyspace, right ? new Counts(1, 0, 0) : new Counts(0, 1, 0), Counts::plus);
-      correction.filter(_ -> wantsTablets).ifPresent(bytes -> corrections.put(stream, bytes));
+      return correction;
     }
 
     @Override
@@ -241,9 +273,26 @@ public final class ScyllaShards {
       if (decoded.message instanceof Prepared prepared) {
         variablesById.put(ByteBuffer.wrap(prepared.preparedQueryId), prepared.variablesMetadata);
       }
+      if (decoded.message instanceof Rows rows) {
+        for (ColumnSpec column : rows.getMetadata().columnSpecs) {
+          if (column.name.equals("release_version")) {
+            return changed(decoded, Map.of(), withRelease(rows, column.index));
+          }
+        }
+      }
       return decoded.message instanceof Supported supported
           ? changed(decoded, Map.of(), withShard(supported))
           : answer;
+    }
+
+    private static Rows withRelease(Rows rows, int column) {
+      Queue<List<ByteBuffer>> data = new ArrayDeque<>();
+      for (List<ByteBuffer> row : rows.getData()) {
+        List<ByteBuffer> cells = new ArrayList<>(row);
+        cells.set(column, UTF_8.encode(RELEASE));
+        data.add(cells);
+      }
+      return new DefaultRows(rows.getMetadata(), data);
     }
 
     private Supported withShard(Supported supported) {

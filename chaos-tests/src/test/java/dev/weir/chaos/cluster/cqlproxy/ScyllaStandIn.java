@@ -14,6 +14,7 @@ import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
@@ -25,8 +26,8 @@ import java.util.regex.Pattern;
 
 /**
  * A proxy in front of Apache Cassandra that imitates ScyllaDB's differing responses, based on its
- * source and manual. Like ScyllaDB, it rejects protocol versions above 4. Its shards and tablets
- * hold no data, and it lacks ScyllaDB's performance.
+ * source and manual. Like ScyllaDB, it rejects protocol versions above 4, and custom payloads. Its
+ * shards and tablets hold no data, and it lacks ScyllaDB's performance.
  */
 public final class ScyllaStandIn implements AutoCloseable {
 
@@ -55,6 +56,7 @@ public final class ScyllaStandIn implements AutoCloseable {
   private boolean paused;
   private volatile boolean conditionsOnTablets = true;
   private volatile boolean limited;
+  private final AtomicBoolean dropsNext = new AtomicBoolean();
   private volatile int emptyPages;
   private volatile ScyllaShards shards = new ScyllaShards(0, OptionalInt.empty());
   private Closeable shardAwareListener = () -> {};
@@ -186,6 +188,14 @@ public final class ScyllaStandIn implements AutoCloseable {
     limited = limit;
   }
 
+  /**
+   * Drops the next statement with USING TIMEOUT, and refuses all further frames of its connection,
+   * as after an overload.
+   */
+  public void dropNextStatement() {
+    dropsNext.set(true);
+  }
+
   /** Starts each read with this many empty, non-final pages, as tombstones cause on ScyllaDB. */
   public void beginWithEmptyPages(int pages) {
     emptyPages = pages;
@@ -199,11 +209,13 @@ public final class ScyllaStandIn implements AutoCloseable {
     private static final int ROWS = 2;
     private static final int HAS_MORE = 0x02;
     private static final int NO_METADATA = 0x04;
+    private static final int CUSTOM_PAYLOAD = 0x04;
 
     private final Map<Short, String> preparing = new ConcurrentHashMap<>();
     private final Map<Short, Integer> emptied = new ConcurrentHashMap<>();
     private final IntFunction<ScyllaShards.Connection> accept;
     private ScyllaShards.Connection shard;
+    private boolean shedding;
     private volatile String keyspace = "";
 
     ConnectionFilter(IntFunction<ScyllaShards.Connection> accept) {
@@ -225,6 +237,10 @@ public final class ScyllaStandIn implements AutoCloseable {
     public void onRequest(CqlFrame request, ProxiedCqlConnection line) throws IOException {
       if (request.version() > 4) {
         refuse(request, ScyllaError.version(request.version()), line);
+        return;
+      }
+      if (shedding || (request.header()[1] & CUSTOM_PAYLOAD) != 0) {
+        refuse(request, shedding ? ScyllaError.shed() : ScyllaError.customPayload(), line);
         return;
       }
       switch (request.opcode()) {
@@ -264,6 +280,12 @@ public final class ScyllaStandIn implements AutoCloseable {
         shard.onRequest(request.with(withText(request, tablets.replaceAll(""))), line);
       } else if (isRefused(cql)) {
         refuse(request, ScyllaError.conditionOnTablets(), line);
+      } else if (cql.contains("system.peers_v2") && shards.count() > 0) {
+        refuse(request, ScyllaError.unknownTable("peers_v2"), line);
+      } else if (TIMEOUT.matcher(cql).find()
+          && !cql.contains("system")
+          && dropsNext.getAndSet(false)) {
+        shedding = true;
       } else {
         Matcher timeout = TIMEOUT.matcher(cql);
         shard.onRequest(

@@ -2,18 +2,27 @@ package dev.weir.node.cql.statements;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.datastax.oss.driver.api.core.ProtocolVersion;
+import com.datastax.oss.driver.api.core.data.CqlDuration;
+import com.datastax.oss.driver.api.core.type.codec.TypeCodecs;
 import com.datastax.oss.protocol.internal.Message;
 import com.datastax.oss.protocol.internal.ProtocolConstants.BatchType;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
 import com.datastax.oss.protocol.internal.request.Batch;
 import com.datastax.oss.protocol.internal.request.Query;
 import com.datastax.oss.protocol.internal.request.query.QueryOptions;
+import dev.weir.node.cql.RawDriver;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.TimeoutTerms;
+import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TimeoutParserTest {
   private static TimeoutTerms termsOf(Message request) {
@@ -40,21 +49,26 @@ class TimeoutParserTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "UPDATE t SET v = 'if' WHERE k = 1 | false | SIMPLE",
-        "UPDATE t SET l = l + [1], v = 1 + 2 WHERE k = 1 | false | SIMPLE",
-        "INSERT INTO t (k) VALUES (1) IF NOT EXISTS | false | CAS",
-        "UPDATE t SET n = n + 1 WHERE k = 1 | false | COUNTER",
-        "UPDATE t SET n -= 2 WHERE k = 1 | false | COUNTER",
-        "BEGIN BATCH DELETE FROM t WHERE k = 1 APPLY BATCH | false | UNLOGGED_BATCH",
-        "BEGIN UNLOGGED BATCH DELETE FROM t WHERE k = 1 APPLY BATCH | false | UNLOGGED_BATCH",
-        "BEGIN BATCH DELETE FROM t WHERE k = 1 IF EXISTS APPLY BATCH | false | CAS",
-        "SELECT * FROM t BYPASS CACHE USING TIMEOUT 60s | true | SIMPLE",
-        "UPDATE t USING TTL 5 AND TIMEOUT ? SET v = 1 WHERE k = 1 | true | SIMPLE",
-        "SELECT timeout FROM t WHERE k = 1 AND timeout IN (1) AND v = 'using timeout 1s' | false |"
+        "UPDATE t SET v = 'if' WHERE k = 1 | | SIMPLE",
+        "UPDATE t SET l = l + [1], v = 1 + 2 WHERE k = 1 | | SIMPLE",
+        "INSERT INTO t (k) VALUES (1) IF NOT EXISTS | | CAS",
+        "UPDATE t SET n = n + 1 WHERE k = 1 | | COUNTER",
+        "UPDATE t SET n -= 2 WHERE k = 1 | | COUNTER",
+        "BEGIN BATCH DELETE FROM t WHERE k = 1 APPLY BATCH | | UNLOGGED_BATCH",
+        "BEGIN UNLOGGED BATCH DELETE FROM t WHERE k = 1 APPLY BATCH | | UNLOGGED_BATCH",
+        "BEGIN BATCH DELETE FROM t WHERE k = 1 IF EXISTS APPLY BATCH | | CAS",
+        "SELECT * FROM t BYPASS CACHE USING TIMEOUT 60s | PT1M | SIMPLE",
+        "UPDATE t USING TTL 5 AND TIMEOUT ? SET v = 1 WHERE k = 1 | PT2M | SIMPLE",
+        "SELECT * FROM t USING TIMEOUT 1m30s200ms | PT90.2S | SIMPLE",
+        "SELECT * FROM t USING TIMEOUT PT5S | PT5S | SIMPLE",
+        "SELECT * FROM t USING TIMEOUT 999999h | PT24H | SIMPLE",
+        "SELECT * FROM t USING TIMEOUT 99999999999999999999h | PT2M | SIMPLE",
+        "SELECT timeout FROM t WHERE k = 1 AND timeout IN (1) AND v = 'using timeout 1s' | |"
             + " SIMPLE"
       })
-  void text_tellsTheClauseAndTheWriteType(String text, boolean clause, String writeType) {
-    assertThat(termsOf(new Query(text))).isEqualTo(new TimeoutTerms(clause, writeType));
+  void text_tellsTheClauseAndTheWriteType(String text, Duration clause, String writeType) {
+    assertThat(termsOf(new Query(text)))
+        .isEqualTo(new TimeoutTerms(Optional.ofNullable(clause), writeType));
   }
 
   @Test
@@ -66,5 +80,19 @@ class TimeoutParserTest {
     assertThat(typeOfBatch(BatchType.COUNTER, delete)).isEqualTo("COUNTER");
     assertThat(typeOfBatch(BatchType.LOGGED, delete + " IF EXISTS")).isEqualTo("CAS");
     assertThat(typeOfBatch(BatchType.LOGGED, new byte[16])).isEqualTo("CAS");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT * FROM t WHERE k = ? USING TIMEOUT ?",
+        "INSERT INTO t (k, m) VALUES (:k, {'a': 1}) USING TIMEOUT :limit"
+      })
+  void boundClause_isReadFromItsValue(String text) {
+    ByteBuffer value = TypeCodecs.DURATION.encode(CqlDuration.from("7s"), ProtocolVersion.V4);
+    var query =
+        new Query(text, RawDriver.options(List.of(ByteBuffer.allocate(4), value), Map.of()));
+
+    assertThat(termsOf(query).clause()).contains(Duration.ofSeconds(7));
   }
 }

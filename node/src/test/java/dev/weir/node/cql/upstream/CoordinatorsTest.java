@@ -37,7 +37,11 @@ class CoordinatorsTest {
               Optional.empty(),
               false,
               new RetryBudget(0),
-              (_, _) -> listed.stream().limit(3).map(Database.Node::hostId).toList(),
+              (keyspace, _) ->
+                  listed.stream()
+                      .limit(keyspace.equals("k") ? 3 : 0)
+                      .map(Database.Node::hostId)
+                      .toList(),
               Optional.of("r1")),
           "database node",
           () -> nanos);
@@ -47,12 +51,16 @@ class CoordinatorsTest {
   }
 
   private List<Integer> choices(boolean conditional) {
+    return choices(new Partition("k", "t", 0, conditional));
+  }
+
+  private List<Integer> choices(Partition partition) {
     var request =
         new UpstreamRequest(
             MessageCodec.encode(4, new Query("")),
             RequestKind.READ,
             "",
-            Optional.of(new Partition("k", "t", 0, conditional)),
+            Optional.of(partition),
             false,
             () -> false);
     return Stream.generate(
@@ -85,6 +93,16 @@ class CoordinatorsTest {
     assertThat(choices(true)).containsOnly(0);
     node(0).onUnreachable("down");
     assertThat(choices(true)).containsOnly(1);
+  }
+
+  @Test
+  void lightweightTransactions_withUnknownReplicas_spreadByTheirToken() {
+    assertThat(
+            IntStream.range(0, 4)
+                .boxed()
+                .flatMap(token ->
+                    choices(new Partition("unknown", "t", token, true)).stream().distinct()))
+        .containsExactlyInAnyOrder(0, 1, 2, 3);
   }
 
   private void runSeconds(int ownMillis, int otherMillis) {

@@ -1,0 +1,205 @@
+package dev.weir.node.cql;
+
+import static dev.weir.node.cql.RawDriver.cell;
+import static dev.weir.node.cql.RawDriver.rows;
+import static dev.weir.node.cql.RawDriver.text;
+import static dev.weir.node.cql.TestEndpoint.direct;
+import static dev.weir.node.cql.TestEndpoint.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.datastax.oss.protocol.internal.Message;
+import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
+import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import com.datastax.oss.protocol.internal.request.Execute;
+import com.datastax.oss.protocol.internal.request.Query;
+import com.datastax.oss.protocol.internal.response.error.ReadTimeout;
+import com.datastax.oss.protocol.internal.response.error.Unavailable;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.RequestKind;
+import dev.weir.node.cql.protocol.RequestStatements;
+import dev.weir.node.failover.RegionalWork;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * What the endpoint sends a second time, and what it lets a driver send again. The relay is the
+ * node in the own rack.
+ */
+class RetriesIT {
+  private static final Map<String, String> IN_RACK = Map.of("rack", "rack1");
+  private static final Query READ = new Query("SELECT v FROM again.t WHERE k = 1");
+  private static final Query DELETE = new Query("DELETE FROM again.t WHERE k = 2");
+  private static final Query INCREMENT = new Query("UPDATE again.c SET n = n + 1 WHERE k = 1");
+  private static final Message UNAVAILABLE = new Unavailable("alone", ConsistencyLevel.ONE, 1, 0);
+  private static final String SCYLLA_GO = "ScyllaDB GoCQL Driver";
+
+  @BeforeAll
+  static void createTables() throws IOException {
+    TestEndpoint.createWithCounters("again");
+  }
+
+  @Test
+  void idempotentWrite_movesAfterARefusal_whichCountsAgainstItsNode() throws IOException {
+    try (var weir = new TestEndpoint(IN_RACK)) {
+      RawDriver driver = weir.connect();
+      weir.listHealthySpare();
+      weir.relay.answer(DELETE.query, UNAVAILABLE);
+
+      for (int i = 0; i < 60; i++) {
+        driver.query(DELETE.query);
+      }
+      assertThat(weir.metric("database.nodes.left")).isOne();
+    }
+  }
+
+  /** ScyllaDB applies an increment before it counts the live replicas. */
+  @Test
+  void counterUpdate_staysAfterARefusal_alsoForFailover() throws IOException {
+    try (var weir = new TestEndpoint(IN_RACK)) {
+      RawDriver driver = weir.connect();
+      weir.listHealthySpare();
+      weir.relay.replace(opcode -> Optional.of(UNAVAILABLE).filter(_ -> opcode == Opcode.RESULT));
+
+      Frame error = driver.call(new Query("UPDATE again.c SET n = n + 1 WHERE k = 7"));
+
+      assertThat(error.errorCode()).isEqualTo(ErrorCode.UNAVAILABLE);
+      assertThat(rows(direct("SELECT n FROM again.c WHERE k = 7")).getFirst().getFirst().getLong())
+          .isOne();
+      var failure = new CqlWork.ErrorAnswer(CqlFailures.of(error, RequestKind.WRITE), error);
+      assertThat(((RegionalStatement) weir.latest).judge(failure))
+          .isEqualTo(RegionalWork.Failure.REFUSED);
+    }
+  }
+
+  @Test
+  void timedOutScan_runsOnce_unlikeTheReadOfAPartition() throws IOException {
+    try (var weir = new TestEndpoint(IN_RACK)) {
+      RawDriver driver = weir.connect();
+      Execute point =
+          driver.prepare("SELECT v FROM again.t WHERE k = ?", ByteBuffer.allocate(4).putInt(0, 1));
+      weir.listHealthySpare();
+      var timeout = new ReadTimeout("late", ConsistencyLevel.ONE, 0, 1, false);
+      weir.relay.intercept((request, connection) ->
+          request.hasStatements() && DatabaseRelay.answer(request, connection, timeout));
+
+      assertThat(driver.call(new Query("SELECT v FROM again.t")).errorText()).isEqualTo("late");
+      assertThat(weir.metric("retries")).isZero();
+      assertThat(cell(driver.call(point))).isEqualTo("again");
+    }
+  }
+
+  @Test
+  void pagesOfMutationFragments_keepTheirCoordinator() throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      RawDriver driver = weir.connect();
+      weir.listHealthySpare();
+      AtomicInteger pages =
+          weir.relay.answer(
+              "FRAGMENTS", com.datastax.oss.protocol.internal.response.result.Void.INSTANCE);
+
+      for (int page = 0; page < 30; page++) {
+        driver.call(new Query("SELECT * FROM MUTATION_FRAGMENTS(again.t)"));
+      }
+      assertThat(pages).hasValue(30);
+    }
+  }
+
+  private static void lose(TestEndpoint weir, RawDriver driver, Query write) throws IOException {
+    AtomicInteger dropped = weir.relay.drop(write.query);
+    driver.send(1, write);
+    eventually(() -> dropped.get() == 1);
+    weir.relay.cut();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "DataStax Python Driver, 0x0000, 0x1100",
+    "github.com/gocql/gocql, 0x0000, 0x1100",
+    "DataStax C# Driver for Apache Cassandra, 0x0000, 0x1100",
+    "DataStax C/C++ Driver for Apache Cassandra and DataStax Products, 0x1100, 0x1100",
+    "ScyllaDB Rust Driver, 0x0000, 0x0000"
+  })
+  void lostWrite_failsAlone_withAnErrorThatItsDriverPassesOn(
+      String name, int ifIdempotent, int otherwise) throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      RawDriver driver = weir.connectAs(name);
+
+      lose(weir, driver, DELETE);
+      assertThat(driver.receive().errorCode()).isEqualTo(ifIdempotent);
+      lose(weir, driver, INCREMENT);
+      assertThat(driver.receive().errorCode()).isEqualTo(otherwise);
+      assertThat(cell(driver.call(READ))).isEqualTo("again");
+    }
+  }
+
+  @Test
+  void driverThatRepeatsAfterAnyError_isServedUntilItsConnectionCanClose() throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      RawDriver driver = weir.connectAs(SCYLLA_GO);
+      var slow = new CompletableFuture<Callable<Boolean>>();
+      weir.relay.intercept((request, connection) -> {
+        if (text(request).contains(INCREMENT.query)) {
+          connection.close();
+        }
+        return text(request).contains(DELETE.query)
+            && slow.complete(() -> DatabaseRelay.answer(request, connection, UNAVAILABLE));
+      });
+      driver.send(1, DELETE);
+      eventually(slow::isDone);
+      // The keyspace gives the next write another database connection.
+      driver.query("USE again");
+      driver.send(2, INCREMENT);
+      eventually(() -> weir.metric("reconnects") == 1);
+
+      assertThat(cell(driver.call(READ))).isEqualTo("again");
+      driver.query("DELETE FROM again.t WHERE k = 3");
+      weir.pass(Duration.ofSeconds(6));
+      assertThat(driver.call(DELETE).errorCode()).isEqualTo(ErrorCode.IS_BOOTSTRAPPING);
+      assertThat(cell(driver.call(READ))).isEqualTo("again");
+      eventually(slow.join());
+      assertThat(driver.receive().errorText()).isEqualTo("alone");
+      driver.awaitClosed();
+    }
+  }
+
+  @Test
+  void driverThatRepeatsAfterAnyError_getsNoTimeoutOfTheEndpointForACounter() throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      RawDriver driver = weir.connectAs(SCYLLA_GO);
+      AtomicInteger dropped = weir.relay.drop(INCREMENT.query);
+      driver.send(1, INCREMENT);
+      eventually(() -> dropped.get() == 1);
+      weir.pass(Duration.ofSeconds(11));
+
+      driver.awaitClosed();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"off, false", "safe, true"})
+  void write_getsATimestamp_onlyIfItMayRunInAnotherRegion(String failover, boolean expected)
+      throws IOException {
+    try (var weir = new TestEndpoint(Map.of("cql.failover", failover))) {
+      RawDriver driver = weir.connect();
+      List<Frame> sent = new CopyOnWriteArrayList<>();
+      weir.relay.intercept((request, _) -> !sent.add(request));
+
+      driver.query(DELETE.query);
+
+      assertThat(new RequestStatements(sent.getLast()).hasTimestamp()).isEqualTo(expected);
+    }
+  }
+}
