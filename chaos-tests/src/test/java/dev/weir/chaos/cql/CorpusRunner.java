@@ -132,7 +132,8 @@ final class CorpusRunner {
     } catch (AllNodesFailedException e) {
       // Whether the driver runs out of nodes depends on their number.
       return "error " + e.getAllErrors().values().iterator().next().getFirst();
-    } catch (DriverException e) {
+    } catch (DriverException | IllegalArgumentException e) {
+      // The latter is a user type that the driver decodes by its definition before an ALTER.
       return "error " + e;
     }
   }
