@@ -18,6 +18,7 @@ import dev.weir.chaos.cluster.cqlproxy.ScyllaStandIn;
 import dev.weir.chaos.cluster.cqlproxy.ScyllaTablets;
 import dev.weir.node.CqlTrial;
 import dev.weir.node.NodeConfig;
+import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.routing.Sharding;
 import dev.weir.node.embedded.DatabaseSpec;
@@ -68,6 +69,7 @@ class ScyllaEndpointIT {
               "CREATE KEYSPACE spread WITH replication = {'class': 'NetworkTopologyStrategy', 'eu':"
                   + " 1}"));
       direct.result(new Query("CREATE TABLE spread.t (k int PRIMARY KEY, v text)"));
+      direct.result(new Query("CREATE TABLE spread.c (k int PRIMARY KEY, n counter)"));
       ByteBuffer id =
           RawConnection.rows(direct.call("SELECT host_id FROM system.local")).getFirst().getFirst();
       var host = new UUID(id.getLong(), id.getLong());
@@ -198,6 +200,22 @@ class ScyllaEndpointIT {
               driver.result(new Query(scan));
             }
           });
+    }
+  }
+
+  /** After UNAVAILABLE, drivers would send it to their next node. */
+  @Test
+  void counterUpdateWithoutEnoughReplicas_hasAnUnknownOutcome() throws IOException {
+    scylla.lackReplicasForCounters(true);
+    try (var weir = endpoint(Map.of());
+        var driver = new RawConnection(weir.address())) {
+      Frame error = driver.call("UPDATE spread.c SET n = n + 1 WHERE k = 1");
+
+      assertThat(RawConnection.describe(error)).startsWith("error 0x1100").contains("alive 1");
+      assertThat(RawConnection.describe(driver.call("SELECT cast(n AS text) FROM spread.c")))
+          .isEqualTo("[1]");
+    } finally {
+      scylla.lackReplicasForCounters(false);
     }
   }
 }

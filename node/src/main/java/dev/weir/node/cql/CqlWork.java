@@ -38,7 +38,7 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
   private static final int PAXOS_ROUND_TRIPS = 4;
 
   /** The connection that a statement came over. */
-  record Origin(EndpointContext context, Upstream upstream, EventLoop loop) {}
+  record Origin(EndpointContext context, Upstream upstream, EventLoop loop, WriteClock clock) {}
 
   /** An error frame as the stages see it. The driver gets the frame unchanged. */
   @SuppressWarnings("serial") // It never leaves the process.
@@ -237,7 +237,14 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
     EventLoops.runOn(
         origin.loop(),
         () -> {
-          origin.upstream().hop(origin.context().peers(), peer, request, sender, answer);
+          origin
+              .upstream()
+              .hop(
+                  origin.context().peers(),
+                  peer,
+                  origin.clock().stampIfLate(request),
+                  sender,
+                  answer);
           if (!answer.isDone()) {
             // If the peer turns it away, a second try would cost it its place in the queue here.
             owner = null;

@@ -57,9 +57,11 @@ final class DriverSession {
     }
     Map<String, List<String>> options =
         new TreeMap<>(MessageCodec.decode(answer, Supported.class).options);
-    Optional<Sharding> sharding = Sharding.of(options);
+    boolean scylla = Sharding.isScylla(options.keySet());
     options.keySet().removeIf(DriverSession::isHidden);
-    sharding.map(Sharding::describeAsOne).ifPresent(options::putAll);
+    if (scylla) {
+      options.putAll(Sharding.ONE_SHARD);
+    }
     options.put(COMPRESSION, DriverCodec.COMPRESSIONS);
     options.replace("PROTOCOL_VERSIONS", DriverCodec.versionsUpTo(greatestVersion));
     options.put(HopFrames.REGION_OPTION, List.of(datacenter));
@@ -170,7 +172,9 @@ final class DriverSession {
     driver =
         options.containsKey(HopFrames.OPTION)
             ? DriverKind.PEER
-            : DriverKind.of(options.getOrDefault("DRIVER_NAME", ""));
+            : DriverKind.of(
+                options.getOrDefault("DRIVER_NAME", ""),
+                options.getOrDefault("DRIVER_VERSION", ""));
     boolean regional = isPeer() && options.containsKey(HopFrames.REGION_OPTION);
     options.keySet().removeIf(DriverSession::isHidden);
     String name = options.getOrDefault("APPLICATION_NAME", "");

@@ -9,6 +9,7 @@ import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.statements.CqlHandler;
 import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.statements.PreparedStatements;
+import dev.weir.node.cql.statements.RowAccess;
 import dev.weir.node.cql.statements.Shape;
 import dev.weir.node.cql.statements.Statement;
 import dev.weir.node.cql.upstream.Upstream;
@@ -22,6 +23,9 @@ import java.util.function.Consumer;
 
 /** Keeps one connection's driver and the endpoint agreed on their prepared statements. */
 final class Preparation {
+  /** Another keyspace's PREPARE of the same text can make a second one ambiguous too. */
+  private static final int MAX_PREPARES = 4;
+
   private final PreparedStatements prepared;
   private final Upstream upstream;
 
@@ -70,14 +74,7 @@ final class Preparation {
                   .formatted(bytes, PreparedStatements.MAX_PREPARE_BYTES)));
     }
     String text = request.frame().message().readLongString();
-    return upstream
-        .read(request.frame(), request.keyspace())
-        .thenCompose(first ->
-            first.resultKind() == ResultKind.PREPARED
-                    && PreparedStatements.hasAmbiguousId(
-                        text, request.keyspace(), MessageCodec.decode(first, Prepared.class))
-                ? upstream.read(request.frame(), request.keyspace())
-                : CompletableFuture.completedFuture(first))
+    return prepareUnambiguously(request, text, MAX_PREPARES)
         .thenApply(answer -> {
           if (answer.resultKind() == ResultKind.PREPARED) {
             prepared
@@ -86,6 +83,31 @@ final class Preparation {
                 .ifPresent(told::add);
           }
           return answer;
+        });
+  }
+
+  private CompletableFuture<Frame> prepareUnambiguously(
+      CqlRequest request, String text, int triesLeft) {
+    return upstream
+        .read(request.frame(), request.keyspace())
+        .thenCompose(answer -> {
+          if (answer.resultKind() != ResultKind.PREPARED
+              || !PreparedStatements.hasAmbiguousId(
+                  text, request.keyspace(), MessageCodec.decode(answer, Prepared.class))) {
+            return CompletableFuture.completedFuture(answer);
+          }
+          if (triesLeft > 1) {
+            return prepareUnambiguously(request, text, triesLeft - 1);
+          }
+          // A text that the endpoint cannot parse may name its keyspace, and then always gets this
+          // id.
+          return CompletableFuture.completedFuture(
+              RowAccess.of(text, request.keyspace()).isEmpty()
+                  ? answer
+                  : ErrorFrames.notRun(
+                      request.frame(),
+                      "the database gives this statement an id that ignores its keyspace: name the"
+                          + " keyspace in the text"));
         });
   }
 

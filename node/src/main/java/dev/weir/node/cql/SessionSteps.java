@@ -75,9 +75,7 @@ final class SessionSteps {
   }
 
   private boolean mayNotBorrowRole() {
-    return context.database().showsCertificate()
-        && !context.config().lendsCertificateRole()
-        && !session.isPeer();
+    return context.database().showsCertificate() && !context.config().lendsCertificateRole();
   }
 
   /**

@@ -67,7 +67,7 @@ final class StatementRouter {
             mirror::administer,
             // Sets the timestamp of a write that may run twice, so both runs get the same one.
             clock::stamp,
-            // Waits for a place under a rule's limit. A write that waits keeps its timestamp.
+            // Waits for a place under a rule's limit. A write keeps that timestamp meanwhile.
             rules::limit,
             // Repeats a write on a copy's target, once the source has given its last answer.
             mirror::write,
@@ -149,7 +149,7 @@ final class StatementRouter {
     this.mirror = new MirroredWrites(context.mirror());
     this.turnedReads = new TurnedReads(context.mirror(), loop, session::hasLogin);
     this.clock = new WriteClock(context);
-    this.origin = new CqlWork.Origin(context, upstream, loop);
+    this.origin = new CqlWork.Origin(context, upstream, loop, clock);
     this.rules = new RuleSteps(context, session, loop);
     this.steps = buildSteps();
   }
@@ -379,7 +379,8 @@ final class StatementRouter {
   private void send(CqlRequest request, Consumer<Frame> respond) {
     RequestSpan parent = request.progress().span();
     Consumer<Frame> counted = request.isOnData() ? counted(request, respond) : respond;
-    upstream.send(request, parent == null ? counted : traced(parent, request, counted));
+    upstream.send(
+        clock.stampIfLate(request), parent == null ? counted : traced(parent, request, counted));
   }
 
   /** Returns the callback that counts the database's time. */

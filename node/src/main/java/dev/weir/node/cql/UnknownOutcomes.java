@@ -1,9 +1,11 @@
 package dev.weir.node.cql;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
+import com.datastax.oss.protocol.internal.ProtocolConstants.WriteType;
 import dev.weir.node.cql.discovery.DriverKind;
 import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.protocol.TimeoutTerms;
 import dev.weir.node.cql.statements.TimeoutParser;
 import java.time.Duration;
@@ -17,8 +19,9 @@ import org.slf4j.LoggerFactory;
  * because its default retry policy must not repeat a write that is not idempotent. The Python
  * driver, for example, repeats a counter update after SERVER_ERROR, and passes a write timeout on.
  *
- * <p>Some drivers understand only a lost connection. Their write gets no answer, and the connection
- * serves on until a close harms no other request. Runs on the connection's event loop.
+ * <p>ScyllaDB's Go driver repeats after every error, so its write gets no answer, and ends by the
+ * driver's own timeout. An unknown driver gets none either, and its connection closes once that
+ * harms no other request. Runs on the connection's event loop.
  */
 final class UnknownOutcomes {
   private static final Logger log = LoggerFactory.getLogger(UnknownOutcomes.class);
@@ -29,33 +32,77 @@ final class UnknownOutcomes {
    */
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
 
+  /** Each unanswered write takes one of the driver's streams, until its connection closes. */
+  private static final int MAX_UNANSWERED = 1_000;
+
   private final EndpointContext context;
   private final DriverSession session;
 
-  /** When the first write was left without an answer. */
-  private OptionalLong unansweredNanos = OptionalLong.empty();
+  private int unanswered;
+
+  /** Since when the connection waits to close. */
+  private OptionalLong closingNanos = OptionalLong.empty();
 
   UnknownOutcomes(EndpointContext context, DriverSession session) {
     this.context = context;
     this.session = session;
   }
 
-  /** Returns an answer as the driver gets it; empty if the connection's end takes its place. */
+  /** Returns an answer as the driver gets it; empty if it gets none. */
   Optional<Frame> forDriver(DriverRequest request, Frame answer) {
-    DriverKind driver = session.driver();
-    boolean timedOut =
-        answer.errorCode() == ErrorCode.WRITE_TIMEOUT && ErrorFrames.isFromWeir(answer);
-    if (!ErrorFrames.isOutcomeUnknown(answer) && !(timedOut && driver == DriverKind.SCYLLA_GO)) {
+    if (isRefusedCounterUpdate(request, answer)) {
+      return Optional.of(
+          asTimeout(
+              request,
+              ErrorFrames.outcomeUnknown(
+                  answer,
+                  "the update may be applied, although the database says: " + answer.errorText())));
+    }
+    if (!ErrorFrames.isOutcomeUnknown(answer) && !isUnsafeTimeout(answer)) {
       return Optional.of(answer);
     }
-    return switch (driver) {
+    return switch (session.driver()) {
       case PEER, JAVA_OR_RUST, NODE_JS -> Optional.of(answer);
-      case CPP -> Optional.of(asTimeout(request, answer));
+      case CPP_OR_JAVA_3 ->
+          Optional.of(
+              isIdempotent(request) ? asRetriable(request, answer) : asTimeout(request, answer));
       case PYTHON, CSHARP_OR_GO ->
           Optional.of(isIdempotent(request) ? answer : asTimeout(request, answer));
-      // An application can rename ScyllaDB's Go driver.
-      case SCYLLA_GO, OTHER -> isIdempotent(request) ? Optional.of(answer) : withhold(answer);
+      case SCYLLA_GO, UNNAMED, OTHER ->
+          isIdempotent(request) ? Optional.of(answer) : withhold(answer);
     };
+  }
+
+  /**
+   * ScyllaDB applies a counter update before it counts the live replicas, and drivers repeat any
+   * request after UNAVAILABLE.
+   */
+  private boolean isRefusedCounterUpdate(DriverRequest request, Frame answer) {
+    return answer.errorCode() == ErrorCode.UNAVAILABLE
+        && request.kind() == RequestKind.WRITE
+        && !session.isPeer()
+        && context.regions().isScylla()
+        && TimeoutParser.termsOf(request.frame(), context.prepared())
+            .writeType()
+            .equals(WriteType.COUNTER);
+  }
+
+  /** Whether the driver might repeat a write after a timeout that the endpoint has made. */
+  private boolean isUnsafeTimeout(Frame answer) {
+    return answer.errorCode() == ErrorCode.WRITE_TIMEOUT
+        && ErrorFrames.isFromWeir(answer)
+        && (session.driver() == DriverKind.SCYLLA_GO || session.driver() == DriverKind.OTHER);
+  }
+
+  /** BATCH_LOG is the one write type after which default policies try again. */
+  private static Frame asRetriable(DriverRequest request, Frame error) {
+    return request.kind().isRepeatable()
+        ? ErrorFrames.notRun(request.frame(), "the answer was lost")
+        : ErrorFrames.timeout(
+            request.frame(),
+            request.kind(),
+            new TimeoutTerms(Optional.empty(), WriteType.BATCH_LOG),
+            error.errorText());
   }
 
   private boolean isIdempotent(DriverRequest request) {
@@ -71,23 +118,28 @@ final class UnknownOutcomes {
   }
 
   private Optional<Frame> withhold(Frame error) {
-    if (unansweredNanos.isEmpty()) {
-      unansweredNanos = OptionalLong.of(context.ticker().nanos());
+    if (unanswered++ == 0) {
       log.info(
-          "closing a CQL connection of {} for a lost write: {}",
+          "a write of {} gets no answer, because its driver might repeat it: {}",
           session.identity().host(),
           error.errorText());
+    }
+    // ScyllaDB's Go driver has one connection to each node, so a close would fail its other
+    // requests.
+    if (closingNanos.isEmpty()
+        && (session.driver() != DriverKind.SCYLLA_GO || unanswered > MAX_UNANSWERED)) {
+      closingNanos = OptionalLong.of(context.ticker().nanos());
     }
     return Optional.empty();
   }
 
   boolean refusesWrites() {
-    return unansweredNanos.isPresent()
-        && context.ticker().nanos() - unansweredNanos.getAsLong() > CLOSE_WAIT.toNanos();
+    return closingNanos.isPresent()
+        && context.ticker().nanos() - closingNanos.getAsLong() > CLOSE_WAIT.toNanos();
   }
 
   boolean shouldClose(RequestQueue requests) {
-    return unansweredNanos.isPresent()
+    return closingNanos.isPresent()
         && (requests.size() == 0 || (refusesWrites() && !requests.isWriting()));
   }
 }

@@ -336,7 +336,7 @@ class CqlPoolsIT {
 
   @Test
   void writeWithoutATimestamp_isDatedByItsArrival() throws IOException {
-    try (var weir = new TestEndpoint(Map.of())) {
+    try (var weir = new TestEndpoint(Map.of("cql.failover", "off"))) {
       RawDriver driver = weir.connect();
       weir.relay.hold();
       long before = System.currentTimeMillis();

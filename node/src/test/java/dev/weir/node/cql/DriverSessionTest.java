@@ -46,7 +46,16 @@ class DriverSessionTest {
             MessageCodec.decode(
                     DriverSession.supported(4, 4, supported, false, "eu"), Supported.class)
                 .options)
-        .containsOnlyKeys(MARK, RATE_LIMIT, "COMPRESSION", "WEIR_REGION");
+        .containsOnlyKeys(
+            MARK,
+            RATE_LIMIT,
+            "COMPRESSION",
+            "WEIR_REGION",
+            "SCYLLA_SHARD",
+            "SCYLLA_NR_SHARDS",
+            "SCYLLA_SHARDING_IGNORE_MSB",
+            "SCYLLA_PARTITIONER",
+            "SCYLLA_SHARDING_ALGORITHM");
     assertThat(new DriverSession("host").admit(startup).message().readStringMap())
         .containsOnlyKeys(MARK, "CQL_VERSION");
   }

@@ -51,7 +51,10 @@ class DroppedRequestsIT {
       AtomicInteger dropped = weir.relay.drop(text);
       driver.send(1, new Query(text));
       eventually(() -> dropped.get() == 1);
-      weir.pass(Duration.ofMillis(millis + 1));
+      weir.pass(Duration.ofMillis(millis));
+      weir.awaitTimers();
+      driver.sync();
+      weir.pass(Duration.ofMillis(1));
 
       assertThat(driver.receive().errorText()).endsWith(limit);
     }

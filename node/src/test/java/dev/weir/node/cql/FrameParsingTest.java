@@ -13,6 +13,7 @@ import dev.weir.node.cql.protocol.FrameDecoder;
 import dev.weir.node.cql.protocol.FrameWriter;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.StatementFrame;
+import dev.weir.node.cql.routing.Sharding;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -145,7 +146,9 @@ class FrameParsingTest {
                     new Startup(Map.of("SCYLLA_USE_METADATA_ID", "", "COMPRESSION", "lz4"))));
 
     assertThat(MessageCodec.decode(offered, Supported.class).options)
-        .isEqualTo(
+        .hasSize(3 + Sharding.ONE_SHARD.size())
+        .containsAllEntriesOf(Sharding.ONE_SHARD)
+        .containsAllEntriesOf(
             Map.of(
                 "CQL_VERSION",
                 List.of("3.3.1"),

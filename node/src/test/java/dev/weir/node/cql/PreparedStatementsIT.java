@@ -85,6 +85,21 @@ class PreparedStatementsIT {
   }
 
   @Test
+  void idThatStaysAmbiguous_reachesNoDriver() throws Exception {
+    String text = "SELECT k FROM t";
+    String right = md5("ids_bob" + text);
+    String ambiguous = md5(text);
+    try (var weir = new TestEndpoint(Map.of())) {
+      RawDriver driver = weir.connect();
+      driver.query("USE ids_bob");
+      weir.relay.rewrite(
+          bytes -> new String(bytes, ISO_8859_1).replace(right, ambiguous).getBytes(ISO_8859_1));
+
+      assertThat(driver.call(new Prepare(text)).errorText()).contains("ignores its keyspace");
+    }
+  }
+
+  @Test
   void droppedKeyspace_stillPreparesWhatDoesNotNeedIt() throws IOException {
     String create = TestEndpoint.schema("ids_gone")[0];
     direct(create);

@@ -13,9 +13,12 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.request.Execute;
 import com.datastax.oss.protocol.internal.request.Query;
+import com.datastax.oss.protocol.internal.request.Startup;
 import com.datastax.oss.protocol.internal.response.error.ReadTimeout;
 import com.datastax.oss.protocol.internal.response.error.Unavailable;
+import com.datastax.oss.protocol.internal.response.error.WriteTimeout;
 import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.failover.RegionalWork;
@@ -44,7 +47,6 @@ class RetriesIT {
   private static final Query DELETE = new Query("DELETE FROM again.t WHERE k = 2");
   private static final Query INCREMENT = new Query("UPDATE again.c SET n = n + 1 WHERE k = 1");
   private static final Message UNAVAILABLE = new Unavailable("alone", ConsistencyLevel.ONE, 1, 0);
-  private static final String SCYLLA_GO = "ScyllaDB GoCQL Driver";
 
   @BeforeAll
   static void createTables() throws IOException {
@@ -129,7 +131,6 @@ class RetriesIT {
     "DataStax Python Driver, 0x0000, 0x1100",
     "github.com/gocql/gocql, 0x0000, 0x1100",
     "DataStax C# Driver for Apache Cassandra, 0x0000, 0x1100",
-    "DataStax C/C++ Driver for Apache Cassandra and DataStax Products, 0x1100, 0x1100",
     "ScyllaDB Rust Driver, 0x0000, 0x0000"
   })
   void lostWrite_failsAlone_withAnErrorThatItsDriverPassesOn(
@@ -145,10 +146,39 @@ class RetriesIT {
     }
   }
 
-  @Test
-  void driverThatRepeatsAfterAnyError_isServedUntilItsConnectionCanClose() throws IOException {
+  @ParameterizedTest
+  @CsvSource({"DataStax C/C++ Driver, 2.17.1", "DataStax Java Driver, 3.11.5"})
+  void driverThatClosesAfterAServerError_getsATimeout_whoseTypeAllowsASafeRetry(
+      String name, String version) throws IOException {
     try (var weir = new TestEndpoint(Map.of())) {
-      RawDriver driver = weir.connectAs(SCYLLA_GO);
+      RawDriver driver = weir.open();
+      driver.call(new Startup(Map.of("DRIVER_NAME", name, "DRIVER_VERSION", version)));
+
+      lose(weir, driver, DELETE);
+      assertThat(MessageCodec.decode(driver.receive(), WriteTimeout.class).writeType)
+          .isEqualTo("BATCH_LOG");
+      lose(weir, driver, INCREMENT);
+      assertThat(MessageCodec.decode(driver.receive(), WriteTimeout.class).writeType)
+          .isEqualTo("COUNTER");
+    }
+  }
+
+  @Test
+  void scyllasGoDriver_getsNoAnswerToALostCounterUpdate_andKeepsItsConnection() throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      RawDriver driver = weir.connectAs("ScyllaDB GoCQL Driver");
+      lose(weir, driver, INCREMENT);
+      eventually(() -> weir.metric("buffered.bytes") == 0);
+      weir.pass(Duration.ofSeconds(6));
+
+      assertThat(driver.query("DELETE FROM again.t WHERE k = 3").stream()).isZero();
+    }
+  }
+
+  @Test
+  void unknownDriver_isServedUntilItsConnectionCanClose() throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      RawDriver driver = weir.connectAs("renamed");
       var slow = new CompletableFuture<Callable<Boolean>>();
       weir.relay.intercept((request, connection) -> {
         if (text(request).contains(INCREMENT.query)) {
@@ -176,9 +206,9 @@ class RetriesIT {
   }
 
   @Test
-  void driverThatRepeatsAfterAnyError_getsNoTimeoutOfTheEndpointForACounter() throws IOException {
+  void unknownDriver_getsNoTimeoutOfTheEndpointForACounter() throws IOException {
     try (var weir = new TestEndpoint(Map.of())) {
-      RawDriver driver = weir.connectAs(SCYLLA_GO);
+      RawDriver driver = weir.connectAs("renamed");
       AtomicInteger dropped = weir.relay.drop(INCREMENT.query);
       driver.send(1, INCREMENT);
       eventually(() -> dropped.get() == 1);

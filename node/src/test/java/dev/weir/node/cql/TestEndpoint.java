@@ -46,9 +46,11 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.SocketFactory;
 
@@ -260,6 +262,14 @@ final class TestEndpoint implements AutoCloseable {
 
   void pass(Duration time) {
     nanos.addAndGet(time.toNanos());
+  }
+
+  /** Returns when each event loop has checked its running requests. */
+  void awaitTimers() {
+    IntStream.range(0, loops.count())
+        .mapToObj(index -> loops.loop(index).schedule(() -> {}, 150, TimeUnit.MILLISECONDS))
+        .toList()
+        .forEach(later -> later.syncUninterruptibly());
   }
 
   /** Lists a database node of another data centre. */

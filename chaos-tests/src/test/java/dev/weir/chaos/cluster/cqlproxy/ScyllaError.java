@@ -4,6 +4,7 @@ package dev.weir.chaos.cluster.cqlproxy;
 final class ScyllaError {
 
   private static final int PROTOCOL = 0x000A;
+  private static final int UNAVAILABLE = 0x1000;
   private static final int OVERLOADED = 0x1001;
   private static final int READ_FAILURE = 0x1300;
   private static final int INVALID = 0x2200;
@@ -31,6 +32,17 @@ final class ScyllaError {
 
   static byte[] unknownTable(String name) {
     return of(INVALID, "unconfigured table " + name, body -> {});
+  }
+
+  static byte[] tooFewReplicas() {
+    return of(
+        UNAVAILABLE,
+        "Cannot achieve consistency level for cl LOCAL_QUORUM. Requires 2, alive 1",
+        body -> {
+          body.writeShort(LOCAL_QUORUM);
+          body.writeInt(2);
+          body.writeInt(1);
+        });
   }
 
   static byte[] shed() {

@@ -44,6 +44,7 @@ public final class ScyllaStandIn implements AutoCloseable {
   /** The driver adds this clause for sharded databases. */
   private static final Pattern TIMEOUT = Pattern.compile("(?i)\\s+USING\\s+TIMEOUT\\s+\\d+ms");
 
+  private static final Pattern INCREMENT = Pattern.compile("(\\w+) = \\1 \\+ \\d");
   private static final Pattern READ = Pattern.compile("(?is)\\s*SELECT\\b.*");
 
   private final CqlProxy proxy;
@@ -56,6 +57,7 @@ public final class ScyllaStandIn implements AutoCloseable {
   private boolean paused;
   private volatile boolean conditionsOnTablets = true;
   private volatile boolean limited;
+  private volatile boolean lacksReplicas;
   private final AtomicBoolean dropsNext = new AtomicBoolean();
   private volatile int emptyPages;
   private volatile ScyllaShards shards = new ScyllaShards(0, OptionalInt.empty());
@@ -196,6 +198,11 @@ public final class ScyllaStandIn implements AutoCloseable {
     dropsNext.set(true);
   }
 
+  /** Sets whether unprepared counter updates are applied, and then answered with UNAVAILABLE. */
+  public void lackReplicasForCounters(boolean lack) {
+    lacksReplicas = lack;
+  }
+
   /** Starts each read with this many empty, non-final pages, as tombstones cause on ScyllaDB. */
   public void beginWithEmptyPages(int pages) {
     emptyPages = pages;
@@ -213,6 +220,7 @@ public final class ScyllaStandIn implements AutoCloseable {
 
     private final Map<Short, String> preparing = new ConcurrentHashMap<>();
     private final Map<Short, Integer> emptied = new ConcurrentHashMap<>();
+    private final Set<Short> unavailable = ConcurrentHashMap.newKeySet();
     private final IntFunction<ScyllaShards.Connection> accept;
     private ScyllaShards.Connection shard;
     private boolean shedding;
@@ -270,6 +278,9 @@ public final class ScyllaStandIn implements AutoCloseable {
       Matcher use = USE.matcher(cql);
       if (use.matches()) {
         keyspace = use.group(1);
+      }
+      if (lacksReplicas && INCREMENT.matcher(cql).find()) {
+        unavailable.add(request.stream());
       }
       Matcher create = CREATE.matcher(cql);
       Matcher tablets = TABLETS.matcher(cql);
@@ -350,6 +361,10 @@ public final class ScyllaStandIn implements AutoCloseable {
     @Override
     public void onResponse(CqlFrame answer, ProxiedCqlConnection line) throws IOException {
       awaitResume();
+      if (unavailable.remove(answer.stream())) {
+        refuse(answer, ScyllaError.tooFewReplicas(), line);
+        return;
+      }
       String cql = preparing.remove(answer.stream());
       Integer page = emptied.remove(answer.stream());
       ByteBuffer body = ByteBuffer.wrap(answer.body());

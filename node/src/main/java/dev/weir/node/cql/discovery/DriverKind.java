@@ -13,13 +13,19 @@ public enum DriverKind {
   /** Repeats a request after SERVER_ERROR only if the application has marked it as idempotent. */
   JAVA_OR_RUST,
   /** Closes its connection after SERVER_ERROR. */
-  CPP,
+  CPP_OR_JAVA_3,
   /** The C# driver and Apache's Go driver, whose default policies pass a write timeout on. */
   CSHARP_OR_GO,
-  /** Repeats any request after any error, but only an idempotent one after a lost connection. */
+  /**
+   * Repeats any request after any error, but only an idempotent one after its own timeout or a lost
+   * connection.
+   */
   SCYLLA_GO,
   /** Another Weir node, whose connection carries the hops of many drivers. */
   PEER,
+  /** Sends no name, as old versions of gocql do. */
+  UNNAMED,
+  /** May be any driver, because an application can rename it. */
   OTHER;
 
   /** The first match counts. */
@@ -29,18 +35,21 @@ public enum DriverKind {
           Map.entry("python driver", PYTHON),
           Map.entry("java driver", JAVA_OR_RUST),
           Map.entry("rust driver", JAVA_OR_RUST),
-          Map.entry("c/c++ driver", CPP),
+          Map.entry("c/c++ driver", CPP_OR_JAVA_3),
           Map.entry("c# driver", CSHARP_OR_GO),
           Map.entry("scylladb gocql", SCYLLA_GO),
           Map.entry("gocql", CSHARP_OR_GO));
 
-  /** Recognises a driver, or a fork of it, by the DRIVER_NAME of its STARTUP. */
-  public static DriverKind of(String name) {
+  /** Recognises a driver, or a fork of it, by the DRIVER_NAME and DRIVER_VERSION of its STARTUP. */
+  public static DriverKind of(String name, String version) {
     String lower = name.toLowerCase(Locale.ROOT);
+    if (lower.contains("java driver") && version.startsWith("3.")) {
+      return CPP_OR_JAVA_3;
+    }
     return BY_NAME.stream()
         .filter(entry -> lower.contains(entry.getKey()))
         .map(Map.Entry::getValue)
         .findFirst()
-        .orElse(OTHER);
+        .orElse(name.isEmpty() ? UNNAMED : OTHER);
   }
 }

@@ -34,16 +34,6 @@ public final class MirroredWrites {
    */
   private static final Duration LATE = Duration.ofMillis(200);
 
-  /** These errors come before a write has reached any replica. */
-  private static final Set<Integer> WITHOUT_EFFECT =
-      Set.of(
-          ErrorCode.SYNTAX_ERROR,
-          ErrorCode.INVALID,
-          ErrorCode.UNAUTHORIZED,
-          ErrorCode.UNPREPARED,
-          ErrorCode.PROTOCOL_ERROR,
-          ErrorCode.IS_BOOTSTRAPPING);
-
   /** Enough for the name of a table in ALTER, DROP or TRUNCATE, and the word after it. */
   private static final int LEADING_TOKENS = 8;
 
@@ -106,7 +96,7 @@ public final class MirroredWrites {
   }
 
   private static boolean isWithoutEffect(Frame answer) {
-    return WITHOUT_EFFECT.contains(answer.errorCode()) || ErrorFrames.isShed(answer);
+    return ErrorFrames.deniesEffect(answer) || ErrorFrames.isShed(answer);
   }
 
   private static void runCounted(
@@ -190,7 +180,7 @@ public final class MirroredWrites {
           } else {
 
             int code = repeated.errorCode();
-            boolean refused = WITHOUT_EFFECT.contains(code) || code == ErrorCode.UNAVAILABLE;
+            boolean refused = ErrorFrames.deniesEffect(repeated) || code == ErrorCode.UNAVAILABLE;
             miss(active.plan(), write, request, answer, !refused);
           }
           mirror.unfinished.dequeue(slots, bytes);
@@ -220,7 +210,7 @@ public final class MirroredWrites {
           mirror
               .active()
               .map(Mirror.Active::plan)
-              .filter(_ -> !WITHOUT_EFFECT.contains(answer.errorCode()))
+              .filter(_ -> !ErrorFrames.deniesEffect(answer))
               .ifPresent(plan -> reportChangedTables(request.statement(), plan));
           respond.accept(answer);
         });

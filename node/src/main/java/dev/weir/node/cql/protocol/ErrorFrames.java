@@ -97,6 +97,20 @@ public final class ErrorFrames {
     return answer.errorText().startsWith(PREFIX);
   }
 
+  /** Whether an answer is an error that comes before a write has reached any replica. */
+  public static boolean deniesEffect(Frame answer) {
+    return switch (answer.errorCode()) {
+      case ErrorCode.SYNTAX_ERROR,
+          ErrorCode.INVALID,
+          ErrorCode.UNAUTHORIZED,
+          ErrorCode.UNPREPARED,
+          ErrorCode.PROTOCOL_ERROR,
+          ErrorCode.IS_BOOTSTRAPPING ->
+          true;
+      default -> false;
+    };
+  }
+
   public static boolean isRefusedByRule(Frame answer) {
     return answer.opcode() == Opcode.ERROR
         && (answer.errorText().startsWith(BLOCKED) || answer.errorText().startsWith(LIMITED));
@@ -150,7 +164,7 @@ public final class ErrorFrames {
     return timeout(request, kind, terms, PREFIX + "the database did not answer within " + limit);
   }
 
-  /** Like the other method, with the text of another error. */
+  /** A timeout without any replica's reply that stands for another error, whose text it keeps. */
   public static Frame timeout(Frame request, RequestKind kind, TimeoutTerms terms, String text) {
     int level = consistencyOf(request);
     return MessageCodec.encode(

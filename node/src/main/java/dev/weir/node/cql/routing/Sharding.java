@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 
 /**
  * How a ScyllaDB node divides the ring among its cores.
@@ -13,6 +14,23 @@ import java.util.OptionalInt;
  */
 public record Sharding(
     int shard, int shards, int ignoredBits, OptionalInt plainPort, OptionalInt tlsPort) {
+  /**
+   * Describes one shard, without a shard-aware port. Some versions of ScyllaDB's Go driver
+   * recognise their database only by these options.
+   */
+  public static final Map<String, List<String>> ONE_SHARD =
+      Map.of(
+          "SCYLLA_SHARD",
+          List.of("0"),
+          "SCYLLA_NR_SHARDS",
+          List.of("1"),
+          "SCYLLA_SHARDING_IGNORE_MSB",
+          List.of("12"),
+          "SCYLLA_PARTITIONER",
+          List.of("org.apache.cassandra.dht.Murmur3Partitioner"),
+          "SCYLLA_SHARDING_ALGORITHM",
+          List.of("biased-token-round-robin"));
+
   private static final int MAX_SHARDS = 4_096;
   private static final int MAX_PORT = 65_535;
 
@@ -36,22 +54,9 @@ public record Sharding(
             number(supported, "SCYLLA_SHARD_AWARE_PORT_SSL", 1, MAX_PORT)));
   }
 
-  /**
-   * Returns the options that describe one shard, without a shard-aware port. Some versions of
-   * ScyllaDB's Go driver recognise their database only by these.
-   */
-  public Map<String, List<String>> describeAsOne() {
-    return Map.of(
-        "SCYLLA_SHARD",
-        List.of("0"),
-        "SCYLLA_NR_SHARDS",
-        List.of("1"),
-        "SCYLLA_SHARDING_IGNORE_MSB",
-        List.of(Integer.toString(ignoredBits)),
-        "SCYLLA_PARTITIONER",
-        List.of("org.apache.cassandra.dht.Murmur3Partitioner"),
-        "SCYLLA_SHARDING_ALGORITHM",
-        List.of("biased-token-round-robin"));
+  /** Whether the options of a SUPPORTED are ScyllaDB's, also behind another Weir node. */
+  public static boolean isScylla(Set<String> options) {
+    return options.stream().anyMatch(option -> option.startsWith("SCYLLA_"));
   }
 
   /** Returns the shard that owns a token of a keyspace without tablets. */

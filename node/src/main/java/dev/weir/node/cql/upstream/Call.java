@@ -258,6 +258,11 @@ public final class Call extends DatabasePools.Running {
       finish(answer);
       return;
     }
+    if (error != null && request.kind() == RequestKind.WRITE && ErrorFrames.deniesEffect(answer)) {
+      // The first attempt may have run a part of the write, so its error stands.
+      finish(error);
+      return;
+    }
     int code = answer.errorCode();
     boolean nodeError = NODE_ERRORS.contains(code);
     boolean mayRepeat = nodeError && mayRepeatAfter(code);
@@ -270,12 +275,10 @@ public final class Call extends DatabasePools.Running {
       finish(answer);
       return;
     }
-    // IS_BOOTSTRAPPING would deny that the first attempt may have run a part of a batch.
-    Frame reported = error != null && code == ErrorCode.IS_BOOTSTRAPPING ? error : answer;
-    error = reported;
+    error = answer;
     if (!isWaiting()
         && !tryRepeat(another(), REFUSALS.contains(code) || !attempt.node().isHealthy())) {
-      finish(reported);
+      finish(answer);
     }
   }
 

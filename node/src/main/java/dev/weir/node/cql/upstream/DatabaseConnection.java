@@ -82,7 +82,7 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
   /** Whether the latest answer was OVERLOADED, which a heartbeat then tests. */
   private boolean shedding;
 
-  /** The heartbeats that got an error, since the last answer that was none. */
+  /** The heartbeats that have failed since the last successful answer. */
   private int failedHeartbeats;
 
   private boolean heard;
@@ -194,7 +194,12 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
 
   private void onHeartbeat(Frame answer) {
     heartbeat = null;
-    failedHeartbeats += answer.opcode() == Opcode.ERROR ? 1 : 0;
+    failedHeartbeats += answer.opcode() == Opcode.ERROR && !isShardFull(answer) ? 1 : 0;
+  }
+
+  /** At this limit ScyllaDB refuses the frames of a new connection too. */
+  private static boolean isShardFull(Frame error) {
+    return error.errorText().contains("max_concurrent_requests_per_shard");
   }
 
   /** After it has dropped a request, ScyllaDB can refuse all further frames of that connection. */
@@ -283,7 +288,7 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
     releaseReservation();
     listener.onFrame(frame);
     if (frame.stream() != 0) {
-      shedding = frame.errorCode() == ErrorCode.OVERLOADED;
+      shedding = frame.errorCode() == ErrorCode.OVERLOADED && !isShardFull(frame);
       failedHeartbeats = frame.opcode() == Opcode.ERROR ? failedHeartbeats : 0;
       if (heartbeat != null
           && frame.stream() != heartbeat.stream

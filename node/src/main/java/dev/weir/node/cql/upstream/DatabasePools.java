@@ -7,6 +7,7 @@ import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.routing.Partitions;
+import dev.weir.node.cql.routing.Sharding;
 import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.foundation.eventloops.EventLoops;
@@ -117,6 +118,9 @@ public final class DatabasePools implements AutoCloseable {
   /** Only the first event loop uses it. */
   private long nextWarningNanos;
 
+  /** Saves the search for one until the next sweep. */
+  private volatile boolean lacksFurtherLanes;
+
   private volatile boolean replaceable;
   private volatile boolean scylla;
   private volatile boolean closed;
@@ -213,7 +217,7 @@ public final class DatabasePools implements AutoCloseable {
   }
 
   void onSupported(Set<String> options) {
-    scylla = options.stream().anyMatch(option -> option.startsWith("SCYLLA_"));
+    scylla = Sharding.isScylla(options);
   }
 
   /** False before the first connection. */
@@ -277,18 +281,26 @@ public final class DatabasePools implements AutoCloseable {
    *
    * @param first whether it is the first to its node for its login and keyspace. It then displaces
    *     a further lane of any pool
-   * @param needed whether they have none to any node. It then displaces any idle connection too
+   * @param needed whether its login and keyspace have no connection to any node. It then displaces
+   *     any idle connection too
    */
   synchronized boolean tryAdmit(
       PooledConnection connection, boolean first, BooleanSupplier needed) {
     if (isFull() && first) {
-      pools.values().stream()
-          .flatMap(LoginPool::furtherLanes)
-          .findAny()
+      furtherLane()
           .or(() -> needed.getAsBoolean() ? longestIdle() : Optional.empty())
           .ifPresent(PooledConnection::retire);
     }
     return !closed && !isFull() && admitted.add(connection);
+  }
+
+  private Optional<PooledConnection> furtherLane() {
+    Optional<PooledConnection> found =
+        lacksFurtherLanes
+            ? Optional.empty()
+            : pools.values().stream().flatMap(LoginPool::furtherLanes).findAny();
+    lacksFurtherLanes = found.isEmpty();
+    return found;
   }
 
   private Optional<PooledConnection> longestIdle() {
@@ -309,6 +321,7 @@ public final class DatabasePools implements AutoCloseable {
   }
 
   private void sweep() {
+    lacksFurtherLanes = false;
     admitted.removeIf(PooledConnection::isRetired);
     if (leadToPeers() || isFull()) {
       admitted.stream()

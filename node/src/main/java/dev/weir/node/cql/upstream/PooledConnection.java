@@ -395,7 +395,8 @@ final class PooledConnection implements DatabaseConnection.Listener {
     }
     if (error.opcode() != Opcode.ERROR) {
       socket.close("it has chosen another keyspace than " + wanted);
-    } else if (request.isQualified() || (keyspace.isEmpty() && request.isAdministrative())) {
+    } else if (error.errorCode() == ErrorCode.INVALID
+        && (request.isQualified() || (keyspace.isEmpty() && request.isAdministrative()))) {
       write(waiting.remove(), request);
     } else {
       waiting.remove().end(new Exchange.Answered(error));
