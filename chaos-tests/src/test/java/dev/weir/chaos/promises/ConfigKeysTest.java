@@ -71,12 +71,16 @@ class ConfigKeysTest {
           new Seal(
               "2026-12-28, rules",
               138,
-              "40e26c7ef50ad26759faeb0e073faa67f3565e2c9f297f0251c0abd0a92aaf2a"));
+              "40e26c7ef50ad26759faeb0e073faa67f3565e2c9f297f0251c0abd0a92aaf2a"),
+          new Seal(
+              "2026-12-31",
+              145,
+              "1661946e31bf589edc9dc1ff0015146e452eaceba446101a95b2b00dc5fb99b7"));
 
   /** Such as {@code text, json}, or {@code true or false}. */
   private static final Pattern CHOICE = Pattern.compile("[a-z-]+((, | or )[a-z-]+)+");
 
-  private static final Pattern VALUE = Pattern.compile("(WEIR_[A-Z_]+)=(.*)");
+  private static final Pattern VALUE = Pattern.compile("(WEIR_[A-Z0-9_]+)=(.*)");
 
   /** The key matters only while a keyspace is created, so its default affects no deployment. */
   private static final String CHANGED_DEFAULT = "database.format, WEIR_DATABASE_FORMAT: \"1\"";

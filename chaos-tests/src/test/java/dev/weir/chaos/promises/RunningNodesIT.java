@@ -183,7 +183,11 @@ class RunningNodesIT {
           new Seal(
               "2026-12-28, rules",
               181,
-              "56b42ac4ec0302e8302addbd408799ebb200302ecf19017c7e5e3a446c859d40"));
+              "56b42ac4ec0302e8302addbd408799ebb200302ecf19017c7e5e3a446c859d40"),
+          new Seal(
+              "2026-12-31",
+              182,
+              "37e90d07894ca9f7da770e7dd385df7d241fe1cf355667fffff9ba6698dde09f"));
 
   /** A released result that was wrong: there is no such message. The list also has status 1. */
   private static final String CORRECTED = "weir delete 42 1: status 0";
