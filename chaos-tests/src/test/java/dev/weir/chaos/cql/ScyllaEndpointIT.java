@@ -7,10 +7,12 @@ import static org.awaitility.Awaitility.await;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
+import com.datastax.oss.protocol.internal.ProtocolConstants.EventType;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.request.Execute;
 import com.datastax.oss.protocol.internal.request.Options;
 import com.datastax.oss.protocol.internal.request.Query;
+import com.datastax.oss.protocol.internal.request.Register;
 import com.datastax.oss.protocol.internal.request.Startup;
 import com.datastax.oss.protocol.internal.response.Supported;
 import dev.weir.chaos.cluster.cqlproxy.ScyllaShards;
@@ -43,6 +45,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** An endpoint before the stand-in for ScyllaDB, with one node of eight shards. */
 class ScyllaEndpointIT {
   private static final int SHARDS = 8;
+  private static final List<String> KEYSPACES =
+      List.of("spread", "system", "system_auth", "system_schema", "system_traces");
   private static final Duration WAIT_LIMIT = Duration.ofMinutes(1);
   private static final String READ = "SELECT v FROM spread.t WHERE k = ";
 
@@ -171,8 +175,7 @@ class ScyllaEndpointIT {
     try (var weir = endpoint(Map.of());
         var driver = new RawConnection(weir.address())) {
       long before = scylla.connections();
-      for (String keyspace :
-          List.of("spread", "system", "system_auth", "system_schema", "system_traces")) {
+      for (String keyspace : KEYSPACES) {
         driver.result(new Query("USE " + keyspace));
         byte[] id = driver.prepare(READ + "?");
         for (int key = 0; key < 50; key++) {
@@ -216,6 +219,27 @@ class ScyllaEndpointIT {
           .isEqualTo("[1]");
     } finally {
       scylla.lackReplicasForCounters(false);
+    }
+  }
+
+  @Test
+  void statement_avoidsAConnectionThatHasRegisteredForEvents() throws IOException {
+    try (var weir = endpoint(Map.of("cql.connections", "2"));
+        var driver = new RawConnection(weir.address())) {
+      try (var control = new RawConnection(weir.address())) {
+        control.call(new Register(List.of(EventType.SCHEMA_CHANGE)));
+      }
+      // A third connection fits once the second has ended.
+      await()
+          .atMost(WAIT_LIMIT)
+          .ignoreExceptions()
+          .untilAsserted(() -> new RawConnection(weir.address()).close());
+      for (String keyspace : KEYSPACES) {
+        driver.result(new Query("USE " + keyspace));
+        driver.result(new Query(READ + 77));
+      }
+
+      assertThat(scylla.inDriverServiceLevel()).contains("USE spread").doesNotContain(READ + 77);
     }
   }
 }

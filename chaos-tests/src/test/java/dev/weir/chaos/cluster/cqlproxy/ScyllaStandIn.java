@@ -1,5 +1,6 @@
 package dev.weir.chaos.cluster.cqlproxy;
 
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import dev.weir.topology.NodeAddress;
 import java.io.Closeable;
 import java.io.IOException;
@@ -50,6 +51,7 @@ public final class ScyllaStandIn implements AutoCloseable {
   private final CqlProxy proxy;
   private final Set<String> withoutTablets = ConcurrentHashMap.newKeySet();
   private final Map<ByteBuffer, String> prepared = new ConcurrentHashMap<>();
+  private final Set<String> inDriverServiceLevel = ConcurrentHashMap.newKeySet();
   private final AtomicInteger readsToFail = new AtomicInteger();
   private final AtomicLong connections = new AtomicLong();
   private final ReentrantLock lock = new ReentrantLock();
@@ -203,6 +205,14 @@ public final class ScyllaStandIn implements AutoCloseable {
     lacksReplicas = lack;
   }
 
+  /**
+   * The unprepared statements of connections that have sent REGISTER. They leave their login's
+   * service level.
+   */
+  public Set<String> inDriverServiceLevel() {
+    return inDriverServiceLevel;
+  }
+
   /** Starts each read with this many empty, non-final pages, as tombstones cause on ScyllaDB. */
   public void beginWithEmptyPages(int pages) {
     emptyPages = pages;
@@ -224,6 +234,7 @@ public final class ScyllaStandIn implements AutoCloseable {
     private final IntFunction<ScyllaShards.Connection> accept;
     private ScyllaShards.Connection shard;
     private boolean shedding;
+    private boolean registered;
     private volatile String keyspace = "";
 
     ConnectionFilter(IntFunction<ScyllaShards.Connection> accept) {
@@ -251,6 +262,7 @@ public final class ScyllaStandIn implements AutoCloseable {
         refuse(request, shedding ? ScyllaError.shed() : ScyllaError.customPayload(), line);
         return;
       }
+      registered |= request.opcode() == Opcode.REGISTER;
       switch (request.opcode()) {
         case CqlFrame.QUERY -> query(request, line);
         case CqlFrame.PREPARE -> {
@@ -281,6 +293,9 @@ public final class ScyllaStandIn implements AutoCloseable {
       }
       if (lacksReplicas && INCREMENT.matcher(cql).find()) {
         unavailable.add(request.stream());
+      }
+      if (registered) {
+        inDriverServiceLevel.add(cql);
       }
       Matcher create = CREATE.matcher(cql);
       Matcher tablets = TABLETS.matcher(cql);

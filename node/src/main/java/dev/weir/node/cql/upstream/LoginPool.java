@@ -135,7 +135,9 @@ public final class LoginPool {
   /** A connection that {@link #any} has lent to a keyspace cannot return to none. */
   private static boolean suits(PooledConnection connection, Group group) {
     return !connection.isRetired()
-        && (group.control() || !group.keyspace().isEmpty() || connection.keyspace().isEmpty());
+        && (group.control()
+            || (!connection.hasRegistered()
+                && (!group.keyspace().isEmpty() || connection.keyspace().isEmpty())));
   }
 
   /** Another lane serves while the right one connects. */
@@ -178,13 +180,10 @@ public final class LoginPool {
       for (PooledConnection each : offered) {
         boolean fits =
             purpose == Purpose.SPARE
-                ? suits(each, group)
-                : !sealed
-                    && !each.isRetired()
-                    && each.subscribers.isEmpty()
+                || (!sealed
                     && !group.keyspace().isEmpty()
-                    && each.keyspace().equals(group.keyspace());
-        if (fits && wanted.test(each)) {
+                    && each.keyspace().equals(group.keyspace()));
+        if (fits && suits(each, group) && wanted.test(each)) {
           offered.remove(each);
           return Optional.of(each);
         }
@@ -234,6 +233,7 @@ public final class LoginPool {
         .min(
             Comparator.comparing((PooledConnection each) -> !each.isReady())
                 .thenComparing(each -> !each.node.isHealthy())
+                .thenComparing(PooledConnection::hasRegistered)
                 .thenComparing(each -> !each.keyspace().equals(request.keyspace()))
                 .thenComparing(each -> each.keyspace().isEmpty())
                 .thenComparingInt(each -> each.node.load.get()))

@@ -73,6 +73,7 @@ final class PooledConnection implements DatabaseConnection.Listener {
   private volatile boolean retired;
   private volatile boolean idle;
   private volatile boolean cutOff;
+  private volatile boolean registered;
   private volatile long usedNanos;
   private volatile Optional<Frame> supported = Optional.empty();
   private volatile Optional<String> rejection = Optional.empty();
@@ -140,6 +141,14 @@ final class PooledConnection implements DatabaseConnection.Listener {
   /** Whether its node ignores a heartbeat on it, or is a peer that reaches no database node. */
   boolean isFrozen() {
     return cutOff || socket.isFrozen();
+  }
+
+  /**
+   * After a REGISTER, ScyllaDB keeps a connection in the drivers' service level, whatever its
+   * login.
+   */
+  boolean hasRegistered() {
+    return registered;
   }
 
   /** 0 while it has requests or subscribers. */
@@ -371,6 +380,9 @@ final class PooledConnection implements DatabaseConnection.Listener {
   private void write(Exchange exchange, UpstreamRequest request) {
     if (request.mayBeSent() && exchange.claim()) {
       Frame frame = withTablets(request.frame());
+      if (frame.opcode() == Opcode.REGISTER) {
+        registered = true;
+      }
       socket.send(pools.leadToPeers() ? frame : frame.withoutTrace(), exchange);
     }
   }
