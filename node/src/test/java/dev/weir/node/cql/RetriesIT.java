@@ -14,6 +14,7 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.request.Execute;
 import com.datastax.oss.protocol.internal.request.Query;
 import com.datastax.oss.protocol.internal.request.Startup;
+import com.datastax.oss.protocol.internal.request.query.QueryOptions;
 import com.datastax.oss.protocol.internal.response.error.ReadTimeout;
 import com.datastax.oss.protocol.internal.response.error.Unavailable;
 import com.datastax.oss.protocol.internal.response.error.WriteTimeout;
@@ -116,6 +117,29 @@ class RetriesIT {
         driver.call(new Query("SELECT * FROM MUTATION_FRAGMENTS(again.t)"));
       }
       assertThat(pages).hasValue(30);
+    }
+  }
+
+  @Test
+  void lostWrite_movesOnlyIfItIsIdempotent_andItsOutcomeStaysUnknownAfterAnError()
+      throws IOException {
+    try (var weir = new TestEndpoint(IN_RACK)) {
+      RawDriver driver = weir.connectAs("Apache Cassandra Java Driver");
+      weir.listHealthySpare();
+      var delete = new Query(DELETE.query, RawDriver.options(ConsistencyLevel.LOCAL_ONE, 1));
+
+      lose(weir, driver, delete);
+      assertThat(driver.receive().opcode()).isEqualTo(Opcode.RESULT);
+      AtomicInteger moved = weir.spare.answer("again.", UNAVAILABLE);
+      var withoutTimestamp =
+          new Query(
+              DELETE.query,
+              RawDriver.options(ConsistencyLevel.LOCAL_ONE, QueryOptions.NO_DEFAULT_TIMESTAMP));
+      for (Query write : List.of(delete, withoutTimestamp, INCREMENT)) {
+        lose(weir, driver, write);
+        assertThat(driver.receive().errorCode()).isEqualTo(ErrorCode.SERVER_ERROR);
+      }
+      assertThat(moved).hasValue(1);
     }
   }
 

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>A write that is not idempotent is never sent again once a database node has it,</b> unless
  * that node lacks its prepared statement. Any write moves to another node while it is unsent, and
- * an idempotent one also moves once after a refusal. A read is also repeated once: after a loss,
- * after an error that may be its coordinator's, or beside a late attempt.
+ * an idempotent one also moves once after a refusal or a loss. A read is also repeated once: after
+ * a loss, after an error that may be its coordinator's, or beside a late attempt.
  *
  * <p>A repeated request counts against a node only if another node then serves it, because the
  * statement may be at fault. Runs on the event loop that creates it.
@@ -258,8 +258,10 @@ public final class Call extends DatabasePools.Running {
       finish(answer);
       return;
     }
-    if (error != null && request.kind() == RequestKind.WRITE && ErrorFrames.deniesEffect(answer)) {
-      // The first attempt may have run a part of the write, so its error stands.
+    if (error != null
+        && request.kind() == RequestKind.WRITE
+        && (ErrorFrames.deniesEffect(answer) || ErrorFrames.isOutcomeUnknown(error))) {
+      // The first attempt may have had an effect, so its error stands.
       finish(error);
       return;
     }
@@ -284,10 +286,7 @@ public final class Call extends DatabasePools.Running {
 
   private boolean mayRepeatAfter(int nodeError) {
     if (!request.kind().isRepeatable()) {
-      // A copy repairs the writes that its target refuses.
-      return REFUSALS.contains(nodeError)
-          && !pools.limits().dispensable()
-          && pools.isIdempotent(request);
+      return REFUSALS.contains(nodeError) && isRepeatableWrite();
     }
     // A scan would time out on any node, and USING TIMEOUT bounds the work of a statement.
     return nodeError != ErrorCode.READ_TIMEOUT
@@ -319,11 +318,24 @@ public final class Call extends DatabasePools.Running {
   private void onLost(Attempt attempt, String reason) {
     if (!request.kind().isRepeatable()) {
       attempt.judge(Coordinator::onFailure);
-      finish(ErrorFrames.outcomeUnknown(request.frame(), reason));
+      error = ErrorFrames.outcomeUnknown(request.frame(), reason);
+      if (!(mayRunTwice() && tryRepeat(another(), true))) {
+        refuse(reason);
+      }
     } else if (!isWaiting() && !tryRepeat(another(), true) && !tryRepeat(choose(), false)) {
       lost = true;
       refuse(reason);
     }
+  }
+
+  /** Without a timestamp, a late first run could overwrite a newer write. */
+  private boolean mayRunTwice() {
+    return isRepeatableWrite() && new RequestStatements(request.frame()).hasTimestamp();
+  }
+
+  /** A copy repairs the writes that its target fails. */
+  private boolean isRepeatableWrite() {
+    return !pools.limits().dispensable() && pools.isIdempotent(request);
   }
 
   private void onUnsent(Attempt attempt, String reason) {
