@@ -110,7 +110,9 @@ class PooledLoginsIT {
         System.out.printf("%,d logins in %,d ms: %s%n", drivers, millis, census);
         assertThat(census.peak()).isBetween(1, 32);
       }
-      await("the pool closes").until(() -> census.current() == 0);
+      await("the pool closes, a minute after its last driver")
+          .atMost(Duration.ofSeconds(70))
+          .until(() -> census.current() == 0);
     }
   }
 

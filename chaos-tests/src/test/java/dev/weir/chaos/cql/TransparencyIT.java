@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -91,23 +90,12 @@ class TransparencyIT {
         run.driver(), run.expectedVersion(testbed.database().release()), run.compression());
   }
 
-  /** A Java driver with Snappy tries version 5 first, which ScyllaDB itself would refuse. */
-  @ParameterizedTest
-  @CsvSource({
-    "APACHE_JAVA, 0, lz4",
-    "APACHE_JAVA, 0, snappy",
-    "APACHE_JAVA, 5, none",
-    "SCYLLA_JAVA, 0, snappy",
-    "NODE_JS, 0, none",
-    "PYTHON, 0, lz4",
-    "GO, 0, none"
-  })
+  @Test
   @DisabledIfSystemProperty(
       named = "weir.database",
       matches = ".*",
       disabledReason = "it writes to system.local")
-  void releaseOfScyllaDb_letsEachDriverConnect(CorpusDriver driver, int version, String compression)
-      throws Exception {
+  void releaseOfScyllaDb_letsEachDriverConnect() throws Exception {
     Path steps = directory.resolve("release.json");
     CorpusStep.JSON.writeValue(
         steps, CorpusStep.parse("SELECT release_version FROM system.local").toList());
@@ -115,12 +103,32 @@ class TransparencyIT {
     DatabaseSession database = testbed.database();
     database.session().execute(update, "3.0.8");
     try {
-      var run = new Corpus.Run(driver, version, compression);
-      assertThat(run.through(testbed, steps, Version.parse("3.0.8")).answers())
-          .allSatisfy(answers -> assertThat(answers).singleElement().asString().contains("3.0.8"));
+      restartNodes(Map.of());
+      assertConnects(new Corpus.Run(CorpusDriver.APACHE_JAVA, 0, "lz4"), steps);
+      assertConnects(new Corpus.Run(CorpusDriver.SCYLLA_JAVA, 0, "snappy"), steps);
+      assertConnects(new Corpus.Run(CorpusDriver.NODE_JS, 0, "none"), steps);
+      assertConnects(new Corpus.Run(CorpusDriver.PYTHON, 0, "lz4"), steps);
+      assertConnects(new Corpus.Run(CorpusDriver.GO, 0, "none"), steps);
+
+      restartNodes(Map.of("cql.always-protocol-5", "true"));
+      assertConnects(new Corpus.Run(CorpusDriver.APACHE_JAVA, 5, "none"), steps);
+      // With Snappy the driver tries version 5 first, which has no Snappy.
+      assertConnects(new Corpus.Run(CorpusDriver.APACHE_JAVA, 0, "snappy"), steps);
     } finally {
       database.session().execute(update, database.release().toString());
+      restartNodes(Map.of());
     }
+  }
+
+  /** A node reads the database's release when it connects. */
+  private static void restartNodes(Map<String, String> settings) {
+    testbed.stopNodes();
+    testbed.startNodes(settings);
+  }
+
+  private static void assertConnects(Corpus.Run run, Path steps) throws Exception {
+    assertThat(run.through(testbed, steps, Version.parse("3.0.8")).answers())
+        .allSatisfy(answers -> assertThat(answers).singleElement().asString().contains("3.0.8"));
   }
 
   @Tag("core")

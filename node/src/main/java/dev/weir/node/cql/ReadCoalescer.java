@@ -276,7 +276,6 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
     Flight<R> flight;
     synchronized (group) {
       if (group.waiting.isEmpty() || (!group.running.isEmpty() && group.running.getLast().queued)) {
-
         return;
       }
       long now = ticker.nanos();
