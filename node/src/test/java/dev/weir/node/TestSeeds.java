@@ -1,12 +1,11 @@
 package dev.weir.node;
 
-import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.TestInfo;
 
 /**
- * Chooses the seed of a randomised test. A test that CI runs gets a fixed seed, so that a commit
- * always gives the same result. A long test outside the core gets a fresh one in each run.
+ * Chooses the seed of a randomised test. The seed is fixed, so that a commit always gives the same
+ * result. At {@linkplain TestScale full scale} each run gets a fresh one.
  */
 public final class TestSeeds {
 
@@ -22,13 +21,9 @@ public final class TestSeeds {
 
   /** Returns a seed for the test, and prints the option that repeats it. */
   public static long of(TestInfo test) {
-    long seed = Long.getLong(PROPERTY, forTags(test.getTags()));
+    long fresh = ThreadLocalRandom.current().nextLong(FRESH_BOUND);
+    long seed = Long.getLong(PROPERTY, TestScale.pick(FIXED, fresh));
     System.out.printf("%s: -D%s=%d%n", test.getDisplayName(), PROPERTY, seed);
     return seed;
-  }
-
-  static long forTags(Set<String> tags) {
-    boolean isFresh = tags.contains("long") && !tags.contains("core");
-    return isFresh ? ThreadLocalRandom.current().nextLong(FRESH_BOUND) : FIXED;
   }
 }
