@@ -100,7 +100,10 @@ public final class LocalCluster implements AutoCloseable {
 
   private void awaitDatabases(Consumer<String> progress) {
     database.awaitReady();
-    train(progress);
+    // The clusters of one process share the cache, so a second one waits for the result.
+    synchronized (LocalCluster.class) {
+      train(progress);
+    }
   }
 
   private LocalCluster closeOnFailure(Runnable steps) {

@@ -30,12 +30,13 @@ final class NodeCommandLine {
   private final List<String> jvm;
   private final String classPath;
   private final boolean onlyJars;
+  private final List<Path> patchedClasses;
 
   /**
    * Creates the builder.
    *
    * @param jvm JVM flags; a cache is valid only for the flags it was trained with
-   * @param patchedClasses class directories that precede the class path
+   * @param patchedClasses class directories that precede the class path while they exist
    */
   NodeCommandLine(List<String> jvm, List<Path> patchedClasses) {
     this.jvm = List.copyOf(jvm);
@@ -43,17 +44,13 @@ final class NodeCommandLine {
     List<String> jars =
         Arrays.stream(own.split(File.pathSeparator)).filter(each -> each.endsWith(JARS)).toList();
     // The cache works only with jars, and nodes need no test classes.
-    boolean isBuilt =
+    onlyJars =
         Stream.of("weir-node-", "weir-cli-")
             .allMatch(name ->
                 jars.stream()
                     .anyMatch(jar -> Path.of(jar).getFileName().toString().startsWith(name)));
-    onlyJars = isBuilt && patchedClasses.isEmpty();
-    classPath =
-        Stream.concat(
-                patchedClasses.stream().map(Path::toString),
-                Stream.of(isBuilt ? String.join(File.pathSeparator, jars) : own))
-            .collect(Collectors.joining(File.pathSeparator));
+    classPath = onlyJars ? String.join(File.pathSeparator, jars) : own;
+    this.patchedClasses = patchedClasses;
   }
 
   NodeCommandLine(List<String> jvm) {
@@ -66,6 +63,14 @@ final class NodeCommandLine {
    * @param more JVM flags for this node only
    */
   List<String> command(List<String> arguments, List<String> more) {
+    List<String> patches =
+        patchedClasses.stream().filter(Files::exists).map(Path::toString).toList();
+    if (!patches.isEmpty()) {
+      return java(
+          String.join(File.pathSeparator, patches) + File.pathSeparator + classPath,
+          more,
+          arguments);
+    }
     Path cache = cache();
     List<String> flags = new ArrayList<>(more);
     if (onlyJars && Files.exists(cache)) {
@@ -108,10 +113,12 @@ final class NodeCommandLine {
   }
 
   private String key() {
+    // System properties do not change a cache.
+    List<String> flags = jvm.stream().filter(flag -> !flag.startsWith("-D")).toList();
     String inputs =
         Arrays.stream(classPath.split(File.pathSeparator))
             .map(NodeCommandLine::stamp)
-            .collect(Collectors.joining("\n", System.getProperty("java.vm.version") + jvm, ""));
+            .collect(Collectors.joining("\n", System.getProperty("java.vm.version") + flags, ""));
     try {
       byte[] digest =
           MessageDigest.getInstance("SHA-256").digest(inputs.getBytes(StandardCharsets.UTF_8));

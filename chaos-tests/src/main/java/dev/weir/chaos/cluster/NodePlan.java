@@ -49,7 +49,7 @@ public record NodePlan(
     return at(id, address, 7_400, Optional.of(namespace));
   }
 
-  private static NodePlan at(String id, String host, int port, Optional<String> namespace) {
+  static NodePlan at(String id, String host, int port, Optional<String> namespace) {
     return new NodePlan(
         new NodeId(id),
         new NodeAddress(host, port),
