@@ -70,22 +70,22 @@
     <argLine/>
     <!-- Integration tests run unless tests are skipped as a whole. -->
     <skipTests>false</skipTests>
-    <!-- JUnit tags to exclude and to include; the profile long swaps them. -->
-    <test.excluded>long</test.excluded>
+    <!-- JUnit tags to exclude and to include. These are the groups of long tests; see CONTRIBUTING.md. -->
+    <test.excluded>simulator,store,drivers,chaos,failover,copy,tools,releases</test.excluded>
     <test.groups/>
     <!-- Java 17 modules set this to ${java17.missing}, so that the profile long also tests them on 17. -->
     <test.java17.skip>true</test.java17.skip>
     <!-- Number of JVMs for unit tests. -->
     <test.forks>3</test.forks>
-    <!-- Integration tests share one process and one database. Long trials need the machine for themselves. -->
+    <!-- A module's integration tests share one process, and this many classes run at once. -->
     <test.it.parallelism>3</test.it.parallelism>
     <test.it.sidebyside>true</test.it.sidebyside>
     <test.jvm.arguments>-XX:+EnableDynamicAgentLoading ${test.jvm.startup}</test.jvm.arguments>
     <compiler.errorprone>-Xplugin:ErrorProne ${errorprone.warnings} -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -Xep:RequireExplicitNullMarking:ERROR -Xep:FutureReturnValueIgnored:ERROR -Xep:TimeUnitMismatch:ERROR -Xep:PreferJavaTimeOverload:ERROR -Xep:DefaultCharset:ERROR -Xep:InterruptedExceptionSwallowed:ERROR -Xep:UnusedVariable:ERROR -Xep:MissingOverride:ERROR -Xep:GuardedBy:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:CheckOptionalEmptiness=true</compiler.errorprone>
     <!-- For short tests, the optimising JIT compiler costs more time than it saves. -->
     <test.jvm.startup>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm.startup>
-    <!-- The schedules that ChaosIT runs. -->
-    <weir.chaos>selection</weir.chaos>
+    <!-- A test method that takes longer has hung. -->
+    <test.timeout>15m</test.timeout>
     <version.archunit>1.5.0</version.archunit>
     <version.assertj>3.27.7</version.assertj>
     <version.awaitility>4.3.0</version.awaitility>
@@ -448,12 +448,12 @@
                 junit.jupiter.execution.parallel.mode.default = same_thread
                 junit.jupiter.execution.parallel.mode.classes.default = concurrent
                 junit.jupiter.execution.parallel.config.strategy = fixed
-                junit.jupiter.execution.parallel.config.fixed.parallelism = ${test.it.parallelism}</configurationParameters>
+                junit.jupiter.execution.parallel.config.fixed.parallelism = ${test.it.parallelism}
+                junit.jupiter.execution.parallel.config.executor-service = worker_thread_pool
+                junit.jupiter.execution.timeout.default = ${test.timeout}
+                junit.jupiter.testclass.order.default = org.junit.jupiter.api.ClassOrderer$OrderAnnotation</configurationParameters>
             </properties>
             <skipTests>${skipTests}</skipTests>
-            <systemPropertyVariables>
-              <weir.chaos>${weir.chaos}</weir.chaos>
-            </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -736,14 +736,10 @@
       </properties>
     </profile>
     <profile>
-      <!-- Runs only the long trials, and the client's tests on Java 17. -->
+      <!-- Adds the long tests, and the client's tests on Java 17. -->
       <id>long</id>
       <properties>
-        <test.excluded>none</test.excluded>
-        <test.groups>long</test.groups>
-        <test.it.sidebyside>false</test.it.sidebyside>
-        <test.jvm.startup>-XX:+UseSerialGC</test.jvm.startup>
-        <weir.chaos>all</weir.chaos>
+        <test.excluded>full</test.excluded>
       </properties>
       <build>
         <pluginManagement>
@@ -759,8 +755,7 @@
                   </goals>
                   <phase>test</phase>
                   <configuration>
-                    <excludedGroups>long</excludedGroups>
-                    <groups>!long</groups>
+                    <groups>none()</groups>
                     <jvm>${java17.home}/bin/java</jvm>
                     <reportsDirectory>${project.build.directory}/surefire-reports-java-17</reportsDirectory>
                     <skip>${test.java17.skip}</skip>
@@ -775,104 +770,42 @@
         </pluginManagement>
         <plugins>
           <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-antrun-plugin</artifactId>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <version>3.6.4</version>
             <inherited>false</inherited>
             <executions>
               <execution>
-                <id>what-long-trials-need</id>
+                <id>check-prerequisites</id>
                 <goals>
-                  <goal>run</goal>
+                  <goal>exec</goal>
                 </goals>
                 <phase>validate</phase>
                 <configuration>
-                  <target>
-                    <property environment="env"/>
-                    <exec executable="id" failifexecutionfails="false" outputproperty="user">
-                      <arg value="-u"/>
-                    </exec>
-                    <fileset dir="/usr/lib" erroronmissingdir="false" id="faketime" includes="*/faketime/libfaketimeMT.so.1"/>
-                    <pathconvert pathsep=" " property="faketime" refid="faketime" setonempty="false"/>
-                    <condition else="" property="lack.root" value="${line.separator}  root: they make networks and mounts; run Maven as root">
-                      <not>
-                        <equals arg1="${user}" arg2="0"/>
-                      </not>
-                    </condition>
-                    <condition else="" property="lack.tun" value="${line.separator}  /dev/net/tun: load the kernel's module tun">
-                      <not>
-                        <available file="/dev/net/tun"/>
-                      </not>
-                    </condition>
-                    <condition else="" property="lack.ip" value="${line.separator}  ip: install iproute2">
-                      <not>
-                        <available file="ip" filepath="${env.PATH}:/usr/sbin:/sbin"/>
-                      </not>
-                    </condition>
-                    <condition else="" property="lack.strace" value="${line.separator}  strace: install strace">
-                      <not>
-                        <available file="strace" filepath="${env.PATH}"/>
-                      </not>
-                    </condition>
-                    <condition else="" property="lack.faketime" value="${line.separator}  libfaketimeMT.so.1: install libfaketime">
-                      <not>
-                        <isset property="faketime"/>
-                      </not>
-                    </condition>
-                    <condition else="" property="lack.java17" value="${line.separator}  a JDK 17, for the client's tests: install openjdk-17-jdk-headless, or set JAVA17_HOME">
-                      <istrue value="${java17.missing}"/>
-                    </condition>
-                    <condition else="" property="lack.npm" value="${line.separator}  npm: install Node.js and npm">
-                      <not>
-                        <available file="npm" filepath="${env.PATH}"/>
-                      </not>
-                    </condition>
-                    <condition else="" property="lack.chromium" value="${line.separator}  chromium, for the console's tests: install chromium">
-                      <not>
-                        <available file="chromium" filepath="${env.PATH}"/>
-                      </not>
-                    </condition>
-                    <exec executable="/usr/bin/python3" failifexecutionfails="false" outputproperty="python.output" resultproperty="python.status">
-                      <arg line="-c 'import cassandra'"/>
-                    </exec>
-                    <condition else="" property="lack.python" value="${line.separator}  the CQL driver for /usr/bin/python3: install python3-cassandra">
-                      <not>
-                        <equals arg1="${python.status}" arg2="0"/>
-                      </not>
-                    </condition>
-                    <condition else="" property="lack.prometheus" value="${line.separator}  prometheus and promtool: put them on the PATH, or name their directory in PROMETHEUS_BIN">
-                      <not>
-                        <and>
-                          <available file="prometheus" filepath="${env.PROMETHEUS_BIN}:${env.PATH}"/>
-                          <available file="promtool" filepath="${env.PROMETHEUS_BIN}:${env.PATH}"/>
-                        </and>
-                      </not>
-                    </condition>
-                    <condition else="" property="lack.gocql" value="${line.separator}  Go and gocql: install golang-go and golang-github-gocql-gocql-dev">
-                      <not>
-                        <and>
-                          <available file="go" filepath="${env.PATH}"/>
-                          <available file="/usr/share/gocode/src/github.com/gocql/gocql"/>
-                        </and>
-                      </not>
-                    </condition>
-                    <condition else="${lack.root}${lack.tun}${lack.ip}${lack.faketime}${lack.chromium}${lack.prometheus}" property="lack.beyond-core" value="">
-                      <equals arg1="${test.groups}" arg2="core"/>
-                    </condition>
-                    <property name="lack" value="${lack.java17}${lack.npm}${lack.python}${lack.gocql}${lack.strace}${lack.beyond-core}"/>
-                    <fail message="The long trials need what is not here:${lack}">
-                      <condition>
-                        <not>
-                          <equals arg1="" arg2="${lack}"/>
-                        </not>
-                      </condition>
-                    </fail>
-                  </target>
+                  <executable>bash</executable>
+                  <commandlineArgs>.ci/prerequisites check ${test.groups}</commandlineArgs>
                 </configuration>
               </execution>
             </executions>
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- With -Plong: full sizes, fresh seeds, and the tests with the tag full. -->
+      <id>full-scale</id>
+      <activation>
+        <property>
+          <name>weir.scale</name>
+          <value>full</value>
+        </property>
+      </activation>
+      <properties>
+        <test.excluded>none</test.excluded>
+        <test.it.sidebyside>false</test.it.sidebyside>
+        <test.jvm.startup>-XX:+UseSerialGC</test.jvm.startup>
+        <test.timeout>2h</test.timeout>
+      </properties>
     </profile>
     <profile>
       <!-- Deploys to a directory and packs it for Maven Central. Uploads nothing. -->

@@ -16,7 +16,9 @@
     <compiler.werror>-Xlint:-options</compiler.werror>
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
     <release.skip>true</release.skip>
-    <test.jvm.arguments>-XX:+EnableDynamicAgentLoading ${test.jvm.startup} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dweir.home=${project.basedir}/..</test.jvm.arguments>
+    <!-- Most classes start a cluster. -->
+    <test.it.parallelism>2</test.it.parallelism>
+    <test.jvm.arguments>-XX:+EnableDynamicAgentLoading ${test.jvm.startup} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dweir.home=${project.basedir}/.. -Djunit.jupiter.extensions.autodetection.enabled=true</test.jvm.arguments>
     <version.apache-driver>4.19.3</version.apache-driver>
     <version.apache-driver-protocol>1.5.2</version.apache-driver-protocol>
   </properties>

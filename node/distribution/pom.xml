@@ -28,7 +28,6 @@
     <release.skip>true</release.skip>
     <!-- The tests need the files that -Ddist builds. -->
     <skipITs>true</skipITs>
-    <test.groups/>
     <test.it.sidebyside>false</test.it.sidebyside>
     <test.jvm.arguments>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dweir.home=${project.basedir}/../.. -Dweir.version=${project.version}</test.jvm.arguments>
   </properties>

@@ -22,12 +22,12 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Applies overrides through the admin API of two single-node regions that share a database. */
-@Tag("long")
+@Tag("store")
 class BridgedNodeIT {
 
   private static final JsonMapper JSON = JsonMapper.builder().build();
   private static final Duration SOON = Duration.ofSeconds(40);
-  private static final int PORT = 23_000 + (int) (ProcessHandle.current().pid() % 900);
+  private static final int PORT = TestAddresses.basePort();
 
   private final HttpClient http = HttpClient.newHttpClient();
   private Node eu = start("eu", 0);

@@ -33,9 +33,11 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** A copy into Weir on a real node, beside an application that writes through the endpoint. */
-@Tag("long")
+@Tag("copy")
+@ResourceLock("the threads of a copy")
 class CopyIntoWeirIT {
 
   private static final Duration PATIENCE = Duration.ofMinutes(2);

@@ -28,17 +28,21 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** As {@link FollowersMissNothingTest}, on a real database. */
-@Tag("long")
+/**
+ * As {@link FollowersMissNothingTest}, on a real database. Half of the followers read at a node
+ * that sees none of the writes pass.
+ */
+@Tag("store")
 class FollowersMissNothingIT {
 
   private static final ChannelId CHANNEL = new ChannelId(7_100_000);
-  private static final int MESSAGES = 1_000;
+  private static final int MESSAGES = TestScale.pick(1_000, 30_000);
   private static final int FOLLOWERS = 6;
   private static final long EACH_MILLIS = 4;
 
   /** Several long rescans, of 30 s each. */
-  private static final Duration WAIT_LIMIT = Duration.ofMinutes(2);
+  private static final Duration WAIT_LIMIT =
+      Duration.ofMinutes(2).plusMillis(MESSAGES * EACH_MILLIS);
 
   /** Polls for new messages. */
   private static final class Follower {
@@ -55,7 +59,7 @@ class FollowersMissNothingIT {
     void poll() {
       try {
         Page page = channel.page(cursor, 200);
-        page.messages().forEach(message -> had.add(message.id()));
+        page.messages().reversed().forEach(message -> had.add(message.id()));
         page.newer().ifPresent(newer -> cursor = newer);
       } catch (WeirException e) {
         // The cursor stays as it is.
@@ -119,8 +123,9 @@ class FollowersMissNothingIT {
   @Test
   void everyMessageComesOnce() {
     try (Node node = SharedDatabaseNode.start("followers_it");
+        Node other = SharedDatabaseNode.start("followers_it");
         WeirClient writer = WeirClient.connect(ClientConfig.of(node.address().toString()));
-        WeirClient reader = WeirClient.connect(ClientConfig.of(node.address().toString()));
+        WeirClient reader = WeirClient.connect(ClientConfig.of(other.address().toString()));
         ScheduledExecutorService timer = Executors.newScheduledThreadPool(FOLLOWERS + 2)) {
       writer.channel(CHANNEL).append(7, "first");
       List<Follower> followers = new ArrayList<>();
@@ -140,6 +145,9 @@ class FollowersMissNothingIT {
         await().atMost(WAIT_LIMIT).until(follower.had::size, size -> size > MESSAGES);
         assertThat(new TreeSet<>(follower.had)).containsAll(acknowledged);
         assertThat(follower.had).doesNotHaveDuplicates();
+        assertThat(List.copyOf(follower.had))
+            .as("some came late")
+            .isNotEqualTo(follower.had.stream().sorted().toList());
       }
       timer.shutdownNow();
     }

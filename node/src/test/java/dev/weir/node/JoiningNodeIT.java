@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A rolling restart stops the next node as soon as this one is ready. */
-@Tag("long")
+@Tag("store")
 class JoiningNodeIT {
 
   private static final ConditionFactory PATIENTLY =

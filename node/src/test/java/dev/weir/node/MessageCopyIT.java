@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Copies an application's table into Weir's own messages, in each storage format. */
-@Tag("long")
+@Tag("copy")
 @ParameterizedClass
 @ValueSource(ints = {1, 2})
 class MessageCopyIT {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real requests reach the snapshot of a lone node. */
-@Tag("long")
+@Tag("store")
 class NodeTelemetryIT {
 
   private static final Duration SOON = Duration.ofSeconds(30);

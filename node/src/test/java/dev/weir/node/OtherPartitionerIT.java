@@ -16,13 +16,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("long")
+@Tag("store")
 class OtherPartitionerIT {
   @Test
   void nodeWithAnEndpoint_refusesToStart_andSaysWhy(@TempDir Path directory) throws Exception {
     DatabaseTuning tuning =
-        DatabaseTuning.DEFAULT.withYaml(
-            "partitioner", "org.apache.cassandra.dht.RandomPartitioner");
+        DatabaseTuning.DEFAULT
+            .disposable(384)
+            .withYaml("partitioner", "org.apache.cassandra.dht.RandomPartitioner");
     var member = new CassandraMember("db", "127.0.28.2", "eu", "r1");
     Map<String, String> settings =
         Map.of(

@@ -42,11 +42,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two nodes authenticate each other by certificates, and their clients by access tokens. */
-@Tag("long")
+@Tag("store")
 class SecuredNodesIT {
 
   /** Outside the ports of other tests and the ephemeral range. */
-  private static final int PORT = 17_540;
+  private static final int PORT = TestAddresses.basePort();
 
   private static final Duration SOON = Duration.ofSeconds(60);
 

@@ -4,7 +4,7 @@ import dev.weir.node.embedded.SharedCassandra;
 import java.util.Map;
 import java.util.Optional;
 
-/** Starts single nodes with the defaults, on the database that the tests of this JVM share. */
+/** Starts single nodes on the database that the tests of this JVM share. */
 public final class SharedDatabaseNode {
 
   private SharedDatabaseNode() {}
@@ -29,6 +29,10 @@ public final class SharedDatabaseNode {
                 database.host() + ":" + database.port(),
                 "database.local-datacenter",
                 database.dataCenter(),
+                "warm-up",
+                "0s",
+                "database.request-timeout",
+                "10s",
                 "database.keyspace",
                 keyspace,
                 "database.create-replication",

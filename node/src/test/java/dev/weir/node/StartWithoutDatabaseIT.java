@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two regions of one node and one database node each. The node of eu starts during an outage. */
-@Tag("long")
+@Tag("store")
 class StartWithoutDatabaseIT {
 
   private static final Duration SOON = Duration.ofMinutes(1);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An application's OpenTelemetry, the client, real nodes of two regions and Cassandra. */
-@Tag("long")
+@Tag("store")
 class TracingIT {
 
   private static final Duration SOON = Duration.ofSeconds(30);

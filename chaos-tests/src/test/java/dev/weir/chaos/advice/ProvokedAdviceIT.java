@@ -19,6 +19,7 @@ import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
 import dev.weir.node.Node;
 import dev.weir.node.NodeConfig;
+import dev.weir.node.TestAddresses;
 import dev.weir.node.cli.CommandsInProcess;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
@@ -32,7 +33,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -54,7 +54,7 @@ import tools.jackson.databind.json.JsonMapper;
  * Gives two nodes on two Cassandra nodes several real troubles at once, and asks {@code weir
  * advise}. The troubles share their time, because each rule needs a window or two.
  */
-@Tag("long")
+@Tag("tools")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ProvokedAdviceIT {
 
@@ -65,8 +65,7 @@ class ProvokedAdviceIT {
   private static final int DELETED = 1_500;
   private static final MessageId FIRST = MessageId.floor(1_700_000_000_000L);
   private static final Duration PATIENCE = Duration.ofMinutes(3);
-  private static final String NET =
-      "127.%d.%d.".formatted(new Random().nextInt(2, 255), new Random().nextInt(256));
+  private static final String NET = TestAddresses.network();
 
   private static final String NODE_YAML =
       """

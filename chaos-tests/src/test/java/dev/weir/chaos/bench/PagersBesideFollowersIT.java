@@ -6,6 +6,7 @@ import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
+import dev.weir.chaos.cluster.TestPlans;
 import dev.weir.client.Channel;
 import dev.weir.client.ClientConfig;
 import dev.weir.client.Session;
@@ -32,20 +33,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Readers of old pages must not delay followers. Two channels on one node have 300 followers each.
  * In one, 20 readers also page through old messages at full speed. Its followers' reads must take
  * less than twice as long as in the other.
  */
-@Tag("long")
-@Tag("longest")
+@Tag("store")
+@Tag("full")
+@Isolated("compares latencies")
 class PagersBesideFollowersIT {
 
-  /** Below the ephemeral port range. */
-  private static final int BASE_PORT = 22_000 + (int) (ProcessHandle.current().pid() % 900);
-
-  private static final String DATABASE = "127.11.0." + (1 + ProcessHandle.current().pid() % 250);
   private static final long PAGED = 1;
   private static final long QUIET = 2;
   private static final int OLD_MESSAGES = 5_000;
@@ -85,7 +84,7 @@ class PagersBesideFollowersIT {
   @Test
   void followersWaitNoLonger_whereOthersPageForward(@TempDir Path directory, TestReporter reporter)
       throws Exception {
-    RegionPlan region = RegionUnderLoad.plan(1, BASE_PORT, DATABASE);
+    RegionPlan region = TestPlans.region(1);
     Times paged = new Times();
     Times quiet = new Times();
     try (LocalCluster cluster =

@@ -5,6 +5,7 @@ import dev.weir.messages.Append;
 import dev.weir.messages.Body;
 import dev.weir.messages.Get;
 import dev.weir.messages.MessageId;
+import dev.weir.node.TestScale;
 import dev.weir.topology.ChannelId;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ import java.util.concurrent.locks.LockSupport;
 final class PartitionWriter implements AutoCloseable {
 
   private static final int CHANNELS = 50;
-  private static final long PAUSE_NANOS = 3_000_000;
+  private static final long PAUSE_NANOS = TestScale.pick(20_000_000, 3_000_000);
 
   private final NodePlan node;
   private final Thread writer;

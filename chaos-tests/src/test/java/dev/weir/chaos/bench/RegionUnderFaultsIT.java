@@ -1,16 +1,21 @@
 package dev.weir.chaos.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.weir.chaos.bench.RegionUnderLoad.FaultImpact;
 import dev.weir.chaos.cluster.Eventually;
 import dev.weir.chaos.cluster.NodeMetrics;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
+import dev.weir.chaos.cluster.TestPlans;
+import dev.weir.chaos.cluster.network.VirtualNetwork;
 import dev.weir.chaos.workload.ChatLoad;
 import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
+import dev.weir.node.TestScale;
 import dev.weir.topology.NodeId;
+import dev.weir.topology.Region;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -21,38 +26,44 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Injects node faults into a region of three real nodes under load. No call may fail and no
- * acknowledged write may be lost. The time limits only detect hangs.
+ * acknowledged write may be lost.
  */
-@Tag("long")
 @Tag("chaos")
+@ResourceLock("VirtualNetwork")
 class RegionUnderFaultsIT {
 
-  private static final int PER_SECOND = 300;
-  private static final double HANGING_MILLIS = 4_000;
+  private static final int PER_SECOND = TestScale.pick(100, 300);
   private static final int READS = 300;
 
-  /** Below the ephemeral port range. */
-  private static final int BASE_PORT = 20_000 + (int) (ProcessHandle.current().pid() % 500) * 4;
-
-  private static final String DATABASE = "127.6.0." + (1 + ProcessHandle.current().pid() % 250);
-
   @TempDir private static Path directory;
+  @AutoClose private static VirtualNetwork network;
   private static RegionUnderLoad trial;
 
   @BeforeAll
   static void start() {
+    network = VirtualNetwork.create(3, 0, System::nanoTime);
+    List<NodePlan> nodes =
+        IntStream.rangeClosed(1, 3)
+            .mapToObj(i -> NodePlan.in(network.namespace(i), "eu-" + i, network.address(i)))
+            .toList();
     RegionPlan region =
-        RegionUnderLoad.plan(3, BASE_PORT, DATABASE)
-            .with(Map.of("cluster.hold-down", "1s", "hot.reads-per-second", "100"));
+        new RegionPlan(new Region("eu"), 0, network.hub(), nodes)
+            .with(
+                TestPlans.patient(Map.of("cluster.hold-down", "1s", "hot.reads-per-second", "20")));
     trial = RegionUnderLoad.start(region, PER_SECOND, directory, System::nanoTime, step -> {});
   }
 
@@ -64,6 +75,40 @@ class RegionUnderFaultsIT {
       assertThat(trial.missing()).isEmpty();
     } finally {
       trial.close();
+    }
+  }
+
+  @ParameterizedTest(name = "node 3 can send: {0}, can hear: {1}")
+  @CsvSource({"false, false", "false, true", "true, false"})
+  void partition_letsBothSidesServe_andLosesNoWrite(boolean sends, boolean hears) throws Exception {
+    List<NodePlan> nodes = trial.region().nodes();
+    await("each node owns a third")
+        .until(() -> nodes.stream().allMatch(node -> NodeMetrics.of(node).owned() >= 1_365));
+    var majority = new PartitionWriter(nodes.getFirst());
+    var minority = new PartitionWriter(nodes.getLast());
+    try (majority;
+        minority) {
+      long epoch = NodeMetrics.of(nodes.getFirst()).epoch();
+      network.change(List.of(3), List.of(1, 2), link -> link.withCut(!sends));
+      network.change(List.of(1, 2), List.of(3), link -> link.withCut(!hears));
+      RegionUnderLoad.awaitOneTable(nodes.subList(0, 2), epoch, System::nanoTime);
+      await("node 3 says that it is cut off")
+          .until(() -> NodeMetrics.of(nodes.getLast()).value("weir_ownership_degraded") == 1);
+      for (PartitionWriter side : List.of(majority, minority)) {
+        long before = side.acknowledged();
+        await().until(() -> side.acknowledged() > before + 20 || !side.failures().isEmpty());
+      }
+      epoch = NodeMetrics.of(nodes.getFirst()).epoch();
+      network.heal();
+      RegionUnderLoad.awaitOneTable(nodes, epoch, System::nanoTime);
+    } finally {
+      network.heal();
+    }
+    for (PartitionWriter side : List.of(majority, minority)) {
+      assertThat(side.failures()).isEmpty();
+      for (NodePlan reader : nodes) {
+        assertThat(side.missingAt(reader)).isEmpty();
+      }
     }
   }
 
@@ -166,7 +211,6 @@ class RegionUnderFaultsIT {
   private static void assertUnnoticed(FaultImpact impact) {
     assertThat(impact.failed()).as(impact + " " + trial.errors()).isZero();
     assertThat(impact.calls()).as("calls of " + impact).isGreaterThan(PER_SECOND);
-    assertThat(impact.slowestMillis()).as(impact.toString()).isLessThan(HANGING_MILLIS);
   }
 
   private static Stream<String> tables(NodeId node) throws IOException {

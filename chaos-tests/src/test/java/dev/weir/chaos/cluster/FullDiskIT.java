@@ -10,6 +10,7 @@ import dev.weir.client.WeirClient;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.WeirException;
+import dev.weir.node.TestAddresses;
 import dev.weir.topology.NodeAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,16 +24,14 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * On a full disk, {@code weir node --embedded} reports the cause and recovers when space is free.
  */
-@Tag("long")
+@Tag("releases")
 class FullDiskIT {
 
   private static final long DISK_BYTES = 400L << 20;
   private static final String TEXT = "a line of chat, again and again. ".repeat(1_000);
 
-  private final int port = 20_000 + (int) (ProcessHandle.current().pid() % 10_000);
-  private final NodePlan plan = NodePlan.local("full-disk", port);
-  private final NodeAddress database =
-      new NodeAddress("127.5.%d.%d".formatted(port / 256 % 256, 1 + port % 254), 9042);
+  private final NodePlan plan = TestPlans.node("full-disk");
+  private final NodeAddress database = new NodeAddress(TestAddresses.host(), 9042);
 
   @Test
   void node_worksAgain_onceItsDiskHasSpace(@TempDir Path directory) throws Exception {

@@ -10,6 +10,7 @@ import dev.weir.messages.Message;
 import dev.weir.messages.Page;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
+import dev.weir.node.TestAddresses;
 import dev.weir.node.foundation.requests.RetryPolicy;
 import dev.weir.node.importer.CheckpointFile;
 import dev.weir.node.importer.ImportListener;
@@ -37,8 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Kills {@code weir node --embedded} and its database during an import, and again after it. All
  * acknowledged messages must survive.
  */
-@Tag("long")
-@Tag("chaos")
+@Tag("releases")
 class PowerCutIT {
 
   private static final int LINES = 12_000;
@@ -48,10 +48,8 @@ class PowerCutIT {
   private static final RetryPolicy SHORT =
       new RetryPolicy(2, Duration.ofMillis(50), Duration.ofMillis(100));
 
-  private final int port = 20_000 + (int) (ProcessHandle.current().pid() % 10_000);
-  private final NodePlan plan = NodePlan.local("power-cut", port);
-  private final NodeAddress database =
-      new NodeAddress("127.4.%d.%d".formatted(port / 256 % 256, 1 + port % 254), 9042);
+  private final NodePlan plan = TestPlans.node("power-cut");
+  private final NodeAddress database = new NodeAddress(TestAddresses.host(), 9042);
 
   @Test
   void acknowledgedWrites_survive(@TempDir Path directory) throws Exception {

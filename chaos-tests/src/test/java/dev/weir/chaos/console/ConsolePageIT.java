@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Keyboard;
 import com.microsoft.playwright.Page;
+import dev.weir.node.TestTimings;
 import dev.weir.node.foundation.auth.AccessConfig;
 import dev.weir.node.foundation.auth.ChannelScope;
 import dev.weir.node.foundation.auth.ClientAuthenticator;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console in Chromium, over a {@link SimulatedDeployment}. */
-@Tag("long")
+@Tag("tools")
 class ConsolePageIT {
 
   private static final String MARKUP = "<script>alert(1)</script><img src=x onerror=alert(2)>\"'`";
@@ -386,7 +387,7 @@ class ConsolePageIT {
       double perFrame = cpuMillis / steady.size();
       System.out.printf("console, 500 nodes: %.0f ms of CPU a frame; %s ms%n", perFrame, all);
       assertThat(perFrame).isBetween(0.1, 250.0);
-      if (System.getProperty("weir.timings") != null) {
+      if (TestTimings.areEnforced()) {
         assertThat(steady).allMatch(millis -> millis <= 50);
       }
     }

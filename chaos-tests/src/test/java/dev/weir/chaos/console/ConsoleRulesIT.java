@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
  * An operator finds a scan in the console of a real node, and runs the commands that the page
  * offers.
  */
-@Tag("long")
+@Tag("tools")
 class ConsoleRulesIT {
 
   private static final String MARKUP = "<img src=x onerror=alert(1)>'`";

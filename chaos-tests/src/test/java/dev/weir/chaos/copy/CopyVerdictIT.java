@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.chaos.cluster.BlockingTasks;
 import dev.weir.chaos.cluster.NodeGroup;
+import dev.weir.node.TestScale;
 import dev.weir.node.TestSeeds;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
@@ -28,11 +30,11 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Dweir.copy.seeds=20} sets the number of seeds, and {@code -Dweir.copy.round=2} the
  * size of a round, up to 10. {@code -Dweir.test.seed=N} sets the first seed.
  */
-@Tag("long")
-@Tag("longest")
+@Tag("copy")
+@Order(1) // The longest class starts first.
 class CopyVerdictIT {
 
-  private static final int SEEDS = Integer.getInteger("weir.copy.seeds", 2);
+  private static final int SEEDS = Integer.getInteger("weir.copy.seeds", TestScale.pick(1, 2));
   private static final int ROUND = Math.min(SEEDS, Integer.getInteger("weir.copy.round", 2));
 
   private final long begun = System.nanoTime();

@@ -1,6 +1,5 @@
 package dev.weir.chaos.copy;
 
-import static dev.weir.chaos.copy.Migration.Fault.NODE_KILLED;
 import static dev.weir.chaos.copy.Migration.Fault.SOURCE_KILLED;
 import static dev.weir.chaos.copy.Migration.Fault.TARGET_FROZEN;
 import static dev.weir.chaos.copy.Migration.Fault.TARGET_KILLED;
@@ -8,14 +7,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import dev.weir.chaos.cluster.ClusterTuning;
+import dev.weir.chaos.copy.Migration.Fault;
+import dev.weir.node.TestScale;
+import dev.weir.node.TestSeeds;
 import dev.weir.node.embedded.DatabaseTuning;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,17 +26,19 @@ import org.junit.jupiter.api.io.TempDir;
  * application uses them and processes die. At the end the rows, write times and TTLs are equal, and
  * no call has failed because of the target.
  *
- * <p>{@code -Dweir.copy.seed=N} repeats the order and the points of the faults. {@code
- * -Dweir.copy.rows=10000000} sets the size of the test with all kills.
+ * <p>The seed decides the order and the points of the faults. {@code -Dweir.copy.rows=10000000}
+ * sets the size.
  */
-@Tag("long")
+@Tag("copy")
 class MigrationIT {
 
   /** From this size on, the optimising compiler pays, and a further comparison takes minutes. */
   private static final long LARGE = 1_000_000;
 
-  private final long seed = Long.getLong("weir.copy.seed", System.nanoTime());
-  private final SplittableRandom random = new SplittableRandom(seed);
+  private static final long ROWS =
+      Long.getLong("weir.copy.rows", TestScale.pick(20_000L, 200_000L));
+  private static final int TOMBSTONE_LIMIT = TestScale.pick(1_000, 100_000);
+
   private final long begun = System.nanoTime();
   private long phaseBegun = begun;
 
@@ -42,53 +46,21 @@ class MigrationIT {
   private Path directory;
 
   @Test
-  void killedNodeAndFrozenTarget_leaveEqualRows() {
-    migrate(
-        tiny(),
-        new ChatHistory(200, 2_000),
-        (migration, load) -> {
-          phase("copy", () -> migration.copy(load, List.of(NODE_KILLED, TARGET_FROZEN)));
-          phase("compare", () -> migration.compare(load, List.of()));
-          phase("find planted differences", migration::findPlantedDifferences);
-          phase("turn and turn back", () -> migration.turn(load, TARGET_FROZEN));
-        });
-  }
-
-  @Test
-  @Tag("longest")
-  void killedNodesAndDatabases_leaveEqualRows() {
-    long rows = Long.getLong("weir.copy.rows", 200_000);
-    var faults = List.of(NODE_KILLED, SOURCE_KILLED, TARGET_KILLED, TARGET_FROZEN);
-    migrate(
-        rows < LARGE ? small() : large(),
-        new ChatHistory(rows / ChatHistory.MESSAGES, 200_000),
-        (migration, load) -> {
-          phase("copy", () -> migration.copy(load, faults));
-          phase("compare until a node dies", () -> migration.compareWithGap(load));
-          migration.plant();
-          phase("compare", () -> migration.compare(load, List.of(SOURCE_KILLED, TARGET_KILLED)));
-          for (int round = 0; rows < LARGE && round < 3; round++) {
-            phase("find planted differences", migration::findPlantedDifferences);
-          }
-          phase("turn and turn back", () -> migration.turn(load, TARGET_KILLED));
-        });
-  }
-
-  /** The application has left the source, which still holds its old rows and tombstones. */
-  @Test
-  @Tag("longest")
-  void copyInTheOtherDirection_keepsTheOldSourceCurrent() {
-    ChatHistory history = new ChatHistory(200, 2_000);
-    try (TwoDatabases databases = start(tiny(), history)) {
-      Migration forth = fillAndPlan(databases, history);
+  void killedNodesAndDatabases_leaveEqualRows_alsoOnTheWayBack(TestInfo test) {
+    var random = new SplittableRandom(TestSeeds.of(test));
+    var history = new ChatHistory(ROWS / ChatHistory.MESSAGES, 2 * TOMBSTONE_LIMIT);
+    System.out.printf("%s, logs in %s%n", history, directory);
+    try (var databases = new TwoDatabases(ROWS < LARGE ? small() : large(), directory)) {
+      endPhase("start");
+      Migration forth = new Migration(databases, history, random.split());
+      phase("fill the source", forth::fill);
+      phase("plan", () -> forth.plan(directory));
       checkAfter(
           forth,
           new ApplicationLoad(databases.application(), history, random.split()),
-          load -> {
-            phase("copy", () -> forth.copy(load, List.of()));
-            phase("compare", () -> forth.compare(load, List.of()));
-          });
+          load -> migrate(forth, load));
 
+      // The application has left the source, which still holds its old rows and tombstones.
       CqlSession moved = databases.serveTarget();
       Migration back = forth.reverse(directory);
       checkAfter(
@@ -101,29 +73,18 @@ class MigrationIT {
     }
   }
 
-  private void migrate(
-      ClusterTuning tuning, ChatHistory history, BiConsumer<Migration, ApplicationLoad> underLoad) {
-    try (TwoDatabases databases = start(tuning, history)) {
-      Migration migration = fillAndPlan(databases, history);
-      checkAfter(
-          migration,
-          new ApplicationLoad(databases.application(), history, random.split()),
-          load -> underLoad.accept(migration, load));
+  private void migrate(Migration migration, ApplicationLoad load) {
+    phase("copy", () -> migration.copy(load, List.of(Fault.values())));
+    phase("compare until a node dies", () -> migration.compareWithGap(load));
+    migration.plant();
+    List<Fault> kills = TestScale.pick(List.of(), List.of(SOURCE_KILLED, TARGET_KILLED));
+    phase("compare", () -> migration.compare(load, kills));
+    for (int round = 0; ROWS < LARGE && round < TestScale.pick(1, 3); round++) {
+      phase("find planted differences", migration::findPlantedDifferences);
     }
-  }
-
-  private TwoDatabases start(ClusterTuning tuning, ChatHistory history) {
-    System.out.printf("seed %d, %s, logs in %s%n", seed, history, directory);
-    TwoDatabases databases = new TwoDatabases(tuning, directory);
-    endPhase("start");
-    return databases;
-  }
-
-  private Migration fillAndPlan(TwoDatabases databases, ChatHistory history) {
-    Migration migration = new Migration(databases, history, random.split());
-    phase("fill the source", migration::fill);
-    phase("plan", () -> migration.plan(directory));
-    return migration;
+    phase(
+        "turn and turn back",
+        () -> migration.turn(load, TestScale.pick(TARGET_FROZEN, TARGET_KILLED)));
   }
 
   /** Runs the steps, ends the load, and checks its calls and all rows. */
@@ -149,13 +110,6 @@ class MigrationIT {
     phaseBegun = now;
   }
 
-  private static ClusterTuning tiny() {
-    DatabaseTuning database =
-        patient(DatabaseTuning.DEFAULT.disposable(384))
-            .withYaml("tombstone_failure_threshold", "1000");
-    return new ClusterTuning(database, ClusterTuning.SMALL.nodeJvm());
-  }
-
   private static ClusterTuning small() {
     return new ClusterTuning(patient(DatabaseTuning.DEFAULT), ClusterTuning.SMALL.nodeJvm());
   }
@@ -175,6 +129,7 @@ class MigrationIT {
   /** Five processes share the machine, so a restart of the target must not time the source out. */
   private static DatabaseTuning patient(DatabaseTuning tuning) {
     return tuning
+        .withYaml("tombstone_failure_threshold", "" + TOMBSTONE_LIMIT)
         .withYaml("read_request_timeout", "9s")
         .withYaml("write_request_timeout", "9s")
         .withYaml("counter_write_request_timeout", "9s")

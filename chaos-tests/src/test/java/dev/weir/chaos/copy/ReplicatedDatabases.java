@@ -10,6 +10,8 @@ import dev.weir.chaos.cluster.Freezes;
 import dev.weir.chaos.cluster.NodeGroup;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
+import dev.weir.chaos.cluster.TestPlans;
+import dev.weir.node.TestAddresses;
 import dev.weir.node.embedded.CassandraInstallation;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
@@ -17,7 +19,6 @@ import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.node.embedded.EmbeddedCassandra;
 import dev.weir.node.embedded.OlderCassandra;
 import dev.weir.node.foundation.auth.TestCertificateAuthority;
-import dev.weir.topology.NodeAddress;
 import dev.weir.topology.Region;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,10 +53,7 @@ final class ReplicatedDatabases implements AutoCloseable {
   static final String TARGET_DATA_CENTER = "new";
 
   private static final int REPLICAS = 3;
-  private static final int PROCESS_SLOT = (int) (ProcessHandle.current().pid() % 200);
-  private static final String NETWORK = "127.45." + PROCESS_SLOT + ".";
-  private static final int BASE_PORT = 27_000 + PROCESS_SLOT % 4 * 20;
-  private static final int ENDPOINT_PORT = 9_142;
+  private static final String NETWORK = TestAddresses.network();
   private static final int MAX_OUTAGE_SECONDS = 14;
   private static final Duration READY_LIMIT = Duration.ofMinutes(3);
 
@@ -219,9 +217,7 @@ final class ReplicatedDatabases implements AutoCloseable {
   private NodeGroup nodes(int group) {
     List<NodePlan> nodes =
         Stream.of(2 * group, 2 * group + 1)
-            .map(n ->
-                NodePlan.local("eu-" + n, BASE_PORT + n)
-                    .withCql(new NodeAddress(NETWORK + (n + 1), ENDPOINT_PORT)))
+            .map(n -> TestPlans.nodeWithEndpoint("eu-" + n))
             .toList();
     Map<String, String> settings =
         Map.of(

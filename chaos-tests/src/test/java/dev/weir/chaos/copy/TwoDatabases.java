@@ -8,6 +8,8 @@ import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
+import dev.weir.chaos.cluster.TestPlans;
+import dev.weir.node.TestAddresses;
 import dev.weir.node.embedded.CassandraInstallation;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
@@ -28,16 +30,14 @@ final class TwoDatabases implements AutoCloseable {
   static final String SOURCE_DATA_CENTER = "eu";
   static final String TARGET_DATA_CENTER = "new";
 
-  private static final int PROCESS_SLOT = (int) (ProcessHandle.current().pid() % 200);
-  private static final String NETWORK = "127.29." + PROCESS_SLOT + ".";
-  private static final int BASE_PORT = 25_000 + PROCESS_SLOT % 20 * 4;
-  private static final int ENDPOINT_PORT = 9_142;
-  private static final CassandraMember TARGET =
-      new CassandraMember("target", NETWORK + 102, TARGET_DATA_CENTER, "r1");
-  private static final RegionPlan REGION =
-      new RegionPlan(new Region(SOURCE_DATA_CENTER), 0, NETWORK + 101, List.of(node(1), node(2)));
+  private final CassandraMember targetMember =
+      new CassandraMember("target", TestAddresses.host(), TARGET_DATA_CENTER, "r1");
+  private final RegionPlan sourceRegion =
+      new RegionPlan(
+              new Region(SOURCE_DATA_CENTER), 0, TestAddresses.host(), List.of(node(1), node(2)))
+          .with(TestPlans.PATIENT);
 
-  private static final NodePlan NODE_ON_TARGET = node(3);
+  private final NodePlan nodeOnTarget = node(3);
 
   private final Deque<Runnable> closers = new ArrayDeque<>();
   private final EmbeddedCassandra targetDatabase;
@@ -49,17 +49,18 @@ final class TwoDatabases implements AutoCloseable {
   /** Blocks until all processes are ready. */
   TwoDatabases(ClusterTuning tuning, Path directory) {
     try {
-      var spec = new DatabaseSpec("new", List.of(TARGET), directory, tuning.database());
+      var spec = new DatabaseSpec("new", List.of(targetMember), directory, tuning.database());
       targetDatabase = EmbeddedCassandra.launch(spec, CassandraInstallation.located());
       closers.push(this::killTarget);
-      cluster = LocalCluster.start(List.of(REGION), tuning, directory, _ -> {});
+      cluster = LocalCluster.start(List.of(sourceRegion), tuning, directory, _ -> {});
       closers.push(cluster::close);
       // The data is discarded, and a graceful stop takes seconds.
-      closers.push(() -> cluster.faults().killRegion(REGION));
+      closers.push(() -> cluster.faults().killRegion(sourceRegion));
       targetDatabase.awaitReady();
-      source = connect(REGION.databaseAddress(), CassandraMember.CQL_PORT, SOURCE_DATA_CENTER);
-      target = connect(TARGET.address(), CassandraMember.CQL_PORT, TARGET_DATA_CENTER);
-      application = connect(NETWORK + 1, ENDPOINT_PORT, SOURCE_DATA_CENTER);
+      source =
+          connect(sourceRegion.databaseAddress(), CassandraMember.CQL_PORT, SOURCE_DATA_CENTER);
+      target = connect(targetMember.address(), CassandraMember.CQL_PORT, TARGET_DATA_CENTER);
+      application = connect(sourceRegion.nodes().getFirst(), SOURCE_DATA_CENTER);
     } catch (RuntimeException e) {
       close();
       throw e;
@@ -67,8 +68,12 @@ final class TwoDatabases implements AutoCloseable {
   }
 
   private static NodePlan node(int number) {
-    return NodePlan.local("eu-" + number, BASE_PORT + number)
-        .withCql(new NodeAddress(NETWORK + number, ENDPOINT_PORT));
+    return TestPlans.nodeWithEndpoint("eu-" + number);
+  }
+
+  private CqlSession connect(NodePlan node, String dataCenter) {
+    NodeAddress endpoint = node.cql().orElseThrow();
+    return connect(endpoint.host(), endpoint.port(), dataCenter);
   }
 
   private CqlSession connect(String host, int port, String dataCenter) {
@@ -92,57 +97,60 @@ final class TwoDatabases implements AutoCloseable {
   }
 
   String targetAddress() {
-    return TARGET.address() + ":" + TARGET.cqlPort();
+    return targetMember.address() + ":" + targetMember.cqlPort();
   }
 
   String sourceAddress() {
-    return REGION.databaseAddress() + ":" + CassandraMember.CQL_PORT;
+    return sourceRegion.databaseAddress() + ":" + CassandraMember.CQL_PORT;
   }
 
   /** Starts a third node in front of the target, and returns a session through its endpoint. */
   CqlSession serveTarget() {
     RegionPlan region =
-        new RegionPlan(new Region(TARGET_DATA_CENTER), 0, TARGET.address(), List.of(NODE_ON_TARGET))
-            .with(Map.of("database.create-replication", TARGET_DATA_CENTER + "=1"));
-    cluster.start(region, NODE_ON_TARGET);
-    return connect(NETWORK + 3, ENDPOINT_PORT, TARGET_DATA_CENTER);
+        new RegionPlan(
+                new Region(TARGET_DATA_CENTER), 0, targetMember.address(), List.of(nodeOnTarget))
+            .with(
+                TestPlans.patient(
+                    Map.of("database.create-replication", TARGET_DATA_CENTER + "=1")));
+    cluster.start(region, nodeOnTarget);
+    return connect(nodeOnTarget, TARGET_DATA_CENTER);
   }
 
   String adminAddressOnTarget() {
-    return NODE_ON_TARGET.admin().toString();
+    return nodeOnTarget.admin().toString();
   }
 
   /** Returns the value of {@code --admin} that names both nodes. */
   String adminAddresses() {
-    return REGION.nodes().stream()
+    return sourceRegion.nodes().stream()
         .map(node -> node.admin().toString())
         .collect(Collectors.joining(","));
   }
 
   /** Kills a node, counting from 0. */
   void killNode(int index) {
-    cluster.faults().kill(REGION.nodes().get(index).id());
+    cluster.faults().kill(sourceRegion.nodes().get(index).id());
   }
 
   void killSource() {
-    cluster.faults().killDatabase(REGION);
+    cluster.faults().killDatabase(sourceRegion);
   }
 
   void killTarget() {
-    if (targetDatabase.isRunning(TARGET.name())) {
-      targetDatabase.kill(TARGET.name());
+    if (targetDatabase.isRunning(targetMember.name())) {
+      targetDatabase.kill(targetMember.name());
     }
   }
 
   void freezeTarget() {
-    var _ = cluster.faults().freeze(targetDatabase.pid(TARGET.name()));
+    var _ = cluster.faults().freeze(targetDatabase.pid(targetMember.name()));
   }
 
   /** Resumes or starts every process, and blocks until the sessions have reconnected. */
   void restore() {
     cluster.faults().restoreAll();
-    if (!targetDatabase.isRunning(TARGET.name())) {
-      targetDatabase.restart(TARGET.name());
+    if (!targetDatabase.isRunning(targetMember.name())) {
+      targetDatabase.restart(targetMember.name());
     }
     await("the drivers reconnect")
         .atMost(Duration.ofMinutes(2))

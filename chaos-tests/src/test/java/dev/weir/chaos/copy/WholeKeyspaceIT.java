@@ -6,6 +6,7 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import dev.weir.chaos.bench.load.RequestSender;
 import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.copy.Operator.Result;
+import dev.weir.node.TestScale;
 import dev.weir.node.admin.CopyPlanView;
 import dev.weir.node.cli.command.ExitStatus;
 import dev.weir.node.embedded.DatabaseTuning;
@@ -23,15 +24,15 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Copies a keyspace of 500 tables as {@code KEYSPACE.*}, from the plan to {@code finish}. The
+ * Copies a keyspace of many tables as {@code KEYSPACE.*}, from the plan to {@code finish}. The
  * target's whole schema comes from the statements that the plan prints. {@code
  * -Dweir.copy.tables=50} sets another size.
  */
-@Tag("long")
-@Tag("longest")
+@Tag("copy")
+@Tag("core")
 class WholeKeyspaceIT {
 
-  private static final int TABLES = Integer.getInteger("weir.copy.tables", 500);
+  private static final int TABLES = Integer.getInteger("weir.copy.tables", TestScale.pick(20, 500));
   private static final int IN_FLIGHT = 4;
 
   /** A table's definition, and an assignment to its row. */

@@ -1,6 +1,7 @@
 package dev.weir.chaos.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DefaultConsistencyLevel;
@@ -16,14 +17,19 @@ import dev.weir.chaos.cluster.AdminHttpClient;
 import dev.weir.chaos.cluster.ClusterFaults;
 import dev.weir.chaos.cluster.Eventually;
 import dev.weir.chaos.cluster.NodeMetrics;
+import dev.weir.chaos.cluster.RegionHosts;
 import dev.weir.chaos.cluster.RegionOperator;
-import dev.weir.chaos.mutation.MutantLoader;
+import dev.weir.chaos.cluster.RegionPlan;
+import dev.weir.chaos.mutation.PlantedClasses;
 import dev.weir.chaos.sim.zoo.BugZoo;
 import dev.weir.chaos.workload.cql.CqlApplication;
 import dev.weir.chaos.workload.cql.CqlLoad;
-import java.nio.file.Files;
+import dev.weir.node.TestScale;
+import dev.weir.node.TestTimings;
+import dev.weir.node.admin.DecisionView;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -31,18 +37,23 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
-/** Drivers that know only eu's endpoints survive the loss of its database, and come home. */
-@Tag("long")
-@Tag("chaos")
+/**
+ * Drivers that know only eu's endpoints survive the loss of its database and cut links, and come
+ * home. Each process has its own network namespace.
+ */
+@Tag("failover")
+@Isolated("needs the processors")
 class CqlFailoverIT {
-  private static final double MAX_READ_MILLIS = 2_000;
+  private static final double MAX_READ_MILLIS = TestTimings.limit(Duration.ofSeconds(2)).toMillis();
   private static final int CROWD = 1_000;
   private static final String READ =
       "SELECT value FROM weir_drill.registers WHERE run = 0 AND key = 0";
@@ -50,12 +61,16 @@ class CqlFailoverIT {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private static Path directory;
 
+  @AutoClose private static RegionHosts hosts;
   private static FailoverRegions regions;
   private static ClusterFaults faults;
 
   @BeforeAll
   static void start() throws Exception {
-    regions = FailoverRegions.onLoopback(directory);
+    hosts = RegionHosts.create(List.of("eu", "us"), 2, 0, System::nanoTime);
+    regions =
+        new FailoverRegions(
+            hosts.plans().stream().map(RegionPlan::withEndpoints).toList(), directory);
     faults = regions.cluster.faults();
     // Cold processes may fail over without a fault.
     new FailoverDrivers("warm-up", regions).close();
@@ -63,6 +78,7 @@ class CqlFailoverIT {
 
   @BeforeEach
   void reset() {
+    hosts.heal();
     regions.reset();
   }
 
@@ -72,6 +88,7 @@ class CqlFailoverIT {
   }
 
   @Test
+  @Tag("core")
   void killedDatabase_failsNoRead() throws Exception {
     assertSurvives("kill", () -> faults.killDatabase(regions.eu));
   }
@@ -93,11 +110,14 @@ class CqlFailoverIT {
       drivers.comeHome();
 
       assertThat(drivers.finish()).isEmpty();
-      assertThat(drivers.failedSince(begun))
-          .filteredOn(call -> !call.isLock())
-          .as("at most the call in flight of each of the three writers")
-          .allMatch(call -> call.isWrite() && call.span().startedNanos() < switched)
-          .hasSizeLessThanOrEqualTo(3);
+      assertThat(drivers.failedSince(begun)).noneMatch(CqlCall::isRead);
+      if (TestTimings.areEnforced()) {
+        assertThat(drivers.failedSince(begun))
+            .filteredOn(call -> !call.isLock())
+            .as("at most the call in flight of each of the three writers")
+            .allMatch(call -> call.isWrite() && call.span().startedNanos() < switched)
+            .hasSizeLessThanOrEqualTo(3);
+      }
       for (CqlHistory history : drivers.histories()) {
         OperationStats reads =
             history.stats(call -> call.isRead() && call.span().endedNanos() > begun);
@@ -135,16 +155,17 @@ class CqlFailoverIT {
   }
 
   @Test
-  void returnWithoutHints_missesNoWriteIn100000Reads() throws Exception {
+  void returnWithoutHints_missesNoWrite() throws Exception {
+    int tenth = TestScale.pick(500, 10_000);
     try (var drivers = new FailoverDrivers("return", regions)) {
       killDatabase(drivers);
       drivers.load.startReaders(8, FailoverDrivers.THINK);
       long returning = System.nanoTime();
       returnDatabase(drivers);
       drivers.load.startReaders(32, Duration.ZERO);
-      drivers.awaitCalls(30_000, call -> call.isRead() && call.isOk());
+      drivers.awaitCalls(3 * tenth, call -> call.isRead() && call.isOk());
       drivers.comeHome();
-      drivers.awaitCalls(70_000, call -> call.isRead() && call.isOk());
+      drivers.awaitCalls(7 * tenth, call -> call.isRead() && call.isOk());
 
       assertThat(drivers.finish()).isEmpty();
       Map<String, Long> byEndpoint =
@@ -153,14 +174,13 @@ class CqlFailoverIT {
                   call -> call.isRead() && call.isOk() && call.span().startedNanos() > returning)
               .collect(Collectors.groupingBy(CqlCall::detail, Collectors.counting()));
       System.out.println("reads during and after the return: " + byEndpoint);
-      assertThat(byEndpoint.values()).hasSize(2).allMatch(reads -> reads > 10_000);
+      assertThat(byEndpoint.values()).hasSize(2).allMatch(reads -> reads > tenth);
     }
   }
 
   @Test
   void plantedReturnAtOnce_isFound() throws Exception {
-    new MutantLoader(getClass().getClassLoader(), BugZoo.named("return-at-once").mutations())
-        .writeTo(regions.patches);
+    var planted = PlantedClasses.write(regions.patches, BugZoo.named("return-at-once").mutations());
     regions.restartEu("region");
     try (var drivers = new FailoverDrivers("return at once", regions)) {
       killDatabase(drivers);
@@ -170,7 +190,7 @@ class CqlFailoverIT {
       assertThat(drivers.finish()).extracting(InvariantBreach::invariant).contains("I24");
     } finally {
       faults.killNodes(regions.eu);
-      Files.move(regions.patches.resolve("dev"), directory.resolve("used-patches"));
+      planted.close();
     }
   }
 
@@ -179,7 +199,7 @@ class CqlFailoverIT {
     Duration period = Duration.ofSeconds(3);
     try (var drivers = new FailoverDrivers("flapping", regions)) {
       drivers.enter("flapping");
-      for (int flap = 0; flap < 4; flap++) {
+      for (int flap = 0; flap < TestScale.pick(2, 4); flap++) {
         try (var _ = faults.freezeDatabase(regions.eu)) {
           Eventually.sleep(period, System::nanoTime);
         }
@@ -277,6 +297,7 @@ class CqlFailoverIT {
   /** The crowd also runs in the baseline, because all processes share this machine's processors. */
   @Test
   void crowdThatFailsOver_sparesTheSurvivorsCallers() {
+    int calls = TestScale.pick(500, 2_000);
     var own = new CqlHistory();
     try (CqlApplication eu = FailoverRegions.connect(regions.eu);
         CqlApplication us = FailoverRegions.connect(regions.us);
@@ -284,23 +305,26 @@ class CqlFailoverIT {
         var crowd = new Readers(eu.session())) {
       callers.startWriters(2, FailoverDrivers.THINK);
       callers.startReaders(8, FailoverDrivers.THINK);
-      FailoverDrivers.awaitCalls(own, 1_000, _ -> true);
+      FailoverDrivers.awaitCalls(own, calls / 2, _ -> true);
       regions.bringHome();
       long baseline = System.nanoTime();
-      FailoverDrivers.awaitCalls(own, 2_000, _ -> true);
+      FailoverDrivers.awaitCalls(own, calls, _ -> true);
       long killed = System.nanoTime();
       crowd.failed.reset();
       faults.killDatabase(regions.eu);
-      FailoverDrivers.awaitCalls(own, 2_000, _ -> true);
+      FailoverDrivers.awaitCalls(own, calls, _ -> true);
 
+      await("us serves the crowd").until(() -> crowd.warned.sum() > CROWD);
       OperationStats before = own.stats(baseline, killed, _ -> true);
       OperationStats during = own.stats(killed, Long.MAX_VALUE, _ -> true);
       System.out.printf(
           "crowd: %s reads served by us, %s failed%n  us before: %s%n  us during: %s%n",
           crowd.warned, crowd.failed, before, during);
-      assertThat(crowd.warned.sum()).isGreaterThan(CROWD);
+
       assertThat(during.failed()).isZero();
-      assertThat(during.p99Millis()).isLessThanOrEqualTo(3 * before.p99Millis());
+      if (TestTimings.areEnforced()) {
+        assertThat(during.p99Millis()).isLessThanOrEqualTo(3 * before.p99Millis());
+      }
     }
   }
 
@@ -337,5 +361,78 @@ class CqlFailoverIT {
     public void close() {
       threads.close();
     }
+  }
+
+  @Test
+  void oneNodeWithoutTheDatabase_leavesTheRegionAtHome() throws Exception {
+    try (var drivers = new FailoverDrivers("one node", regions)) {
+      drivers.enter("cut");
+      cut(euHost(0), euHost(1));
+      drivers.awaitWrites(300);
+      assertThat(regions.operator.decisions())
+          .extracting(DecisionView::stance)
+          .containsExactly("both", "home");
+      healAndCheck(drivers);
+    }
+  }
+
+  @Test
+  void splitNodes_switchTogether() throws Exception {
+    try (var drivers = new FailoverDrivers("split", regions)) {
+      drivers.enter("split");
+      cut(euHost(1), euHost(2));
+      drivers.awaitWrites(300);
+      drivers.enter("eu-1 without the database");
+      cut(euHost(0), euHost(1));
+      drivers.awaitWrites(100);
+      drivers.enter("outage");
+      regions.cluster.faults().freezeDatabase(regions.eu);
+      regions.awaitStance("away");
+      drivers.awaitWrites(100);
+      healAndCheck(drivers);
+    }
+  }
+
+  /** The switch follows the cut, so us lacks older writes and must say so. */
+  @Test
+  void linkCut_failsNothingAtHome_andALaterSwitchWarns() throws Exception {
+    try (var drivers = new FailoverDrivers("link", regions)) {
+      long begun = drivers.enter("cut");
+      cut(hosts.of(regions.eu), hosts.of(regions.us));
+      drivers.awaitWrites(300);
+      assertThat(drivers.java.stats(begun, Long.MAX_VALUE, call -> !call.isLock()).failed())
+          .isZero();
+      drivers.enter("cut and outage");
+      regions.cluster.faults().killDatabase(regions.eu);
+      drivers.awaitCalls(10, call -> !call.isOk());
+      // The databases stay apart, because the kernel would still deliver the dead one's writes.
+      drivers.enter("outage");
+      hosts.change(hosts.of(regions.us), hosts.of(regions.eu), link -> link.withCut(false));
+      hosts.change(
+          hosts.of(regions.eu).subList(1, 3), hosts.of(regions.us), link -> link.withCut(false));
+      regions.awaitStance("away");
+      drivers.awaitWrites(100);
+      healAndCheck(drivers);
+      assertThat(CqlCheck.of(drivers.java).excused()).isPositive();
+    }
+  }
+
+  /** Host 0 has the database, and hosts 1 and 2 the nodes. */
+  private static List<Integer> euHost(int index) {
+    return List.of(hosts.of(regions.eu).get(index));
+  }
+
+  private static void cut(List<Integer> one, List<Integer> other) {
+    hosts.cut(one, other);
+    hosts.cut(other, one);
+  }
+
+  private static void healAndCheck(FailoverDrivers drivers) throws Exception {
+    drivers.enter("healed");
+    hosts.heal();
+    regions.cluster.faults().restoreAll();
+    drivers.awaitWrites(100);
+    drivers.comeHome();
+    assertThat(drivers.finish()).isEmpty();
   }
 }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.NodePlan;
+import dev.weir.node.TestTimings;
 import dev.weir.node.cli.CommandsInProcess;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,13 +30,12 @@ import org.junit.jupiter.api.io.TempDir;
  * Kills, restarts and drains processes while the Java, Node.js and Python drivers send requests.
  * The first node is their only contact point, so it holds their control connections.
  */
-@Tag("long")
-@Tag("chaos")
-@Tag("longest")
+@Tag("drivers")
 class CqlFaultsIT {
 
-  private static final long SLOWEST_READ_MILLIS = 1_000;
-  private static final Duration WAIT_LIMIT = Duration.ofSeconds(45);
+  private static final long SLOWEST_READ_MILLIS =
+      TestTimings.limit(Duration.ofSeconds(1)).toMillis();
+  private static final Duration WAIT_LIMIT = TestTimings.EVENTUALLY;
 
   /** This many consecutive requests show which nodes a driver uses. */
   private static final int SAMPLE = 200;

@@ -11,6 +11,7 @@ import dev.weir.chaos.checker.history.Outcome;
 import dev.weir.chaos.checker.history.TimeSpan;
 import dev.weir.chaos.workload.cql.CqlApplication;
 import dev.weir.chaos.workload.cql.CqlLoad;
+import dev.weir.node.TestTimings;
 import dev.weir.topology.NodeAddress;
 import java.io.IOException;
 import java.time.Duration;
@@ -139,11 +140,15 @@ final class FailoverDrivers implements AutoCloseable {
     return List.of(java, nodeJs);
   }
 
-  /** Returns both drivers' failed calls that ended after this time. Call after {@link #finish}. */
+  /**
+   * Returns both drivers' failed calls that ended after this time. A driver's own timeout counts
+   * only with {@code -Dweir.timings}. Call after {@link #finish}.
+   */
   List<CqlCall> failedSince(long nanos) {
     return histories().stream()
         .flatMap(history -> history.calls().stream())
         .filter(call -> !call.isOk() && call.span().endedNanos() > nanos)
+        .filter(call -> TestTimings.areEnforced() || !call.detail().contains("timed out after"))
         .toList();
   }
 

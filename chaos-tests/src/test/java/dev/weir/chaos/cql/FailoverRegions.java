@@ -5,16 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.LocalCluster;
-import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionOperator;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.chaos.workload.cql.CqlApplication;
+import dev.weir.node.TestTimings;
 import dev.weir.node.admin.DecisionView;
 import dev.weir.node.embedded.DatabaseTuning;
-import dev.weir.topology.NodeAddress;
-import dev.weir.topology.Region;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +21,7 @@ import java.util.Map;
  * databases store no hints, so only a repair brings them what they missed.
  */
 final class FailoverRegions implements AutoCloseable {
-  static final Duration LIMIT = Duration.ofSeconds(60);
+  static final Duration LIMIT = TestTimings.EVENTUALLY;
 
   final RegionPlan eu;
   final RegionPlan us;
@@ -35,11 +31,11 @@ final class FailoverRegions implements AutoCloseable {
   /** Classes in this folder replace a node's own at its next start. */
   final Path patches;
 
-  FailoverRegions(List<RegionPlan> plans, Path directory) throws IOException {
+  FailoverRegions(List<RegionPlan> plans, Path directory) {
     eu = plans.getFirst();
     us = plans.getLast();
     operator = RegionOperator.of(eu);
-    patches = Files.createDirectories(directory.resolve("patches"));
+    patches = directory.resolve("patches");
     var tuning =
         new ClusterTuning(
             DatabaseTuning.DEFAULT.withYaml("hinted_handoff_enabled", "false"),
@@ -57,21 +53,6 @@ final class FailoverRegions implements AutoCloseable {
       cluster.close();
       throw e;
     }
-  }
-
-  /** Each endpoint has its own address, because the Node.js driver uses one port for all. */
-  static FailoverRegions onLoopback(Path directory) throws IOException {
-    return new FailoverRegions(List.of(plan("eu", 0), plan("us", 1)), directory);
-  }
-
-  private static RegionPlan plan(String name, int number) {
-    int offset = (int) (ProcessHandle.current().pid() % 250);
-    int port = 23_000 + offset + 10 * number;
-    String database = "127.15.%d.%d".formatted(offset, number + 1);
-    List<NodePlan> nodes =
-        List.of(NodePlan.local(name + "-1", port), NodePlan.local(name + "-2", port + 1));
-    return new RegionPlan(new Region(name), number, database, nodes)
-        .withEndpoints(index -> new NodeAddress(database + index, 9142));
   }
 
   static CqlApplication connect(RegionPlan region) {

@@ -5,6 +5,10 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.ResultSet;
+import dev.weir.chaos.checker.CheckerSettings;
+import dev.weir.chaos.checker.Checkers;
+import dev.weir.chaos.checker.Verdict;
+import dev.weir.chaos.checker.evidence.Observations;
 import dev.weir.chaos.checker.history.Action;
 import dev.weir.chaos.checker.history.CoveredIdRange;
 import dev.weir.chaos.checker.history.Operation;
@@ -17,6 +21,7 @@ import dev.weir.chaos.checker.history.TimeSpan;
 import dev.weir.chaos.checker.history.VersionedContent;
 import dev.weir.messages.Durability;
 import dev.weir.messages.ReadLevel;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -59,9 +64,10 @@ final class HotPartitionLoad {
     readsLeft = new AtomicInteger(reads);
   }
 
-  /** Runs this many reads of a new partition. A failed statement fails the run. */
-  static RecordedHistory record(Client readers, Client writers, int reads, int atOnce) {
-    return new HotPartitionLoad(reads).run(readers, writers, atOnce);
+  /** Runs this many reads of a new partition, and checks them. A failed statement fails the run. */
+  static Verdict check(Client readers, Client writers, int reads, int atOnce) {
+    RecordedHistory history = new HotPartitionLoad(reads).run(readers, writers, atOnce);
+    return Checkers.all(history, new Observations(), CheckerSettings.ofOneRegion(Duration.ZERO));
   }
 
   private RecordedHistory run(Client readers, Client writers, int atOnce) {

@@ -8,6 +8,7 @@ import com.datastax.oss.driver.api.core.cql.BatchType;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.request.Query;
+import dev.weir.node.TestScale;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.node.embedded.OlderCassandra;
@@ -37,10 +38,10 @@ import org.junit.jupiter.api.io.TempDir;
  * Cassandra 5.0.6 sheds a request that has queued for too long, and sends the error on stream 0
  * instead of the request's. No read may get another read's row because of it.
  */
-@Tag("long")
+@Tag("drivers")
 class LoadSheddingIT {
 
-  private static final int READS = 100_000;
+  private static final int READS = TestScale.pick(30_000, 100_000);
   private static final int CONNECTIONS = 15;
   private static final int IN_FLIGHT_PER_CONNECTION = 1_000;
   private static final int ROWS_PER_PARTITION = 100;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.datastax.oss.driver.api.core.servererrors.ServerError;
 import dev.weir.chaos.cluster.cqlproxy.LostAnswerProxy;
 import dev.weir.chaos.cql.DriverLoad.Driver;
+import dev.weir.node.TestAddresses;
 import dev.weir.node.embedded.CassandraInstallation;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
@@ -28,7 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The database applies a counter update, and its connection closes before the answer. Two endpoints
  * stand in front of two members, so a driver that repeats the update has a second node either way.
  */
-@Tag("long")
+@Tag("drivers")
 @Tag("core")
 class LostWriteIT {
 
@@ -41,8 +42,8 @@ class LostWriteIT {
 
   private static final List<CassandraMember> MEMBERS =
       List.of(
-          Testbed.member(1, "eu").advertising(Testbed.host(201)),
-          Testbed.member(2, "eu").advertising(Testbed.host(202)));
+          Testbed.member(1, "eu").advertising(TestAddresses.host()),
+          Testbed.member(2, "eu").advertising(TestAddresses.host()));
   private static final Set<String> DOOMED_WRITERS = ConcurrentHashMap.newKeySet();
   private static final List<LostAnswerProxy> PROXIES = new ArrayList<>();
 

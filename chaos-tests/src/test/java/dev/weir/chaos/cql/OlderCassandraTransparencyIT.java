@@ -3,6 +3,7 @@ package dev.weir.chaos.cql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
+import dev.weir.node.TestScale;
 import dev.weir.node.embedded.OlderCassandra;
 import java.nio.file.Path;
 import java.util.Map;
@@ -12,8 +13,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Runs the corpus of {@link TransparencyIT} on the older Cassandra releases. */
-@Tag("long")
+/**
+ * Runs the corpus of {@link TransparencyIT} on the older Cassandra releases: with one driver, and
+ * at full scale with all.
+ */
+@Tag("drivers")
 class OlderCassandraTransparencyIT {
 
   @ParameterizedTest
@@ -25,6 +29,7 @@ class OlderCassandraTransparencyIT {
 
       assertAll(
           Corpus.RUNS.stream()
+              .limit(TestScale.pick(1, Corpus.RUNS.size()))
               .<Executable>map(
                   run -> () -> new Corpus(testbed, directory).assertEqualAnswers(run)));
     }

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Applications in eu run on while a keyspace is created in us only, and never dial the database.
  * gocql's token-aware policy panics if the ring that it sees lacks the keyspace's data centre.
  */
-@Tag("long")
+@Tag("drivers")
 @Tag("core")
 class OtherDataCenterIT {
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The nodes of eu share a copy, while an application in us can write to the same table. */
-@Tag("long")
+@Tag("copy")
 class OtherRegionCopyIT {
 
   private static final List<CassandraMember> MEMBERS =

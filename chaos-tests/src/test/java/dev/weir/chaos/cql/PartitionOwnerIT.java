@@ -16,6 +16,7 @@ import dev.weir.chaos.cluster.NodeMetrics;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.cqlproxy.DatabaseFaultProxy;
 import dev.weir.chaos.cluster.cqlproxy.StatementGauge;
+import dev.weir.node.TestTimings;
 import dev.weir.node.cli.CommandsInProcess;
 import dev.weir.node.embedded.CassandraInstallation;
 import java.nio.file.Path;
@@ -52,7 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * A crowd on one partition, spread over three node processes, in front of a Cassandra with roles.
  */
-@Tag("long")
+@Tag("drivers")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PartitionOwnerIT {
   private static final String HOT = "the-hot-partition";
@@ -66,7 +67,7 @@ class PartitionOwnerIT {
   private static final String OWNED = "weir_route_requests_total{way=\"owned\"}";
   private static final int ROWS = 2_000;
   private static final int CROWD = 1_000;
-  private static final Duration DRIVERS_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration DRIVERS_TIMEOUT = TestTimings.limit(Duration.ofSeconds(2));
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private static Path directory;
@@ -76,8 +77,6 @@ class PartitionOwnerIT {
   private static NodeGroup group;
   private static CqlSession reader;
   private static PreparedStatement page;
-  private static double aloneDistinct;
-  private static double aloneIdentical;
 
   @BeforeAll
   static void start() {
@@ -99,12 +98,7 @@ class PartitionOwnerIT {
       direct.execute("INSERT INTO hot.t (k, c, v) VALUES (?, ?, 0)", HOT, row);
     }
     gauge = new StatementGauge(testbed.database().target().contactPoint(), HOT);
-    startNodes(1);
-    atOnce("1 cold node", ROWS);
-    aloneDistinct = atOnce("1 node, distinct reads", ROWS);
-    aloneIdentical = atOnce("1 node, identical reads", 1);
-    reader.close();
-    testbed.stopNodes();
+
     startNodes(3);
   }
 
@@ -155,24 +149,43 @@ class PartitionOwnerIT {
     assertThat(testbed.metric(SENT_ON)).isZero();
   }
 
+  /** The number of statements that a node admits follows their latency, so it needs long runs. */
   @Test
+  @Tag("full")
   @Order(2)
   void threeNodes_runAsFewStatementsAtOnce_asOne() {
-    // A cold owner's own delay hides the database's, so its share starts too large.
+    restartNodes(1);
+    atOnce("1 cold node", ROWS);
+    double aloneDistinct = atOnce("1 node, distinct reads", ROWS);
+    double aloneIdentical = atOnce("1 node, identical reads", 1);
+    restartNodes(3);
+    // A cold owner's own delay hides the database's, so its limit starts too large.
     atOnce("3 cold nodes", ROWS);
     atOnce("3 warming nodes", ROWS);
+
+    assertThat(atOnce("3 nodes, distinct reads", ROWS)).isLessThan(1.5 * aloneDistinct);
+    assertThat(atOnce("3 nodes, identical reads", 1)).isLessThan(1.5 * Math.max(1, aloneIdentical));
+  }
+
+  private static void restartNodes(int count) {
+    reader.close();
+    testbed.stopNodes();
+    startNodes(count);
+  }
+
+  @Test
+  @Order(2)
+  void crowd_isForwardedToItsOwner_andWaitsThere() {
+    atOnce("3 cold nodes", ROWS);
     double hopsBefore = testbed.metric(SENT_ON);
     double readsBefore = testbed.metric("weir_cql_reads_total");
     double distinct = atOnce("3 nodes, distinct reads", ROWS);
     double hopped =
         (testbed.metric(SENT_ON) - hopsBefore)
             / (testbed.metric("weir_cql_reads_total") - readsBefore);
-    double identical = atOnce("3 nodes, identical reads", 1);
 
     assertThat(hopped).as("two thirds of the crowd, and no bystander").isBetween(0.3, 0.67);
-    assertThat(aloneDistinct).isLessThan(CROWD / 10.0);
-    assertThat(distinct).isPositive().isLessThan(1.5 * aloneDistinct);
-    assertThat(identical).isPositive().isLessThan(1.5 * Math.max(1, aloneIdentical));
+    assertThat(distinct).isPositive().isLessThan(CROWD / 10.0);
   }
 
   /** Returns the mean number of the crowd's statements at the database. */
@@ -270,7 +283,9 @@ class PartitionOwnerIT {
                         .setTimeout(DRIVERS_TIMEOUT)))) {
       awaitHops(1_000);
       try (var _ = group.freeze(owner)) {
-        repeatFor(DRIVERS_TIMEOUT.plusMillis(200), () -> {});
+        // Callers that wait for the frozen owner send no further read.
+        long served = crowd.served.get();
+        eventually(() -> crowd.served.get() > served + 1_000);
       }
       System.out.printf(
           "owner frozen: %d reads failed, the slowest took %,d ms%n",

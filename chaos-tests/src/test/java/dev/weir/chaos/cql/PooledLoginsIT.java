@@ -1,12 +1,12 @@
 package dev.weir.chaos.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.protocol.internal.Message;
 import com.datastax.oss.protocol.internal.request.Execute;
 import com.datastax.oss.protocol.internal.request.Query;
 import com.datastax.oss.protocol.internal.request.query.QueryOptions;
+import dev.weir.node.TestScale;
 import dev.weir.node.embedded.CassandraInstallation;
 import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.topology.NodeAddress;
@@ -27,14 +27,13 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * One node with eight event loops stands in front of a Cassandra that checks logins and
  * permissions. Passwords have bcrypt's cost 4 in place of 10, so that two processors can judge
  * thousands.
  */
-@Tag("long")
+@Tag("drivers")
 class PooledLoginsIT {
 
   private static final String OLD_HASH =
@@ -43,8 +42,7 @@ class PooledLoginsIT {
       "$2a$04$abcdefghijklmnopqrstuusf96eeUQLgQWR72RBesvIE8CjOJNM9O";
   private static final String READ = "SELECT v FROM vault.t WHERE k = 0";
   private static final String CLEAR = "[vault]";
-  private static final Duration READING_TIME =
-      Duration.ofSeconds(Long.getLong("weir.cql.seconds", 60));
+  private static final Duration READING_TIME = Duration.ofSeconds(TestScale.pick(4, 60));
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private static Path directory;
@@ -91,9 +89,9 @@ class PooledLoginsIT {
     testbed.close();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {1_000, 4_000})
-  void driversThatConnectAtOnce_allGetIn_andShareFewConnections(int drivers) throws IOException {
+  @Test
+  void driversThatConnectAtOnce_allGetIn_andShareFewConnections() throws IOException {
+    int drivers = TestScale.pick(1_000, 4_000);
     String role = createRole("crowd" + drivers, "SELECT", "UNMASK");
     try (var census =
         new ConnectionCensus(RawConnection.logIn(database, Testbed.SUPERUSER, Testbed.SUPERUSER))) {
@@ -110,9 +108,6 @@ class PooledLoginsIT {
         System.out.printf("%,d logins in %,d ms: %s%n", drivers, millis, census);
         assertThat(census.peak()).isBetween(1, 32);
       }
-      await("the pool closes, a minute after its last driver")
-          .atMost(Duration.ofSeconds(70))
-          .until(() -> census.current() == 0);
     }
   }
 

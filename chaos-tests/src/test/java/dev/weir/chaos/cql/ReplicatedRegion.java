@@ -12,6 +12,8 @@ import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.chaos.cluster.NodeMetrics;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
+import dev.weir.chaos.cluster.TestPlans;
+import dev.weir.node.TestAddresses;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.Region;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A region of real processes: three database members, and nodes whose CQL endpoints share reads.
@@ -29,14 +32,9 @@ import java.util.stream.IntStream;
 final class ReplicatedRegion implements AutoCloseable {
 
   static final String DATA_CENTER = "eu";
-  static final int ENDPOINT_PORT = 9_142;
 
   /** A timeout for statements whose speed is not under test. */
   private static final Duration LONG_TIMEOUT = Duration.ofSeconds(30);
-
-  private static final int PROCESS_SLOT = (int) (ProcessHandle.current().pid() % 200);
-  private static final String NETWORK = "127.28." + PROCESS_SLOT + ".";
-  private static final int BASE_PORT = 24_000 + PROCESS_SLOT % 20 * 4;
 
   private final LocalCluster cluster;
   private final CqlSession direct;
@@ -47,10 +45,10 @@ final class ReplicatedRegion implements AutoCloseable {
         new RegionPlan(
             new Region(DATA_CENTER),
             0,
-            List.of(NETWORK + 101, NETWORK + 102, NETWORK + 103),
+            Stream.generate(TestAddresses::host).limit(3).toList(),
             Optional.empty(),
-            IntStream.rangeClosed(1, nodes).mapToObj(ReplicatedRegion::node).toList(),
-            Map.of("cql.share", "on"));
+            IntStream.rangeClosed(1, nodes).mapToObj(number -> Testbed.node("eu", number)).toList(),
+            TestPlans.patient(Map.of("cql.share", "on")));
     cluster = LocalCluster.start(List.of(plan), tuning, directory, _ -> {});
     try {
       direct =
@@ -65,12 +63,6 @@ final class ReplicatedRegion implements AutoCloseable {
       cluster.close();
       throw e;
     }
-  }
-
-  /** The Node.js driver needs an IP address for each node and one port for all. */
-  private static NodePlan node(int number) {
-    return NodePlan.local("eu-" + number, BASE_PORT + number)
-        .withCql(new NodeAddress(NETWORK + number, ENDPOINT_PORT));
   }
 
   static NodeAddress endpoint(NodePlan node) {
@@ -93,14 +85,6 @@ final class ReplicatedRegion implements AutoCloseable {
         .withDuration(DefaultDriverOption.RECONNECTION_MAX_DELAY, Duration.ofSeconds(2))
         .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
         .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0);
-  }
-
-  /** Opens a session through the endpoints, in the keyspace {@code chat}. */
-  CqlSession connect(int connectionsPerNode) {
-    return session(endpoint(nodes().getFirst()))
-        .withKeyspace("chat")
-        .withConfigLoader(withLongTimeouts(connectionsPerNode).build())
-        .build();
   }
 
   /** Returns a session that goes past Weir. The region closes it. */

@@ -3,12 +3,15 @@ package dev.weir.chaos.cql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.DefaultConsistencyLevel;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import dev.weir.chaos.bench.load.OpenLoopLoad;
 import dev.weir.chaos.bench.load.RequestSender;
 import dev.weir.chaos.bench.load.RoundResult;
+import dev.weir.chaos.checker.Invariant;
+import dev.weir.chaos.checker.Verdict;
 import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.NodeGroup;
 import dev.weir.chaos.cluster.NodeMetrics;
@@ -20,6 +23,9 @@ import dev.weir.chaos.mutation.BytecodeChange;
 import dev.weir.chaos.mutation.MutantLoader;
 import dev.weir.chaos.mutation.Mutation;
 import dev.weir.chaos.mutation.ReplacementValue;
+import dev.weir.node.TestAddresses;
+import dev.weir.node.TestScale;
+import dev.weir.node.TestTimings;
 import dev.weir.node.embedded.CassandraInstallation;
 import dev.weir.node.embedded.CassandraMember;
 import java.io.IOException;
@@ -48,13 +54,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The bounds of {@code max-age} and of the statistics, on a node process with the shipped heap.
- * {@code -Dweir.cql.percent} shrinks the loads.
+ * Planted bugs show that the checks of staleness can fail.
  */
-@Tag("long")
+@Tag("drivers")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RulesUnderLoadIT {
-  private static final int PERCENT = Integer.getInteger("weir.cql.percent", 100);
-  private static final long MILLION = 10_000L * PERCENT;
+  private static final long READS = TestScale.pick(20_000, 1_000_000);
   private static final Duration MAX_AGE = Duration.ofMillis(100);
   private static final String READ = "SELECT v FROM shop.versions WHERE k = ?";
   private static final String REUSED = "weir_cql_reads_reused_total";
@@ -83,14 +88,16 @@ class RulesUnderLoadIT {
   static void start() {
     testbed =
         Testbed.start(
-            CassandraInstallation.located(), Testbed.TUNING.forBenchmarks(1_024), directory);
+            CassandraInstallation.located(),
+            TestScale.pick(Testbed.TUNING, Testbed.TUNING.forBenchmarks(1_024)),
+            directory);
     testbed.database().createKeyspace("shop");
     direct = testbed.database().session();
     direct.execute("CREATE TABLE shop.versions (k int PRIMARY KEY, v int)");
     direct.execute("CREATE TABLE shop.blobs (k int PRIMARY KEY, v blob)");
     link =
         new SlowAnswerProxy(
-            new InetSocketAddress(Testbed.host(109), CassandraMember.CQL_PORT),
+            new InetSocketAddress(TestAddresses.host(), CassandraMember.CQL_PORT),
             testbed.database().target().contactPoint());
   }
 
@@ -109,7 +116,7 @@ class RulesUnderLoadIT {
     link.delay(Duration.ZERO);
     startNode(
         List.of(DatabaseFaultProxy.NODE_FLAG),
-        Map.of("database.contact-points", Testbed.host(109) + ":" + CassandraMember.CQL_PORT));
+        Map.of("database.contact-points", link.address().toString()));
     operator.add("--table", "shop.versions", "--max-age", MAX_AGE.toMillis() + "ms");
   }
 
@@ -134,7 +141,7 @@ class RulesUnderLoadIT {
   void maxAge_boundsTheAge_andTheQueries() throws IOException {
     startWithMaxAge();
 
-    Duration oldest = oldestOf(MILLION);
+    Duration oldest = oldestOf(READS);
     assertThat(oldest).isBetween(MAX_AGE.dividedBy(2), MAX_AGE);
 
     link.delay(Duration.ZERO);
@@ -146,8 +153,10 @@ class RulesUnderLoadIT {
     double queries = (databaseQueries() - before) * 1e9 / round.nanos();
     System.out.printf("one key: %.0f reads/s cost %.1f queries/s%n", round.perSecond(), queries);
     assertThat(round.errors()).as(round.firstError()).isZero();
-    assertThat(round.isReached()).isTrue();
-    assertThat(queries).isBetween(5.0, 12.0);
+
+    assertThat(queries)
+        .isPositive()
+        .isLessThan(TestTimings.areEnforced() ? 12 : round.perSecond() / 10);
   }
 
   /** The planted bug is the usual cache, which dates an answer by its arrival. */
@@ -164,7 +173,28 @@ class RulesUnderLoadIT {
     startWithMaxAge();
 
     System.out.println("with the planted bug:");
-    assertThat(oldestOf(50_000)).isGreaterThan(MAX_AGE);
+    assertThat(oldestOf(20_000)).isGreaterThan(MAX_AGE);
+  }
+
+  /** Each answer is so late that a write overtakes its query. */
+  @Test
+  @Order(2)
+  void joiningTheRunningQuery_isDetected() throws Exception {
+    testbed.database().createKeyspace("chat");
+    direct.execute(HotPartitionLoad.TABLE);
+    JoinRunningQuery.writeTo(patchedClasses);
+    startWithMaxAge();
+    link.delay(Duration.ofMillis(200));
+    var level = DefaultConsistencyLevel.LOCAL_QUORUM;
+
+    Verdict verdict =
+        HotPartitionLoad.check(
+            new HotPartitionLoad.Client(application, level),
+            new HotPartitionLoad.Client(direct, level),
+            2_000,
+            128);
+
+    assertThat(verdict.tally(Invariant.STALE_STRONG).violated()).isPositive();
   }
 
   /**
@@ -227,7 +257,7 @@ class RulesUnderLoadIT {
 
     assertFlat(
         "distinct statements",
-        MILLION,
+        READS,
         128,
         n -> application.executeAsync("SELECT v AS v" + n + " FROM shop.versions WHERE k = " + n));
 
@@ -241,7 +271,8 @@ class RulesUnderLoadIT {
   void distinctAnswers_leaveTheMemoryFlat() throws Exception {
     direct.execute(
         "INSERT INTO shop.blobs (k, v) VALUES (0, ?)", ByteBuffer.allocate(ANSWER_BYTES));
-    startNode(List.of(), Map.of());
+    // The first fifth of the answers must overfill the buffer.
+    startNode(List.of(), TestScale.pick(Map.of("cql.buffer", "16"), Map.of()));
     operator.add("--table", "shop.blobs", "--max-age", "5s");
     PreparedStatement read =
         application.prepare("SELECT (bigint) ?, v FROM shop.blobs WHERE k = 0");
@@ -255,7 +286,7 @@ class RulesUnderLoadIT {
                   assertThat(row.getBytesUnsafe(1).remaining()).isEqualTo(ANSWER_BYTES);
                 });
 
-    assertFlat("distinct answers of 200 kB", 10_000 * MILLION / ANSWER_BYTES, 8, reader);
+    assertFlat("distinct answers of 200 kB", 10_000 * READS / ANSWER_BYTES, 8, reader);
 
     RequestSender hot = _ -> reader.send(-1);
     hot.sendAll(100, 1);

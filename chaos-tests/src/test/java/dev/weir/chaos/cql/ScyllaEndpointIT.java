@@ -20,6 +20,7 @@ import dev.weir.chaos.cluster.cqlproxy.ScyllaStandIn;
 import dev.weir.chaos.cluster.cqlproxy.ScyllaTablets;
 import dev.weir.node.CqlTrial;
 import dev.weir.node.NodeConfig;
+import dev.weir.node.TestAddresses;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.routing.Sharding;
@@ -56,7 +57,7 @@ class ScyllaEndpointIT {
 
   @BeforeAll
   static void start() throws IOException {
-    String front = Testbed.host(209);
+    String front = TestAddresses.host();
     var member = Testbed.member(9, "eu").advertising(front);
     scylla =
         new ScyllaStandIn(

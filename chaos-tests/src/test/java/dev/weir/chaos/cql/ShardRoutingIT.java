@@ -1,6 +1,7 @@
 package dev.weir.chaos.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
@@ -15,6 +16,7 @@ import dev.weir.chaos.cluster.cqlproxy.ScyllaShards.Counts;
 import dev.weir.chaos.cluster.cqlproxy.ScyllaStandIn;
 import dev.weir.chaos.cluster.cqlproxy.ScyllaStandIn.ShardAwarePort;
 import dev.weir.chaos.cluster.cqlproxy.ScyllaTablets;
+import dev.weir.node.TestAddresses;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.embedded.CassandraInstallation;
@@ -26,7 +28,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three stand-ins for ScyllaDB count the statements that reach the right shard. They differ in
  * their number of shards and in their shard-aware port. ScyllaDB's own driver checks the stand-ins.
  */
-@Tag("long")
+@Tag("drivers")
 class ShardRoutingIT {
 
   private static final int STATEMENTS = 1_000;
@@ -52,9 +53,6 @@ class ShardRoutingIT {
   private static final String TABLETS = "tablets";
   private static final String SELECT = "SELECT v FROM %s.t WHERE k = ?";
   private static final String INSERT = "INSERT INTO %s.t (v, k) VALUES (0, ?)";
-
-  /** Lets the connections open, also after a timeout at the unreachable port. */
-  private static final Duration WARM_UP = Duration.ofSeconds(7);
 
   private static final List<ScyllaStandIn> STAND_INS = new ArrayList<>();
   private static final List<UUID> HOSTS = new ArrayList<>();
@@ -65,6 +63,7 @@ class ShardRoutingIT {
 
   private static Testbed testbed;
   private static NodeAddress endpoint;
+  private static int nextKey;
 
   /** Reads or writes one partition. */
   private interface Client {
@@ -76,7 +75,7 @@ class ShardRoutingIT {
     List<CassandraMember> members = new ArrayList<>();
     for (ShardAwarePort port : ShardAwarePort.values()) {
       int number = members.size() + 1;
-      CassandraMember member = Testbed.member(number, "eu").advertising(Testbed.host(200 + number));
+      CassandraMember member = Testbed.member(number, "eu").advertising(TestAddresses.host());
       var listen = new InetSocketAddress(Testbed.advertised(member).host(), member.cqlPort());
       STAND_INS.add(new ScyllaStandIn(listen, member.contactPoint(), 17 - 3 * number, port));
       members.add(member);
@@ -137,10 +136,7 @@ class ShardRoutingIT {
                     select
                         .bind(key)
                         .setRoutingToken(tokens.newToken(RawConnection.cells(key).getFirst())));
-        run(client, Duration.ofSeconds(2));
-
-        assertThat(measure("ScyllaDB's driver", keyspace, client).right())
-            .isGreaterThanOrEqualTo(WANTED);
+        awaitRightShards("ScyllaDB's driver", keyspace, client);
       }
     }
   }
@@ -183,10 +179,7 @@ class ShardRoutingIT {
   @Test
   void statements_reachTheShardOfTheirToken() throws IOException {
     try (var driver = new RawConnection(endpoint)) {
-      Client client = client(driver, RING);
-      run(client, WARM_UP);
-
-      assertThat(measure("Weir", RING, client).right()).isGreaterThanOrEqualTo(WANTED);
+      awaitRightShards("Weir", RING, client(driver, RING));
     }
   }
 
@@ -197,15 +190,14 @@ class ShardRoutingIT {
           .doesNotContainKeys(ScyllaTablets.EXTENSION, "SCYLLA_SHARD_AWARE_PORT")
           .containsEntry("SCYLLA_NR_SHARDS", List.of("1"));
       Client client = client(driver, TABLETS);
-      run(client, WARM_UP);
-      assertThat(measure("Weir", TABLETS, client).right()).isGreaterThanOrEqualTo(WANTED);
+      awaitRightShards("Weir", TABLETS, client);
 
       for (int hostStep = 0; hostStep < 2; hostStep++) {
         moveTablets(hostStep, 1);
-        run(client, Duration.ofSeconds(1));
-        assertThat(sum(takeCounts(TABLETS)).payloads()).isGreaterThanOrEqualTo(ScyllaTablets.COUNT);
-        String title = "Weir, 1 s after a move to another " + (hostStep == 0 ? "shard" : "node");
-        assertThat(measure(title, TABLETS, client).right()).isGreaterThanOrEqualTo(WANTED);
+        String title = "Weir, after a move to another " + (hostStep == 0 ? "shard" : "node");
+        assertThat(measure(title, TABLETS, client).payloads())
+            .isGreaterThanOrEqualTo(ScyllaTablets.COUNT);
+        awaitRightShards(title, TABLETS, client);
       }
     }
   }
@@ -242,18 +234,16 @@ class ShardRoutingIT {
     };
   }
 
-  /** Uses other keys than {@link #measure}. */
-  private static void run(Client client, Duration time) throws IOException {
-    long end = System.nanoTime() + time.toNanos();
-    for (int key = STATEMENTS; System.nanoTime() < end; key++) {
-      client.send(key);
-    }
+  /** The connections open under load, also after a timeout at the unreachable port. */
+  private static void awaitRightShards(String title, String keyspace, Client client) {
+    await(title).until(() -> measure(title, keyspace, client).right() >= WANTED);
   }
 
+  /** Uses new keys each time, so that routes must hold for ranges. */
   private static Counts measure(String title, String keyspace, Client client) throws IOException {
     takeCounts(keyspace);
-    for (int key = 0; key < STATEMENTS; key++) {
-      client.send(key);
+    for (int i = 0; i < STATEMENTS; i++) {
+      client.send(nextKey++);
     }
     List<Counts> counts = takeCounts(keyspace);
     System.out.printf(

@@ -22,6 +22,7 @@ import dev.weir.chaos.cluster.NodeGroup;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.cqlproxy.DatabaseFaultProxy;
 import dev.weir.chaos.cluster.cqlproxy.StatementGauge;
+import dev.weir.node.TestTimings;
 import dev.weir.node.cli.Weir;
 import dev.weir.node.embedded.CassandraInstallation;
 import dev.weir.topology.NodeAddress;
@@ -51,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** An operator finds and stops statements in a region of three node processes. */
-@Tag("long")
+@Tag("drivers")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class StatementRulesIT {
   private static final String SLOW =
@@ -63,7 +64,7 @@ class StatementRulesIT {
   private static final String HOSTILE =
       "<b>'a' \"b\"</b> %s{}\r\nFORGED \033[2J" + (char) 0x202e + "end";
   private static final int ORDINARY = 50;
-  private static final Duration SPREAD = Duration.ofSeconds(2);
+  private static final Duration SPREAD = TestTimings.limit(Duration.ofSeconds(2));
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private static Path directory;
@@ -71,7 +72,6 @@ class StatementRulesIT {
   private static Testbed testbed;
   private static StatementGauge gauge;
   private static NodeGroup group;
-  private static Duration startUp;
   private static RuleOperator operator;
   private static CqlSession application;
   private static List<Node> nodes;
@@ -81,13 +81,13 @@ class StatementRulesIT {
     testbed = Testbed.start(CassandraInstallation.located(), Testbed.TUNING, directory);
     createTables();
     gauge = new StatementGauge(testbed.database().target().contactPoint(), GAUGED);
-    long began = System.nanoTime();
+
     group =
         testbed.startProcesses(
             IntStream.rangeClosed(1, 3).mapToObj(number -> Testbed.node("eu", number)).toList(),
             ClusterTuning.SMALL.withNodeJvm(List.of(DatabaseFaultProxy.NODE_FLAG)),
             Map.of("database.contact-points", gauge.address().toString()));
-    startUp = since(began);
+
     operator = new RuleOperator(group.nodes().getFirst());
     application =
         ReplicatedRegion.session(testbed.endpoints().getFirst())
@@ -152,7 +152,7 @@ class StatementRulesIT {
         JsonNode top =
             await()
                 .pollInterval(Duration.ofMillis(500))
-                .atMost(Duration.ofSeconds(10))
+                .atMost(TestTimings.limit(Duration.ofSeconds(10)))
                 .until(
                     () -> operator.statements().getFirst(),
                     first -> first.required("text").asString().equals(SLOW));
@@ -365,32 +365,32 @@ class StatementRulesIT {
 
   @Test
   @Order(9)
-  void rule_outlastsTheDeathOfAllNodes_andEndsOnTime() {
-    Duration life = Duration.ofSeconds(startUp.toSeconds() + 12);
-    long commanded = System.nanoTime();
-    operator.add("--table", "shop.events", "--block", "--for", life.toSeconds() + "s");
-    Duration latestEnd = life.plus(since(commanded));
-
+  void rule_outlastsTheDeathOfAllNodes_withItsEnd() {
+    operator.add("--table", "shop.events", "--block", "--for", "1h");
+    String until = operator.rules().getFirst().findValue("until").asString();
     group.nodes().forEach(group::kill);
     try (var _ =
         new Background(
             Duration.ofMillis(10), n -> assertNotServed(testbed.endpoints().get(n % 3)))) {
       group.start();
     }
-    eventually(() -> blocking(EVENT) == 3);
-    Duration restarted = since(commanded);
-    assertThat(blocking(ITEM)).as("nodes with a removed rule").isZero();
-    eventually(() -> blocking(EVENT) < 3);
-    Duration first = since(commanded);
-    eventually(() -> blocking(EVENT) == 0);
-    Duration last = since(commanded);
 
-    System.out.printf(
-        "--for %ds: in force on 3 restarted nodes at %,d ms; ends between %,d and %,d ms%n",
-        life.toSeconds(), restarted.toMillis(), first.toMillis(), last.toMillis());
-    assertThat(List.of(first, last))
-        .allSatisfy(end -> assertThat(end).isBetween(life, latestEnd.plusSeconds(1)));
-    assertThat(operator.rules()).isEmpty();
+    eventually(() -> blocking(EVENT) == 3);
+    assertThat(blocking(ITEM)).as("nodes with a removed rule").isZero();
+    assertThat(operator.rules())
+        .map(rule -> rule.findValue("until").asString())
+        .containsExactly(until);
+  }
+
+  @Test
+  @Order(10)
+  void rule_endsAtAllNodes_andNotBeforeItsTime() {
+    long commanded = System.nanoTime();
+    operator.add("--table", "shop.events", "--block", "--for", "3s");
+
+    eventually(() -> operator.rules().isEmpty() && blocking(EVENT) == 0);
+
+    assertThat(since(commanded)).isGreaterThan(Duration.ofSeconds(3));
   }
 
   /**
@@ -447,7 +447,7 @@ class StatementRulesIT {
 
   private static void eventually(Callable<Boolean> condition) {
     await()
-        .atMost(startUp.plusSeconds(20))
+        .atMost(TestTimings.EVENTUALLY)
         .pollInterval(Duration.ofMillis(50))
         .ignoreExceptionsInstanceOf(DriverException.class)
         .until(condition);

@@ -8,6 +8,7 @@ import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
 import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import dev.weir.node.TestTimings;
 import dev.weir.topology.NodeAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,8 +28,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.assertj.core.api.SoftAssertions;
 
 /**
- * One session of the Java driver at its default settings, with a timeout of 2 s. It sends 100
- * idempotent reads and 50 increments a second at LOCAL_QUORUM. Each increment has its own counter.
+ * One session of the Java driver at its default settings. Its timeout of 2 s applies only with
+ * {@code -Dweir.timings}. It sends 100 idempotent reads and 50 increments a second at LOCAL_QUORUM.
+ * Each increment has its own counter.
  */
 final class SteadyApplication implements AutoCloseable {
 
@@ -58,6 +60,8 @@ final class SteadyApplication implements AutoCloseable {
     var config =
         DriverConfigLoader.programmaticBuilder()
             .withString(DefaultDriverOption.REQUEST_CONSISTENCY, "LOCAL_QUORUM")
+            .withDuration(
+                DefaultDriverOption.REQUEST_TIMEOUT, TestTimings.limit(Duration.ofSeconds(2)))
             .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
             .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0);
     session =

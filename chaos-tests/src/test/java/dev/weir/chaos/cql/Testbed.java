@@ -8,8 +8,11 @@ import dev.weir.chaos.cluster.NodeGroup;
 import dev.weir.chaos.cluster.NodeMetrics;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
+import dev.weir.chaos.cluster.TestPlans;
 import dev.weir.node.Node;
 import dev.weir.node.NodeConfig;
+import dev.weir.node.TestAddresses;
+import dev.weir.node.TestScale;
 import dev.weir.node.embedded.CassandraInstallation;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
@@ -28,16 +31,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** A database, and nodes whose CQL endpoints stand in front of it. */
 final class Testbed implements AutoCloseable {
 
-  static final DatabaseTuning TUNING = DatabaseTuning.DEFAULT.disposable(512);
+  static final DatabaseTuning TUNING =
+      DatabaseTuning.DEFAULT.disposable(512).withYaml("write_request_timeout", "9s");
 
   /** The name and the password. */
   static final String SUPERUSER = "cassandra";
-
-  private static final int SLOT = (int) (ProcessHandle.current().pid() % 10);
 
   private final Optional<EmbeddedCassandra> embedded;
   private final DatabaseSession database;
@@ -92,13 +95,8 @@ final class Testbed implements AutoCloseable {
     }
   }
 
-  /** Returns an address of loopback. Endpoints have the numbers 1 to 9, and members 101 to 109. */
-  static String host(int number) {
-    return "127.30." + SLOT + "." + number;
-  }
-
   static CassandraMember member(int number, String dataCenter) {
-    return new CassandraMember("db-" + number, host(100 + number), dataCenter, "r1");
+    return new CassandraMember("db-" + number, TestAddresses.host(), dataCenter, "r1");
   }
 
   /** Returns the address that drivers know a member by. */
@@ -106,10 +104,8 @@ final class Testbed implements AutoCloseable {
     return new NodeAddress(member.advertised().orElse(member.address()), member.cqlPort());
   }
 
-  /** The Node.js driver needs an IP address for each node and one port for all. */
   static NodePlan node(String region, int number) {
-    return NodePlan.local(region + "-" + number, 19_000 + 5 * SLOT + number)
-        .withCql(new NodeAddress(host(number), ReplicatedRegion.ENDPOINT_PORT));
+    return TestPlans.nodeWithEndpoint(region + "-" + number);
   }
 
   /** Starts two nodes in the region eu, in front of the contact point's data centre. */
@@ -150,8 +146,8 @@ final class Testbed implements AutoCloseable {
 
   NodeGroup startProcesses(
       List<NodePlan> group, ClusterTuning tuning, Map<String, String> settings) {
-    Map<String, String> all = loginSettings();
-    all.put("warm-up", "0s");
+    Map<String, String> all = commonSettings();
+
     all.putAll(settings);
     DatabaseSpec spec = cassandra().spec();
     List<String> members =
@@ -163,21 +159,24 @@ final class Testbed implements AutoCloseable {
     return processes.getLast();
   }
 
-  /** Returns the JVM flags of an installed node. */
+  /** Returns the JVM flags of an installed node. Short loads spare the optimising compiler. */
   static List<String> shippedJvm() throws IOException {
     Path options =
         Path.of(System.getProperty("weir.home"), "node/distribution/src/main/conf/jvm.options");
-    return Files.readAllLines(options).stream().filter(line -> line.startsWith("-")).toList();
+    return Stream.concat(
+            Files.readAllLines(options).stream().filter(line -> line.startsWith("-")),
+            Stream.of("-XX:TieredStopAtLevel=" + TestScale.pick(1, 4)))
+        .toList();
   }
 
   private Map<String, String> settings(NodePlan plan, List<NodePlan> region) {
-    Map<String, String> settings = loginSettings();
+    Map<String, String> settings = commonSettings();
     settings.put("id", plan.id().name());
     settings.put("listen", plan.listen().toString());
     settings.put("admin.listen", plan.admin().toString());
     settings.put("cql.listen", ReplicatedRegion.endpoint(plan).toString());
     settings.put("cql.request-timeout", "1m");
-    settings.put("warm-up", "0s");
+
     settings.put("drain.timeout", "0s");
     if (region.size() > 1) {
       settings.put("cluster.discovery", "static");
@@ -190,12 +189,12 @@ final class Testbed implements AutoCloseable {
     settings.put("database.local-datacenter", database.dataCenter());
     settings.put("database.keyspace", keyspace);
     settings.put("database.create-replication", database.dataCenter() + "=1");
-    settings.put("database.request-timeout", "10s");
+
     return settings;
   }
 
-  private Map<String, String> loginSettings() {
-    Map<String, String> settings = new HashMap<>();
+  private Map<String, String> commonSettings() {
+    Map<String, String> settings = new HashMap<>(TestPlans.PATIENT);
     database
         .target()
         .login()

@@ -13,17 +13,15 @@ import com.datastax.oss.protocol.internal.request.Batch;
 import com.datastax.oss.protocol.internal.request.Execute;
 import com.datastax.oss.protocol.internal.request.Query;
 import com.datastax.oss.protocol.internal.request.query.QueryOptions;
-import dev.weir.chaos.checker.CheckerSettings;
-import dev.weir.chaos.checker.Checkers;
 import dev.weir.chaos.checker.Invariant;
 import dev.weir.chaos.checker.Verdict;
-import dev.weir.chaos.checker.evidence.Observations;
-import dev.weir.chaos.checker.history.RecordedHistory;
 import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.Eventually;
 import dev.weir.chaos.cluster.Freezes;
 import dev.weir.chaos.cluster.network.LinkConditions;
 import dev.weir.chaos.cluster.network.VirtualNetwork;
+import dev.weir.node.TestScale;
+import dev.weir.node.TestTimings;
 import dev.weir.node.embedded.CassandraInstallation;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
@@ -52,6 +50,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -61,13 +60,12 @@ import org.junit.jupiter.params.provider.ValueSource;
  * lone nodes stand in front of them: one in the second member's rack, and one without a rack. A
  * driver thus has no other node to turn to when the second member fails.
  */
-@Tag("long")
-@Tag("chaos")
+@Tag("drivers")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@ResourceLock("VirtualNetwork")
 class ThreeRacksIT {
 
-  private static final int KEYS = 600;
-  private static final int SHARED_READS = Integer.getInteger("weir.cql.reads", 1_000_000);
+  private static final int KEYS = TestScale.pick(200, 600);
   private static final String SELECT = "SELECT c FROM t WHERE k = ?";
   private static final String INSERT = "INSERT INTO t (c, k) VALUES (0, ?)";
   private static final String IN_RACK = "in_rack";
@@ -251,37 +249,54 @@ class ThreeRacksIT {
     }
   }
 
-  /** {@link CqlConsistencyIT} covers the other levels, and shows that the checker finds a miss. */
-  @Test
-  void sharedReads_missNoAcknowledgedWrite() {
+  /** A read level and the weakest write level that overlaps with it on three replicas. */
+  enum Levels {
+    ONE(DefaultConsistencyLevel.ONE, DefaultConsistencyLevel.ALL),
+    LOCAL_QUORUM(DefaultConsistencyLevel.LOCAL_QUORUM, DefaultConsistencyLevel.LOCAL_QUORUM),
+    ALL(DefaultConsistencyLevel.ALL, DefaultConsistencyLevel.ONE);
+
+    private final DefaultConsistencyLevel read;
+    private final DefaultConsistencyLevel write;
+
+    Levels(DefaultConsistencyLevel read, DefaultConsistencyLevel write) {
+      this.read = read;
+      this.write = write;
+    }
+
+    /** At ONE, the database itself can show an unfinished write and then hide it again. */
+    boolean promises(Invariant invariant) {
+      return this != ONE
+          || (invariant != Invariant.MONOTONIC_READS && invariant != Invariant.STRONG_ORDER);
+    }
+  }
+
+  /** The writers go past Weir. {@link RulesUnderLoadIT} shows that the checker finds a miss. */
+  @ParameterizedTest
+  @EnumSource
+  void coalescedReads_missNoAcknowledgedWrite(Levels levels) {
+    boolean isLarge = TestScale.isFull() && levels == Levels.LOCAL_QUORUM;
+    int reads = isLarge ? 1_000_000 : 5_000;
     double joinedBefore = testbed.metric("weir_cql_reads_joined_total");
-    RecordedHistory history;
+    Verdict verdict;
     try (CqlSession readers =
         ReplicatedRegion.session(noRack)
             .withConfigLoader(ReplicatedRegion.withLongTimeouts(3).build())
             .build()) {
-      var level = DefaultConsistencyLevel.LOCAL_QUORUM;
-      history =
-          HotPartitionLoad.record(
-              new HotPartitionLoad.Client(readers, level),
-              new HotPartitionLoad.Client(testbed.database().session(), level),
-              SHARED_READS,
-              2_000);
+      verdict =
+          HotPartitionLoad.check(
+              new HotPartitionLoad.Client(readers, levels.read),
+              new HotPartitionLoad.Client(testbed.database().session(), levels.write),
+              reads,
+              isLarge ? 2_000 : 128);
     }
-    double joined = testbed.metric("weir_cql_reads_joined_total") - joinedBefore;
-    Verdict verdict =
-        Checkers.all(history, new Observations(), CheckerSettings.ofOneRegion(Duration.ZERO));
 
-    System.out.printf(
-        "%,d reads, %,.0f joined, %,d writes past Weir, %,d stale rows%n",
-        SHARED_READS,
-        joined,
-        history.size() - SHARED_READS,
-        verdict.tally(Invariant.STALE_STRONG).violated());
-    assertThat(verdict.violations()).isEmpty();
-    assertThat(verdict.tally(Invariant.STALE_STRONG).judged()).isEqualTo(SHARED_READS);
-    assertThat(history.size() - SHARED_READS).isGreaterThan(SHARED_READS / 1_000);
-    assertThat(joined).isGreaterThan(SHARED_READS / 2.0);
+    assertThat(verdict.violations())
+        .filteredOn(violation -> levels.promises(violation.invariant()))
+        .isEmpty();
+    assertThat(verdict.tally(Invariant.STALE_STRONG).judged()).isEqualTo(reads);
+    assertThat(verdict.seen().edits()).as("edits that readers saw").isGreaterThan(reads / 100);
+    assertThat(testbed.metric("weir_cql_reads_joined_total") - joinedBefore)
+        .isGreaterThan(reads / 2.0);
   }
 
   @ParameterizedTest
@@ -338,11 +353,11 @@ class ThreeRacksIT {
     return ofOwnRack >= 0.95 && ofAnyRack >= 0.28;
   }
 
-  /** Waits up to 30 s for the second member's shares of one second's reads. */
+  /** Waits for the second member's shares of one second's reads. */
   private static void awaitShares(String title, BiPredicate<Double, Double> wanted) {
     long started = System.nanoTime();
     await(title)
-        .atMost(Duration.ofSeconds(30))
+        .atMost(TestTimings.limit(Duration.ofSeconds(30)))
         .untilAsserted(() -> {
           List<Long> own = coordinated("chat", IN_RACK);
           List<Long> any = coordinated("chat", NO_RACK);

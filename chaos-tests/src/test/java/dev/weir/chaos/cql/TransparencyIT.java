@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Unmodified drivers and applications get the same answers from two endpoints as from the database.
  * The database is the embedded one, or the user's with {@code -Dweir.database}.
  */
-@Tag("long")
+@Tag("drivers")
 class TransparencyIT {
 
   private static final String JOINED = "weir_cql_reads_joined_total";
@@ -65,6 +65,7 @@ class TransparencyIT {
     CORPORA.get(uncompressed).assertEqualAnswers(run);
   }
 
+  @Tag("full")
   @ParameterizedTest
   @MethodSource("otherRuns")
   void everyVersionAndCompression_getsEqualAnswers(Corpus.Run run) throws Exception {

@@ -7,6 +7,7 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.request.Query;
 import dev.weir.chaos.cluster.Freeze;
 import dev.weir.chaos.cluster.Freezes;
+import dev.weir.node.TestScale;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.embedded.CassandraInstallation;
 import dev.weir.topology.NodeAddress;
@@ -33,10 +34,14 @@ import org.junit.jupiter.api.io.TempDir;
  * options end the node at an out-of-memory error. Every answer is compared with the database's,
  * byte by byte.
  */
-@Tag("long")
+@Tag("drivers")
 class WaitingCrowdIT {
 
   private static final int CONNECTIONS = 100;
+
+  /** A copy of the large answer for a tenth of them is ten times the heap, or more. */
+  private static final int WAITERS = TestScale.pick(10_000, 100_000);
+
   private static final String SMALL = "SELECT c FROM crowd.t WHERE k = 0";
   private static final String LARGE = "SELECT v FROM crowd.t WHERE k = 0";
   private static final String RIGHT = "right rows";
@@ -87,17 +92,17 @@ class WaitingCrowdIT {
 
   @Test
   void largeAnswer_reachesEveryWaiter() throws IOException {
-    assertThat(outcomes(LARGE, 10_000, /* thaw= */ true)).containsOnlyKeys(RIGHT);
+    assertThat(outcomes(LARGE, WAITERS / 10, /* thaw= */ true)).containsOnlyKeys(RIGHT);
   }
 
   @Test
   void stuckQueryThatEnds_servesEveryWaiter() throws IOException {
-    assertThat(outcomes(SMALL, 100_000, /* thaw= */ true)).containsOnlyKeys(RIGHT);
+    assertThat(outcomes(SMALL, WAITERS, /* thaw= */ true)).containsOnlyKeys(RIGHT);
   }
 
   @Test
   void stuckQueryThatNeverEnds_failsEveryWaiter() throws IOException {
-    assertThat(outcomes(SMALL, 100_000, /* thaw= */ false)).doesNotContainKey(RIGHT);
+    assertThat(outcomes(SMALL, WAITERS, /* thaw= */ false)).doesNotContainKey(RIGHT);
   }
 
   private static Map<String, Integer> outcomes(String cql, int waiters, boolean thaw)

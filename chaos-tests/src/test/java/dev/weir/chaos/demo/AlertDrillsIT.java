@@ -4,18 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.weir.chaos.cluster.AdminHttpClient;
-import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.monitoring.PrometheusServer;
 import dev.weir.node.operations.monitoring.Alert;
 import dev.weir.node.operations.monitoring.Alerts;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
-import java.util.OptionalInt;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,11 +27,10 @@ import tools.jackson.databind.json.JsonMapper;
  * <p>Pages during the healing are ignored: a process starts at its real pace, which is minutes on
  * the alerts' time scale.
  */
-@Tag("long")
-@Tag("longest")
+@Tag("tools")
+@SharedDemo.Used
 class AlertDrillsIT {
 
-  private static final int REQUESTS_PER_SECOND = 40;
   private static final Duration PATIENCE = Duration.ofSeconds(90);
   private static final String PAGE = "severity='%s'".formatted(Alert.Severity.PAGE.label());
 
@@ -49,31 +45,14 @@ class AlertDrillsIT {
           .dividedBy(PrometheusServer.TIME_SCALE);
 
   @TempDir private static Path directory;
-  private static DemoTopology topology;
-  private static Demo demo;
-  private static PrometheusServer prometheus;
+  private static SharedDemo demo;
+  @AutoClose private static PrometheusServer prometheus;
 
   @BeforeAll
-  static void start() throws Exception {
-    topology = DemoTopology.apart(System::nanoTime);
-    demo =
-        Demo.start(
-            topology,
-            ClusterTuning.SMALL,
-            OptionalInt.of(REQUESTS_PER_SECOND),
-            directory.resolve("demo"),
-            System::nanoTime,
-            _ -> {});
-    prometheus = PrometheusServer.scraping(demo.regions(), directory.resolve("prometheus"));
-  }
-
-  @AfterAll
-  static void stop() {
-    try (var _ = topology;
-        var _ = demo;
-        var _ = prometheus) {
-      // Closes those that have started.
-    }
+  static void start(SharedDemo shared) throws Exception {
+    demo = shared;
+    demo.heal();
+    prometheus = PrometheusServer.scraping(demo.regions(), directory);
   }
 
   @ParameterizedTest(name = "{0}")
@@ -87,12 +66,11 @@ class AlertDrillsIT {
   })
   void fault_bringsItsAlertAndItsAdvice_andNoOtherPage(
       String drill, String fault, String alert, String asked, String rule) throws Exception {
-    run("heal");
-    demo.cql().repair();
+    demo.heal();
     await().atMost(PATIENCE).untilAsserted(() -> assertCalm(asked, rule));
 
     long begun = System.nanoTime();
-    run(fault);
+    demo.inject(fault);
     String expected = "ALERTS{alertname='%s', alertstate='firing', home_region='eu'}";
     await()
         .atMost(PATIENCE)
@@ -118,11 +96,6 @@ class AlertDrillsIT {
   private static void assertCalm(String asked, String rule) throws Exception {
     assertThat(prometheus.labels("alertname", "ALERTS")).isSubsetOf("WeirErrorBudgetBurningSlowly");
     assertThat(advice(asked)).doesNotContain(rule);
-  }
-
-  private static void run(String command) {
-    demo.applyFault(
-        PromptCommand.parse(command, demo.regions()).orElseThrow(), "test", Instant.now());
   }
 
   private static List<String> advice(String asked) {

@@ -3,7 +3,6 @@ package dev.weir.chaos.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.monitoring.PrometheusServer;
 import dev.weir.chaos.workload.ChatLoad;
 import dev.weir.node.operations.monitoring.Dashboard;
@@ -11,10 +10,9 @@ import dev.weir.node.operations.monitoring.Dashboards;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,37 +21,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A real Prometheus scrapes the demo, and evaluates what the dashboards ask. */
-@Tag("long")
+@Tag("tools")
+@SharedDemo.Used
 class DashboardsIT {
 
-  private static final int BASE_PORT = 21_000 + (int) (ProcessHandle.current().pid() % 500);
-  private static final int REQUESTS_PER_SECOND = 150;
   private static final Duration PATIENCE = Duration.ofSeconds(90);
   private static final Pattern LEGEND_LABEL = Pattern.compile("\\{\\{(\\w+)}}");
 
   @TempDir private static Path directory;
-  private static Demo demo;
-  private static PrometheusServer prometheus;
+  @AutoClose private static PrometheusServer prometheus;
 
   @BeforeAll
-  static void start() throws Exception {
-    demo =
-        Demo.start(
-            DemoTopology.together(BASE_PORT, "127.31." + BASE_PORT % 250),
-            ClusterTuning.SMALL,
-            OptionalInt.of(REQUESTS_PER_SECOND),
-            directory.resolve("demo"),
-            System::nanoTime,
-            _ -> {});
-    prometheus = PrometheusServer.scraping(demo.regions(), directory.resolve("prometheus"));
-  }
-
-  @AfterAll
-  static void stop() {
-    try (var _ = demo;
-        var _ = prometheus) {
-      // Closes those that have started.
-    }
+  static void start(SharedDemo demo) throws Exception {
+    demo.heal();
+    prometheus = PrometheusServer.scraping(demo.regions(), directory);
   }
 
   static Stream<Dashboard.Query> queries() {

@@ -4,7 +4,6 @@ import static dev.weir.chaos.console.ConsoleTab.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.chaos.cluster.ClientConfigs;
-import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.chaos.console.Chromium;
 import dev.weir.chaos.console.ConsoleTab;
@@ -13,13 +12,16 @@ import dev.weir.client.WeirClient;
 import dev.weir.messages.History;
 import dev.weir.messages.NameChannels;
 import dev.weir.messages.Slice;
+import dev.weir.node.TestTimings;
 import dev.weir.node.cli.CommandsInProcess;
+import dev.weir.node.store.TcpForwarder;
 import dev.weir.topology.ChannelId;
-import java.nio.file.Path;
+import dev.weir.topology.NodeAddress;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -27,16 +29,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The console of a running demo, in Chromium. {@code -Dweir.timings} holds the page to two seconds
  * after a fault, which needs an idle machine.
  */
-@Tag("long")
+@Tag("tools")
+@SharedDemo.Used
 class DemoConsoleIT {
 
-  private static final int BASE_PORT = 27_000 + (int) (ProcessHandle.current().pid() % 2_000);
   private static final ChannelId STORMED = new ChannelId(-4_242);
   private static final String HOSTILE = "<script>alert(\"1\")</script>'";
   private static final String HOTTEST = "#hot tbody tr:first-child";
@@ -55,24 +56,23 @@ class DemoConsoleIT {
       """;
 
   @Test
-  void console_showsAStorm_andALostDatabase(@TempDir Path directory) throws Exception {
-    DemoTopology topology = DemoTopology.together(BASE_PORT, "127.6." + BASE_PORT % 250);
-    RegionPlan eu = topology.regions().getFirst();
-    try (Demo demo =
-            Demo.start(
-                topology,
-                ClusterTuning.SMALL,
-                OptionalInt.of(50),
-                directory,
-                System::nanoTime,
-                _ -> {});
+  void console_showsAStorm_andALostDatabase(SharedDemo demo) throws Exception {
+    demo.heal();
+    RegionPlan eu = demo.regions().getFirst();
+    NodeAddress admin = eu.nodes().getFirst().admin();
+    // Over plain HTTP, only a page on loopback may use the clipboard.
+    try (var tunnel =
+            new TcpForwarder(
+                InetAddress.getLoopbackAddress(),
+                0,
+                new InetSocketAddress(admin.host(), admin.port()));
         Chromium chromium = new Chromium();
-        ConsoleTab tab = chromium.open(eu.nodes().getFirst().admin())) {
+        ConsoleTab tab = chromium.open(new NodeAddress("127.0.0.1", tunnel.port()))) {
       tab.awaitText("h1", "demo");
       tab.awaitText("[data-region=us]", "2 of 2", "round trip");
       tab.awaitText(HOTTEST, ChatLoad.HOT_NAME);
       assertCommandsWork(tab, "#advice .head", "#regions", "#hot", "#nodes", "#timeline");
-      assertARemoteRuleAppearsOnce(tab, topology.regions().getLast());
+      assertARemoteRuleAppearsOnce(tab, demo.regions().getLast());
       assertAStormIsOnTop(tab, eu);
       assertALostDatabaseIsShown(tab, demo);
       tab.awaitText("#advice li:first-child", "critical", "database");
@@ -130,20 +130,17 @@ class DemoConsoleIT {
     }
   }
 
-  private static void assertALostDatabaseIsShown(ConsoleTab tab, Demo demo) {
+  private static void assertALostDatabaseIsShown(ConsoleTab tab, SharedDemo demo) {
     tab.awaitText(EU, "serving");
-    PromptCommand kill = PromptCommand.parse("kill eu-db", demo.regions()).orElseThrow();
+
     Instant killed = Instant.now();
-    CompletableFuture<Void> fault =
-        CompletableFuture.runAsync(() -> demo.applyFault(kill, "test", killed));
+    CompletableFuture<Void> fault = CompletableFuture.runAsync(() -> demo.inject("kill eu-db"));
     tab.awaitText(EU, "database down");
     Duration shown = Duration.between(killed, Instant.now());
     assertThat(tab.text("#advice-title")).doesNotContain("Nothing");
     fault.join();
     System.out.printf("console: the card showed the kill after %d ms%n", shown.toMillis());
-    if (System.getProperty("weir.timings") != null) {
-      assertThat(shown).isLessThanOrEqualTo(Duration.ofSeconds(2));
-    }
+    assertThat(shown).isLessThanOrEqualTo(TestTimings.limit(Duration.ofSeconds(2)));
     tab.awaitText("#history .marks li:last-child", "eu: ", "database");
     await().until(() -> (boolean) tab.page().evaluate(HAS_MARK_ON_THE_RIGHT));
     tab.awaitText("[data-region=us]", "serving");

@@ -10,6 +10,7 @@ import dev.weir.chaos.workload.ChatLoad;
 import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.Message;
+import dev.weir.node.TestAddresses;
 import dev.weir.node.cli.CommandsInProcess;
 import dev.weir.node.cli.command.AnsiStyle;
 import dev.weir.node.cli.command.Output;
@@ -32,19 +33,20 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Runs the whole demo on its own ports and addresses. */
-@Tag("long")
-@Tag("chaos")
+@Tag("tools")
+@Isolated("signals and counts the children of this process")
 class DemoIT {
 
-  private static final int BASE_PORT = 30_000 + (int) (ProcessHandle.current().pid() % 2_000);
+  private static final int BASE_PORT = TestAddresses.basePort();
 
   @Test
   void demo_runsWithoutErrors_andLeavesNothingBehind(@TempDir Path directory) throws Exception {
-    String network = "127.5." + BASE_PORT % 250;
+    String network = TestAddresses.network().replaceFirst("\\.$", "");
     DemoTopology sites = DemoTopology.together(BASE_PORT, network);
     List<RegionPlan> regions = sites.regions();
     List<String> steps = new ArrayList<>();

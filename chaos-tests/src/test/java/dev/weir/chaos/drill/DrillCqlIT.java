@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("long")
+@Tag("tools")
 class DrillCqlIT {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})

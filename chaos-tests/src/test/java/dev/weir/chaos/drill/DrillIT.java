@@ -3,78 +3,56 @@ package dev.weir.chaos.drill;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.chaos.checker.evidence.FaultEvidence;
+import dev.weir.chaos.cluster.ClientConfigs;
 import dev.weir.chaos.demo.ControlClient;
-import dev.weir.chaos.demo.DemoProcess;
+import dev.weir.chaos.demo.SharedDemo;
 import dev.weir.chaos.drill.report.DrillOutcome;
 import dev.weir.chaos.drill.report.DrillReport;
 import dev.weir.chaos.drill.report.ObjectiveResult;
 import dev.weir.chaos.drill.report.ReportFiles;
-import dev.weir.client.ClientConfig;
+import dev.weir.chaos.mutation.PlantedClasses;
+import dev.weir.chaos.sim.zoo.BugZoo;
 import dev.weir.client.WeirClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs drills as separate processes against a running demo. */
-@Tag("long")
+@Tag("tools")
+@SharedDemo.Used
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DrillIT {
 
-  private static final int BASE_PORT = 26_000 + (int) (ProcessHandle.current().pid() % 1_500);
-  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final int TRIES = 3;
   private static final String HEALTHY = "all is well";
 
   @TempDir private static Path directory;
-  private static DemoProcess demo;
-  private static ControlClient orders;
+  private SharedDemo demo;
+  @AutoClose private ControlClient orders;
 
-  @BeforeAll
-  static void start() {
-    List<String> options =
-        List.of("--base-port", "" + BASE_PORT, "--network", "127.6." + BASE_PORT % 250);
-    demo = DemoProcess.start(options, demoDirectory(), step -> {});
-    orders = demo.await(demoDirectory(), System::nanoTime);
+  @BeforeEach
+  void heal(SharedDemo shared) {
+    demo = shared;
+    demo.heal();
+    orders = ControlClient.to(demo.directory()).orElseThrow();
   }
 
-  @AfterAll
-  static void stop() {
-    orders.close();
-    demo.close();
-  }
-
-  /**
-   * Ignores recovery time, which depends on the machine. Repeats an inconclusive drill, because ten
-   * processes on two processors may miss the preconditions.
-   */
+  /** Ignores recovery time, which depends on the machine. */
   @Test
-  @Tag("core")
-  void databaseLoss_appearsInTheReport() throws Exception {
-    assertThat(assertDatabaseLoss(false).cql()).isEmpty();
-  }
-
-  @Test
-  void cqlApplication_failsOver_andComesHome() throws Exception {
-    DrillReport told = assertDatabaseLoss(true);
-    System.out.println(said());
-    assertThat(told.cql().orElseThrow().callers().get("reads").get(1).away()).isPositive();
-    assertThat(said()).contains("eu, CQL locks", "failed CQL reads");
-    assertThat(told.events()).anyMatch(event -> event.what().equals("at home"));
-  }
-
-  private static DrillReport assertDatabaseLoss(boolean cql) throws Exception {
-    DrillReport told = databaseLoss(cql);
-    for (int again = 1; again < TRIES && told.outcome() == DrillOutcome.INCONCLUSIVE; again++) {
-      told = databaseLoss(cql);
-    }
+  void databaseLoss_appearsInTheReport_andCqlComesHome() throws Exception {
+    DrillReport told = conclusiveDrill(true);
 
     assertThat(told.outcome()).as(said()).isIn(DrillOutcome.PASS, DrillOutcome.DEVIATED);
     assertThat(told.bars())
@@ -89,10 +67,47 @@ class DrillIT {
     assertThat(report().resolve(ReportFiles.PAGE)).exists();
     assertThat(report().resolve(ReportFiles.JUNIT)).exists();
     assertThat(orders.send("check")).isEqualTo(HEALTHY);
+    assertThat(told.cql().orElseThrow().callers().get("reads").get(1).away()).isPositive();
+    assertThat(said()).contains("eu, CQL locks", "failed CQL reads");
+    assertThat(told.events()).anyMatch(event -> event.what().equals("at home"));
+  }
+
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void plantedBug_missesItsObjective() throws Exception {
+    try (var _ =
+        PlantedClasses.write(demo.patches(), BugZoo.named("breaker-never-opens").mutations())) {
+      killNodes();
+      demo.heal();
+
+      DrillReport told = conclusiveDrill(false);
+
+      assertThat(told.outcome()).as(said()).isEqualTo(DrillOutcome.DEVIATED);
+      assertThat(told.bars())
+          .as(said())
+          .anyMatch(each -> each.what().equals("a breaker opened") && !each.met());
+      assertThat(told.cql()).isEmpty();
+    } finally {
+      killNodes();
+    }
+  }
+
+  private void killNodes() {
+    demo.regions()
+        .forEach(region -> region.nodes().forEach(node -> demo.inject("kill " + node.id())));
+  }
+
+  /** Repeats a drill that a busy machine has made inconclusive, unless it has seen stale data. */
+  private DrillReport conclusiveDrill(boolean cql) throws Exception {
+    DrillReport told = databaseLoss(cql);
+    for (int again = 1; again < TRIES && told.outcome() == DrillOutcome.INCONCLUSIVE; again++) {
+      assertThat(told.data().stale()).as(said()).isZero();
+      told = databaseLoss(cql);
+    }
     return told;
   }
 
-  private static DrillReport databaseLoss(boolean cql) throws Exception {
+  private DrillReport databaseLoss(boolean cql) throws Exception {
     Map<String, String> set = new LinkedHashMap<>();
     set.put("load.cql", Boolean.toString(cql));
     set.put("hold", "5s");
@@ -136,7 +151,7 @@ class DrillIT {
     Awaitility.await().atMost(LIMIT).until(() -> orders.send("check").equals(HEALTHY));
     try (WeirClient eu =
         WeirClient.connect(
-            ClientConfig.of("127.0.0.1:" + BASE_PORT).withTimeout(Duration.ofSeconds(20)))) {
+            ClientConfigs.of(demo.regions().getFirst()).withTimeout(Duration.ofSeconds(20)))) {
       eu.channel(7).append(1, "after all");
       assertThat(eu.channel(7).latest(1).messages()).hasSize(1);
     }
@@ -146,15 +161,11 @@ class DrillIT {
     return directory.resolve("report");
   }
 
-  private static Path demoDirectory() {
-    return directory.resolve("demo");
-  }
-
   private static String said() throws Exception {
     return DrillProcess.said(directory);
   }
 
-  private static Process drill(Map<String, String> set, String... arguments) throws Exception {
-    return DrillProcess.start(directory, demoDirectory(), "database-loss", set, arguments);
+  private Process drill(Map<String, String> set, String... arguments) throws Exception {
+    return DrillProcess.start(directory, demo.directory(), "database-loss", set, arguments);
   }
 }

@@ -24,8 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs drills on nodes that require TLS and an access token. Needs openssl. */
-@Tag("long")
-@Tag("longest")
+@Tag("tools")
 final class ProtectedDrillIT {
   private static final String KEYS =
       """

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Runs {@code promtool} on the shipped files, with production's windows. */
-@Tag("long")
+@Tag("tools")
 class AlertRulesIT {
 
   private static final Map<String, String> EU = Map.of("home_region", "eu");

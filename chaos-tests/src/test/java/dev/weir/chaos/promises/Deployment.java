@@ -3,6 +3,7 @@ package dev.weir.chaos.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.weir.node.TestAddresses;
 import dev.weir.node.cli.CommandsInProcess;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -11,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 
 /**
@@ -23,11 +23,7 @@ public final class Deployment implements AutoCloseable {
   private static final Duration START = Duration.ofMinutes(2);
   private static final int CQL_PORT = 9142;
 
-  private final String network =
-      "127.%d.%d."
-          .formatted(
-              ThreadLocalRandom.current().nextInt(2, 255),
-              ThreadLocalRandom.current().nextInt(256));
+  private final String network = TestAddresses.network();
   private final List<CommandsInProcess> nodes = new ArrayList<>();
 
   private final Map<String, String> shared;

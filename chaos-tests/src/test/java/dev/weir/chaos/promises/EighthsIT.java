@@ -17,6 +17,8 @@ import dev.weir.messages.Page;
 import dev.weir.messages.WorkerLease;
 import dev.weir.node.Node;
 import dev.weir.node.NodeConfig;
+import dev.weir.node.TestScale;
+import dev.weir.node.TestTimings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,14 +38,19 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Eighths of worker numbers on a real database, beside the first release's client and node. */
-@Tag("long")
+@Tag("releases")
+@ResourceLock("OlderDatabase")
 class EighthsIT {
 
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final OptionalInt NONE = OptionalInt.empty();
   private static final int IDS_BEFORE_LEASE = 8;
+
+  /** More than a region has whole worker numbers. */
+  private static final int CLIENTS = TestScale.pick(600, 2_000);
 
   private final List<WeirClient> clients = new ArrayList<>();
   private final Set<Integer> nodesNumbers = new HashSet<>();
@@ -133,33 +140,35 @@ class EighthsIT {
 
   /** Each client has its own thread, connection and lease, as in a process of its own. */
   @Test
-  @Tag("longest")
-  void twoThousandClientsStartedWithinAMinute_allNameTheirOwnMessages() {
+  void moreClientsThanWorkerNumbers_allNameTheirOwnMessages() {
     String database = OlderDatabase.of(OlderRelease.first()).database();
     try (Node node = node(database, "many_leases")) {
       long begun = System.nanoTime();
-      for (int i = 0; i < 2_000; i++) {
+      for (int i = 0; i < CLIENTS; i++) {
         writer(node.address().toString());
       }
       Duration started = Duration.ofNanos(System.nanoTime() - begun);
       List<MessageId> ids = clients.stream().map(this::ownId).toList();
       long numbers = ids.stream().map(MessageId::worker).distinct().count();
       System.out.printf(
-          "2,000 clients: started after %d ms, leased after %d ms, in %d worker numbers%n",
-          started.toMillis(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun), numbers);
+          "%,d clients: started after %d ms, leased after %d ms, in %d worker numbers%n",
+          CLIENTS,
+          started.toMillis(),
+          TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun),
+          numbers);
       assertThat(ids.stream().map(id -> id.worker() * 8 + id.sequence() / 128).distinct())
-          .hasSize(2_000);
+          .hasSize(CLIENTS);
       for (int i = 0; i < ids.size(); i++) {
         clients.get(i).channel(1).append(ids.get(i), i, "from client " + i);
       }
       Channel channel = clients.getLast().channel(1);
-      Page newer = channel.latest(1_000);
+      Page newer = channel.latest(CLIENTS / 2);
       Page older = channel.page(newer.older().orElseThrow(), 1_000);
       assertThat(
               Stream.concat(newer.messages().stream(), older.messages().stream()).map(Message::id))
           .containsExactlyElementsOf(ids.stream().sorted(Comparator.reverseOrder()).toList());
-      assertThat(numbers).isBetween(250L, 280L);
-      assertThat(started).isLessThan(Duration.ofMinutes(1));
+      assertThat(numbers).isBetween(CLIENTS / 8L, CLIENTS / 8L + 30);
+      assertThat(started).isLessThan(TestTimings.limit(Duration.ofMinutes(1)));
     }
   }
 

@@ -12,12 +12,14 @@ import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Today's node answers the clients of each release. */
-@Tag("long")
+@Tag("releases")
 @Tag("core")
+@ResourceLock("OlderDatabase")
 class OlderClientIT {
 
   private static final int ROUNDS = 5;

@@ -21,12 +21,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
 /** Today's node opens the data of each release in each format, and shows what was recorded. */
+@Tag("releases")
+@Tag("core")
 class OlderDataIT {
 
   private static final String CHANNEL = "channel ";

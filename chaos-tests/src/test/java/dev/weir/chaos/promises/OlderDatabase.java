@@ -2,6 +2,7 @@ package dev.weir.chaos.promises;
 
 import dev.weir.node.EmbeddedNode;
 import dev.weir.node.NodeConfig;
+import dev.weir.node.TestAddresses;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -52,10 +52,7 @@ final class OlderDatabase implements AutoCloseable {
 
   /** The configuration of a node at a fresh address, with more settings. */
   static NodeConfig configure(Map<String, String> more) {
-    ThreadLocalRandom random = ThreadLocalRandom.current();
-    String host =
-        "127.%d.%d.%d"
-            .formatted(random.nextInt(2, 255), random.nextInt(256), random.nextInt(1, 255));
+    String host = TestAddresses.host();
     Map<String, String> flags =
         Map.of(
             "listen", host + ":7400",

@@ -10,6 +10,7 @@ import dev.weir.messages.TraceContext;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -19,8 +20,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>A release's folder has the node's jar and the names of its libraries, which {@link
  * OlderLibraries} locates.
  */
-@Tag("long")
+@Tag("releases")
 @Tag("core")
+@ResourceLock("OlderDatabase")
 class OlderNodeIT {
 
   /** The program needs an empty channel, and {@link UpgradeIT} uses the low numbers. */

@@ -26,7 +26,7 @@ import tools.jackson.databind.JsonNode;
  * Today's nodes act on the rules, the outage and the copy that a release has stored. {@link
  * OlderStateMaker} shows what the release did.
  */
-@Tag("long")
+@Tag("releases")
 @Tag("core")
 @ParameterizedClass
 @MethodSource("dev.weir.chaos.promises.OlderRelease#withState")

@@ -9,6 +9,7 @@ import dev.weir.client.WeirClient;
 import dev.weir.node.EmbeddedNode;
 import dev.weir.node.Node;
 import dev.weir.node.NodeConfig;
+import dev.weir.node.TestAddresses;
 import dev.weir.node.cli.CommandsInProcess;
 import dev.weir.node.store.StoreSettings;
 import dev.weir.node.store.layout.LayoutScale;
@@ -24,8 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,18 +38,14 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * An operator takes the first release's data to format 2 and back, under load and with real waits.
  */
-@Tag("long")
-@Tag("longest")
+@Tag("releases")
+@Order(2) // It mostly waits, which suits the class beside it.
 class StorageFormatIT {
 
   private static final Logger log = LoggerFactory.getLogger(StorageFormatIT.class);
   private static final String CHANNEL = "channel ";
 
-  private final String network =
-      "127.%d.%d."
-          .formatted(
-              ThreadLocalRandom.current().nextInt(2, 255),
-              ThreadLocalRandom.current().nextInt(256));
+  private final String network = TestAddresses.network();
 
   @TempDir private Path directory;
 

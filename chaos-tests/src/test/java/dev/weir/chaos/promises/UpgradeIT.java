@@ -10,6 +10,7 @@ import dev.weir.client.WeirClient;
 import dev.weir.messages.Message;
 import dev.weir.node.Node;
 import dev.weir.node.NodeConfig;
+import dev.weir.node.TestAddresses;
 import dev.weir.node.admin.MemberView;
 import dev.weir.node.admin.NodeView;
 import dev.weir.node.operations.telemetry.NodeState;
@@ -20,25 +21,22 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A region is upgraded node by node, and can go back: nodes of both versions are one cluster. */
-@Tag("long")
+@Tag("releases")
 @Tag("core")
+@ResourceLock("OlderDatabase")
 class UpgradeIT {
 
   private static final int CHANNELS = 40;
   private static final Duration ONE_REGION = Duration.ofSeconds(60);
 
-  private final String network =
-      "127.%d.%d."
-          .formatted(
-              ThreadLocalRandom.current().nextInt(2, 255),
-              ThreadLocalRandom.current().nextInt(256));
+  private final String network = TestAddresses.network();
 
   @ParameterizedTest
   @MethodSource("dev.weir.chaos.promises.OlderData#all")

@@ -18,9 +18,7 @@ import dev.weir.messages.Messages;
 import dev.weir.messages.Page;
 import dev.weir.messages.Request;
 import dev.weir.messages.Slice;
-import dev.weir.node.embedded.CassandraMember;
-import dev.weir.node.embedded.DatabaseSpec;
-import dev.weir.node.embedded.EmbeddedCassandra;
+import dev.weir.node.embedded.SharedCassandra;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.store.CqlStore;
 import dev.weir.node.store.StoreEvents;
@@ -31,7 +29,6 @@ import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeAddress;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -48,15 +45,13 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Pages through twenty buckets on the real store while 10 % of statements fail, before or after
  * execution. Pages must show all acknowledged messages and no deleted ones. The simulator's store
  * has no buckets, so it cannot test this.
  */
-@Tag("long")
-@Tag("longest")
+@Tag("store")
 class BucketsUnderFaultsIT {
 
   private static final ChannelId CHANNEL = new ChannelId(42);
@@ -76,14 +71,9 @@ class BucketsUnderFaultsIT {
   private Messages store;
 
   @Test
-  void scans_showAcknowledgedWrites(@TempDir Path directory) {
-    CassandraMember member =
-        new CassandraMember(
-            "eu-db", "127.12.0." + (1 + ProcessHandle.current().pid() % 250), "eu", "r1");
-    try (EmbeddedCassandra database =
-            EmbeddedCassandra.start(new DatabaseSpec("buckets", List.of(member), directory));
-        DatabaseFaultProxy faults =
-            DatabaseFaultProxy.start(database.contactPoints().getFirst(), SEED);
+  void scans_showAcknowledgedWrites() {
+    try (DatabaseFaultProxy faults =
+            DatabaseFaultProxy.start(SharedCassandra.get().contactPoint(), SEED);
         // The stand-in makes the driver use the protocol version that the proxy parses.
         ScyllaStandIn front =
             ScyllaStandIn.before(

@@ -14,6 +14,7 @@ import dev.weir.chaos.workload.cql.CqlApplication;
 import dev.weir.chaos.workload.cql.CqlLoad;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
+import dev.weir.node.TestScale;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,7 @@ import java.util.function.Predicate;
 
 /** A run's CQL application, which knows only eu's endpoints. */
 final class ChaosCql implements AutoCloseable {
-  private static final Duration THINK = Duration.ofMillis(150);
+  private static final Duration THINK = Duration.ofMillis(TestScale.pick(300, 150));
 
   /** The driver waits up to a minute between two attempts to reconnect. */
   private static final Duration LIMIT = Duration.ofSeconds(90);

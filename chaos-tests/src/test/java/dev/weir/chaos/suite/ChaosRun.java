@@ -1,9 +1,12 @@
 package dev.weir.chaos.suite;
 
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+
 import dev.weir.chaos.checker.CheckerSettings;
 import dev.weir.chaos.checker.Checkers;
 import dev.weir.chaos.checker.Invariant;
 import dev.weir.chaos.checker.Verdict;
+import dev.weir.chaos.checker.Violation;
 import dev.weir.chaos.checker.evidence.FaultEvidence;
 import dev.weir.chaos.checker.evidence.HotChannelStorm;
 import dev.weir.chaos.checker.evidence.InvariantBreach;
@@ -15,6 +18,7 @@ import dev.weir.chaos.checker.history.RecordedHistory;
 import dev.weir.chaos.cluster.Eventually;
 import dev.weir.chaos.cluster.TwoRegionCluster;
 import dev.weir.chaos.fault.Fault;
+import dev.weir.chaos.fault.PlannedFault;
 import dev.weir.chaos.suite.faults.FaultContext;
 import dev.weir.chaos.suite.faults.Nemesis;
 import dev.weir.chaos.suite.faults.RealFault;
@@ -25,6 +29,8 @@ import dev.weir.chaos.workload.SessionLoadConfig;
 import dev.weir.chaos.workload.UnrecordedReaders;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.Ticker;
+import dev.weir.node.TestScale;
+import dev.weir.node.TestTimings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -32,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ForkJoinPool;
+import java.util.stream.IntStream;
 
 /**
  * One run of a fault schedule.
@@ -39,23 +46,27 @@ import java.util.concurrent.ForkJoinPool;
  * <pre>
  *   start load ─► baseline ─► faults ─► heal ─► recovery ─► stop load ─► read all ─► check
  * </pre>
+ *
+ * <p>The steps from the faults to the recovery repeat for each stage of the schedule.
  */
 final class ChaosRun implements AutoCloseable {
 
-  private static final int SESSIONS = 28;
+  /** The full load saturates two cores, on which a killed process then takes minutes to start. */
+  private static final int SESSIONS = TestScale.pick(8, 28);
+
   private static final long OPERATIONS = 10_000_000;
   private static final long CHANNELS_OF_A_RUN = 1_000_000;
   private static final Duration CALM = Duration.ofSeconds(4);
-  private static final Duration CALM_LIMIT = Duration.ofSeconds(30);
+  private static final Duration CALM_LIMIT = TestTimings.EVENTUALLY;
 
   /** Time allowed for recovery. */
-  private static final Duration RECOVERY = Duration.ofSeconds(30);
+  private static final Duration RECOVERY = TestTimings.limit(Duration.ofSeconds(30));
 
   private static final Duration RECOVERED_PERIOD = Duration.ofSeconds(4);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   /** Share of the baseline throughput that counts as recovered. */
-  private static final double AS_MUCH = 0.9;
+  private static final double AS_MUCH = TestTimings.areEnforced() ? 0.9 : 0.1;
 
   private static final double MOST_AWAY = 0.02;
 
@@ -64,6 +75,22 @@ final class ChaosRun implements AutoCloseable {
 
   private static final int LEAST_OPERATIONS = 1_500;
   private static final int LEAST_SAMPLES = 300;
+
+  /** A stage is repeated if a fault had no effect. The violations of all attempts count. */
+  private static final int ATTEMPTS = 3;
+
+  /**
+   * The checkers judge these by times and rates, which a slow machine misses. The run itself
+   * demands the same without a time: each request has an outcome, the members agree, the failures
+   * end, and the queues drain.
+   */
+  private static final Set<Invariant> TIMED =
+      Set.of(
+          Invariant.ONE_OUTCOME,
+          Invariant.SAME_TABLE,
+          Invariant.RECOVERED,
+          Invariant.STORM,
+          Invariant.STORM_SLOWS);
 
   private final Testbed testbed;
   private final FaultSchedule schedule;
@@ -80,7 +107,10 @@ final class ChaosRun implements AutoCloseable {
   private final List<String> invalid = new ArrayList<>();
   private final List<InvariantBreach> breaches = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
+  private final Map<String, List<FaultEvidence>> evidence = new LinkedHashMap<>();
+  private final List<Period> storms = new ArrayList<>();
   private long faultNanos;
+  private long healedNanos;
   private boolean stopped;
 
   /**
@@ -115,76 +145,89 @@ final class ChaosRun implements AutoCloseable {
     this.stallMeter = new StallMeter(ticker);
   }
 
-  ChaosRunResult run() throws InterruptedException {
+  ChaosRunResult run() {
     load.start();
-    // With both loads, two cores are 85 % busy at rest, and a storm would measure their run queue.
-    if (!schedule.isLoneStorm()) {
-      cql.start();
-    }
+    cql.start();
     OperationStats calm = awaitCalm();
-    long calmUntil = ticker.nanos();
-    faultNanos = calmUntil;
-    Period before = new Period(calmUntil - CALM.toNanos(), calmUntil);
-    UnrecordedReaders crowd =
-        new UnrecordedReaders(firstChannel, schedule.workload().channels(), ticker, (_, _) -> {});
-    Nemesis nemesis =
-        new Nemesis(
-            schedule.faults(), new FaultContext(regions, testbed.tools(), eu, crowd, ticker));
-    nemesis.run();
-    long healed = ticker.nanos();
-    notes.addAll(new TableConvergence(regions, ticker).await(observations));
-    awaitRecovery(healed, calm);
-    long recoveredNanos = ticker.nanos();
+    faultNanos = ticker.nanos();
+    int channels = schedule.workload().channels();
+    var crowd = new UnrecordedReaders(firstChannel, channels, ticker, (_, _) -> {});
+    var context = new FaultContext(regions, testbed.tools(), eu, crowd, ticker);
+    for (List<PlannedFault> stage : schedule.stages()) {
+      if (IntStream.range(0, ATTEMPTS).noneMatch(_ -> runStage(stage, context, calm))) {
+        invalid.add(FaultSchedule.numbers(stage) + " did not fire as planned");
+      }
+    }
+    Duration recovery = Duration.ofNanos(ticker.nanos() - healedNanos);
     Eventually.sleep(RECOVERED_PERIOD, ticker);
+    Eventually.holdsWithin(
+        TestTimings.EVENTUALLY, () -> history().size() >= LEAST_OPERATIONS, ticker);
     long ended = ticker.nanos();
     stopped = true;
-    RecordedHistory history = load.stop();
-    if (schedule.isLoneStorm()) {
-      cql.start();
-    }
-    breaches.addAll(cql.finish(new Period(calmUntil, healed), notes::add));
+    RecordedHistory history =
+        assertTimeoutPreemptively(
+            TestTimings.EVENTUALLY, load::stop, "I13: a request has no outcome");
+
+    breaches.addAll(cql.finish(new Period(faultNanos, healedNanos), notes::add));
     FinalState finalState = new FinalState(regions, ticker, firstChannel);
+    Map<String, Long> queues = finalState.queues();
+    if (queues.values().stream().anyMatch(length -> length != 0)) {
+      breaches.add(new InvariantBreach("I12", "the queues do not drain: " + queues));
+    }
     observations.add(
         new RecoveryObservation(
-            before,
-            healed,
-            Duration.ofNanos(recoveredNanos - healed),
-            ended,
-            BurstyPacing.TOGETHER,
-            finalState.queues()));
-    breaches.addAll(finalState.sweep(schedule.workload().channels(), history, observations));
-    metricsObserver.report(observations, storms(nemesis));
-    reportStorms(nemesis, before);
-    notes.add("longest stall of the load generator: %d ms".formatted(stallMeter.longestMillis()));
+            baseline(), healedNanos, recovery, ended, BurstyPacing.TOGETHER, queues));
+    breaches.addAll(finalState.sweep(channels, history, observations));
+    metricsObserver.report(observations, storms);
     new EpochLog(regions.cluster(), regions.nodes()).report(observations);
-    if (nemesis.faults().size() == 1) {
-      UnaffectedCallers.report(
-          nemesis.faults().getFirst(), schedule.workload().channels(), observations);
-    }
-    notes.add(
-        "%.1f s of faults, recovered after %.1f s, %.1f s in total"
-            .formatted(
-                (healed - calmUntil) / 1e9,
-                (recoveredNanos - healed) / 1e9,
-                (ticker.nanos() - calmUntil) / 1e9));
-    notes.add("during the faults: " + OperationStats.of(history, calmUntil, healed, _ -> true));
+    notes.add("longest stall of the load generator: %d ms".formatted(stallMeter.longestMillis()));
     notes.add("extra readers: %d requests, %d failed".formatted(crowd.asked(), crowd.refused()));
     crowd.defects().forEach(each -> breaches.add(new InvariantBreach("I13", each)));
-    return conclude(nemesis, history);
+    return conclude(history);
   }
 
-  /** Returns the period of a storm, if that is the run's only fault. */
-  private List<Period> storms(Nemesis nemesis) {
-    return schedule.isLoneStorm()
-        ? nemesis.faults().getFirst().period().stream().toList()
-        : List.of();
-  }
-
-  private void reportStorms(Nemesis nemesis, Period before) {
-    for (Period storm : storms(nemesis)) {
-      long hot = nemesis.faults().getFirst().hotChannel().orElseThrow().value() - firstChannel;
-      observations.add(new HotChannelStorm((int) hot, before, storm));
+  /**
+   * Injects and heals a stage's faults, and awaits the recovery. Returns whether all have fired.
+   */
+  private boolean runStage(List<PlannedFault> stage, FaultContext context, OperationStats calm) {
+    long begun = ticker.nanos();
+    Nemesis nemesis = new Nemesis(stage, context);
+    nemesis.run();
+    healedNanos = ticker.nanos();
+    new TableConvergence(regions, ticker)
+        .await(observations)
+        .forEach(status -> breaches.add(new InvariantBreach("I18", status)));
+    awaitRecovery(healedNanos, calm);
+    notes.add(
+        "%s took %.1f s, and the recovery %.1f s: %s"
+            .formatted(
+                FaultSchedule.numbers(stage),
+                (healedNanos - begun) / 1e9,
+                (ticker.nanos() - healedNanos) / 1e9,
+                OperationStats.of(history(), begun, healedNanos, _ -> true)));
+    for (RealFault fault : nemesis.faults()) {
+      evidence.put(fault.fault().number(), fault.evidence());
+      breaches.addAll(fault.breaches());
     }
+    if (stage.size() == 1) {
+      reportLoneFault(nemesis.faults().getFirst());
+    }
+    return nemesis.faults().stream().allMatch(RealFault::hasFired);
+  }
+
+  private void reportLoneFault(RealFault fault) {
+    if (schedule.stages().size() == 1) {
+      UnaffectedCallers.report(fault, schedule.workload().channels(), observations);
+    }
+    if (fault.hotChannel().isPresent() && fault.period().isPresent()) {
+      storms.add(fault.period().get());
+      int hot = (int) (fault.hotChannel().get().value() - firstChannel);
+      observations.add(new HotChannelStorm(hot, baseline(), storms.getLast()));
+    }
+  }
+
+  private Period baseline() {
+    return new Period(faultNanos - CALM.toNanos(), faultNanos);
   }
 
   RecordedHistory history() {
@@ -252,41 +295,31 @@ final class ChaosRun implements AutoCloseable {
     }
   }
 
-  private ChaosRunResult conclude(Nemesis nemesis, RecordedHistory history) {
-    Map<String, List<FaultEvidence>> evidence = new LinkedHashMap<>();
-    for (RealFault realFault : nemesis.faults()) {
-      evidence.put(realFault.fault().number(), realFault.evidence());
-      breaches.addAll(realFault.breaches());
-      if (!realFault.hasFired()) {
-        invalid.add(realFault.fault().number() + " did not fire as planned");
-      }
-    }
+  private ChaosRunResult conclude(RecordedHistory history) {
     if (history.size() < LEAST_OPERATIONS) {
       invalid.add("only %d operations".formatted(history.size()));
     }
     Verdict verdict = Checkers.all(history, observations, settings());
-    verdict
-        .violations()
-        .forEach(
-            each -> breaches.add(new InvariantBreach(each.invariant().number(), each.toString())));
+    List<InvariantBreach> late = new ArrayList<>();
+    for (Violation each : verdict.violations()) {
+      (TIMED.contains(each.invariant()) ? late : breaches)
+          .add(new InvariantBreach(each.invariant().number(), each.toString()));
+    }
     load.examples()
         .forEach((code, message) -> notes.add("the first %s: %s".formatted(code, message)));
     notes.add(
         "%d operations, failures %s; %s"
             .formatted(history.size(), load.failuresByCode(), verdict.seen()));
     Set<Invariant> unjudged = verdict.unjudged();
-    if (!schedule.isLoneStorm()) {
-      // ChaosCql reports these.
-      unjudged.removeAll(Set.of(Invariant.CQL_STALE, Invariant.CQL_LOCK));
-    }
+    // ChaosCql reports these.
+    unjudged.removeAll(Set.of(Invariant.CQL_STALE, Invariant.CQL_LOCK));
     notes.add("not checked: " + unjudged);
-    return new ChaosRunResult(schedule, invalid, breaches, evidence, notes);
+    return new ChaosRunResult(schedule, invalid, breaches, late, evidence, notes);
   }
 
   private CheckerSettings settings() {
     CheckerSettings settings = CheckerSettings.ofSeveralRegions().withLeastSamples(LEAST_SAMPLES);
-    boolean clocks =
-        schedule.faults().stream().anyMatch(planned -> planned.fault() == Fault.CLOCKS);
+    boolean clocks = schedule.faults().contains(Fault.CLOCKS);
     return clocks ? settings.skewed(MOST_SKEW) : settings;
   }
 

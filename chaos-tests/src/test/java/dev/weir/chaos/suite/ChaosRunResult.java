@@ -2,6 +2,7 @@ package dev.weir.chaos.suite;
 
 import dev.weir.chaos.checker.evidence.FaultEvidence;
 import dev.weir.chaos.checker.evidence.InvariantBreach;
+import dev.weir.node.TestTimings;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -12,6 +13,7 @@ import java.util.stream.Stream;
  *
  * @param invalid reasons why the run proves nothing, if any
  * @param breaches violated invariants
+ * @param late missed time bounds, which count only with {@code -Dweir.timings}
  * @param evidence evidence of each fault, by fault number
  * @param notes human-readable remarks
  */
@@ -19,6 +21,7 @@ public record ChaosRunResult(
     FaultSchedule schedule,
     List<String> invalid,
     List<InvariantBreach> breaches,
+    List<InvariantBreach> late,
     Map<String, List<FaultEvidence>> evidence,
     List<String> notes) {
 
@@ -35,13 +38,14 @@ public record ChaosRunResult(
   public ChaosRunResult {
     invalid = List.copyOf(invalid);
     breaches = List.copyOf(breaches);
+    late = List.copyOf(late);
     evidence = Map.copyOf(evidence);
     notes = List.copyOf(notes);
   }
 
   /** Returns the outcome. A violation counts even in an invalid run. */
   public Verdict verdict() {
-    if (!breaches.isEmpty()) {
+    if (!breaches.isEmpty() || (TestTimings.areEnforced() && !late.isEmpty())) {
       return Verdict.VIOLATED;
     }
     return invalid.isEmpty() ? Verdict.PASSED : Verdict.INVALID;
@@ -54,6 +58,7 @@ public record ChaosRunResult(
             invalid.stream().map(why -> "  invalid: " + why),
             breaches.stream()
                 .map(each -> "  broken: %s %s".formatted(each.invariant(), each.description())),
+            late.stream().map(each -> "  late: " + each.description()),
             evidence.entrySet().stream()
                 .flatMap(fault ->
                     fault.getValue().stream()

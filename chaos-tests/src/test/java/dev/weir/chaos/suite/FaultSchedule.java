@@ -10,12 +10,17 @@ import java.util.stream.Collectors;
  * The workload and faults of one run.
  *
  * @param seed seed of the workload
- * @param faults faults timed from the end of the baseline period
+ * @param stages run in turn, each after the recovery from the last. A fault is timed from the start
+ *     of its stage.
  */
-public record FaultSchedule(Workload workload, long seed, List<PlannedFault> faults) {
+public record FaultSchedule(Workload workload, long seed, List<List<PlannedFault>> stages) {
 
   public FaultSchedule {
-    faults = List.copyOf(faults);
+    stages = List.copyOf(stages);
+  }
+
+  List<Fault> faults() {
+    return stages.stream().flatMap(List::stream).map(PlannedFault::fault).toList();
   }
 
   /** Such as {@code F4+F21 hot}. */
@@ -23,17 +28,13 @@ public record FaultSchedule(Workload workload, long seed, List<PlannedFault> fau
     return numbers() + " " + workload.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** Whether a storm is the only fault. Only such a run judges latency. */
-  boolean isLoneStorm() {
-    return faults.size() == 1 && faults.getFirst().fault() == Fault.STORM;
+  /** Such as {@code F4+F21/F8}. */
+  String numbers() {
+    return stages.stream().map(FaultSchedule::numbers).collect(Collectors.joining("/"));
   }
 
-  /** Such as {@code F4+F21}. */
-  String numbers() {
-    return faults.stream()
-        .map(PlannedFault::fault)
-        .map(Fault::number)
-        .collect(Collectors.joining("+"));
+  static String numbers(List<PlannedFault> stage) {
+    return stage.stream().map(plan -> plan.fault().number()).collect(Collectors.joining("+"));
   }
 
   @Override

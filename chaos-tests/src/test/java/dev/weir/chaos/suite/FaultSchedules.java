@@ -10,15 +10,18 @@ import java.util.List;
 /** The standard schedules: each fault alone and selected pairs, rotating through the workloads. */
 public final class FaultSchedules {
 
-  /** Selects a short list of schedules. */
-  public static final String SELECTION = "selection";
+  /** With F1, which runs alone, these four runs have every fault. */
+  static final String CHAINS =
+      "F18+F32/F33/F13+F31/F30+F34/F29/F27:0,"
+          + "F2/F4+F10/F11+F26/F12/F3+F5/F16+F23:1,"
+          + "F14+F25/F15/F19+F22/F21+F28/F20:2,"
+          + "F35/F6+F9/F7+F27/F8:3";
 
   /** Selects all schedules. */
   public static final String ALL = "all";
 
   private static final Duration FIRST = Duration.ofSeconds(1);
   private static final Duration SECOND = Duration.ofSeconds(3);
-  private static final List<String> SELECTED = List.of("F1", "F10", "F23");
 
   /** Faults that are known to occur together. */
   private static final List<List<Fault>> PAIRS =
@@ -43,11 +46,11 @@ public final class FaultSchedules {
     for (Fault fault : Fault.ofProcesses()) {
       // These runs use no access tokens.
       if (fault != Fault.BAD_TOKENS) {
-        all.add(schedule(all.size(), List.of(fault)));
+        all.add(schedule(all.size(), List.of(List.of(fault))));
       }
     }
     for (List<Fault> pair : PAIRS) {
-      all.add(schedule(all.size(), pair));
+      all.add(schedule(all.size(), List.of(pair)));
     }
     return all;
   }
@@ -55,23 +58,23 @@ public final class FaultSchedules {
   /**
    * Selects schedules by name.
    *
-   * @param names {@value #SELECTION}, {@value #ALL}, or fault numbers such as {@code F1,F4+F10}; a
-   *     suffix as in {@code F23:7} sets the seed and allows any combination
+   * @param names {@value #ALL}, or fault numbers such as {@code F1,F4+F10}; a suffix as in {@code
+   *     F23:7} sets the seed and allows any combination, also of stages as in {@code F2/F8:7}
    * @throws IllegalArgumentException if a name is unknown
    */
   public static List<FaultSchedule> named(String names) {
     if (names.equals(ALL)) {
       return all();
     }
-    List<String> wanted = names.equals(SELECTION) ? SELECTED : Arrays.asList(names.split(",", -1));
-    return wanted.stream().map(FaultSchedules::one).toList();
+    return Arrays.stream(names.split(",", -1)).map(FaultSchedules::one).toList();
   }
 
   private static FaultSchedule one(String name) {
     int colon = name.indexOf(':');
     if (colon >= 0) {
       return schedule(
-          Integer.parseInt(name.substring(colon + 1)), faults(name.substring(0, colon)));
+          Integer.parseInt(name.substring(colon + 1)),
+          Arrays.stream(name.substring(0, colon).split("/")).map(FaultSchedules::faults).toList());
     }
     return all().stream()
         .filter(each -> each.numbers().equals(name))
@@ -87,16 +90,19 @@ public final class FaultSchedules {
         .toList();
   }
 
-  /** Builds a schedule in which the second fault starts two seconds after the first. */
-  private static FaultSchedule schedule(int number, List<Fault> faults) {
-    Workload[] workloads = Workload.values();
-    List<PlannedFault> plans = new ArrayList<>();
-    for (Fault fault : faults) {
-      plans.add(
-          new PlannedFault(
-              fault, plans.isEmpty() ? FIRST : SECOND, lasts(fault), 100L * number + plans.size()));
+  /** Builds a schedule in which a stage's second fault starts two seconds after its first. */
+  private static FaultSchedule schedule(int number, List<List<Fault>> stages) {
+    List<List<PlannedFault>> planned = new ArrayList<>();
+    long seed = 100L * number;
+    for (List<Fault> stage : stages) {
+      List<PlannedFault> plans = new ArrayList<>();
+      for (Fault fault : stage) {
+        plans.add(new PlannedFault(fault, plans.isEmpty() ? FIRST : SECOND, lasts(fault), seed++));
+      }
+      planned.add(plans);
     }
-    return new FaultSchedule(workloads[number % workloads.length], number, plans);
+    Workload[] workloads = Workload.values();
+    return new FaultSchedule(workloads[number % workloads.length], number, planned);
   }
 
   private static Duration lasts(Fault fault) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.weir.chaos.fault.Fault;
-import dev.weir.chaos.fault.PlannedFault;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -12,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class FaultSchedulesTest {
 
   @Test
-  void everyFaultOfProcesses_isRun_alone() {
+  void everyFaultOfProcesses_isRunAlone_andInAChain() {
     Set<Fault> expected = Fault.ofProcesses();
     // These runs use no access tokens.
     expected.remove(Fault.BAD_TOKENS);
@@ -20,9 +19,11 @@ class FaultSchedulesTest {
             FaultSchedules.all().stream()
                 .filter(schedule -> schedule.faults().size() == 1)
                 .flatMap(schedule -> schedule.faults().stream())
-                .map(PlannedFault::fault)
                 .collect(Collectors.toSet()))
         .isEqualTo(expected);
+    assertThat(FaultSchedules.named("F1," + FaultSchedules.CHAINS))
+        .flatMap(FaultSchedule::faults)
+        .hasSameElementsAs(expected);
   }
 
   @Test
@@ -38,10 +39,10 @@ class FaultSchedulesTest {
 
   @Test
   void named_takesNumbers_andSelections() {
-    assertThat(FaultSchedules.named("F1,F4+F10"))
+    assertThat(FaultSchedules.named("F1,F4+F10,F2/F3+F5:1"))
         .extracting(FaultSchedule::numbers)
-        .containsExactly("F1", "F4+F10");
-    assertThat(FaultSchedules.named(FaultSchedules.SELECTION)).hasSizeBetween(3, 6);
+        .containsExactly("F1", "F4+F10", "F2/F3+F5");
+
     assertThat(FaultSchedules.named(FaultSchedules.ALL)).isEqualTo(FaultSchedules.all());
     assertThat(FaultSchedules.named("F3+F21:7,F3+F21:8")).doesNotHaveDuplicates().hasSize(2);
     assertThatThrownBy(() -> FaultSchedules.named("F99")).hasMessageContaining("F99");

@@ -14,6 +14,7 @@ import dev.weir.client.WeirClient;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
+import dev.weir.node.TestTimings;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,11 +27,7 @@ final class FinalState {
 
   private static final List<String> QUEUES =
       List.of("weir_flight_waiters", "weir_flights_open", "weir_work_in_flight");
-  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
   private static final int TRIES = 5;
-
-  /** A database delivers hints every ten seconds once it sees the other one again. */
-  private static final Duration HINTED = Duration.ofSeconds(45);
 
   private final TwoRegionCluster regions;
   private final Ticker ticker;
@@ -46,7 +43,7 @@ final class FinalState {
   Map<String, Long> queues() {
     Map<String, Long> left = new TreeMap<>();
     Eventually.holdsWithin(
-        DRAIN_TIMEOUT,
+        TestTimings.limit(Duration.ofSeconds(5)),
         () -> {
           for (String queue : QUEUES) {
             double sum =
@@ -71,7 +68,7 @@ final class FinalState {
         List<InvariantBreach> unreadHere = new ArrayList<>();
         var _ =
             Eventually.holdsWithin(
-                HINTED,
+                TestTimings.EVENTUALLY,
                 () -> {
                   unreadHere.clear();
                   there.putAll(

@@ -12,18 +12,17 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** One long chaos run that looks for leaks. {@code -Dweir.soak=45} gives its minutes. */
-@Tag("long")
 @Tag("chaos")
-@EnabledIfSystemProperty(named = "weir.soak", matches = ".+")
+@Isolated("needs the processors")
+@Tag("full")
 class SoakIT {
 
   /** Each third of the run has all of them. None restarts a node, which would hide its leaks. */
@@ -36,9 +35,8 @@ class SoakIT {
 
   @Test
   void nodesUnderRecurringFaults_keepEveryPromise_andLeakNothing() throws InterruptedException {
-    Duration interval = Duration.ofMinutes(Long.getLong("weir.soak")).dividedBy(INTERVALS);
-    try (Testbed testbed =
-        Testbed.start(Optional.empty(), directory, ChaosIT.RECORDS, System::nanoTime, _ -> {})) {
+    Duration interval = Duration.ofMinutes(Long.getLong("weir.soak", 45)).dividedBy(INTERVALS);
+    try (Testbed testbed = Testbed.start(directory, System::nanoTime)) {
       testbed.warmUp();
       CompletableFuture<List<ResourceTrend>> sampling =
           CompletableFuture.supplyAsync(
@@ -59,12 +57,12 @@ class SoakIT {
     List<PlannedFault> faults = new ArrayList<>();
     for (int i = 0; i < INTERVALS; i++) {
       Duration begins = interval.multipliedBy(i + 1L);
-      for (PlannedFault plan : PAIRS.get(i % PAIRS.size()).faults()) {
+      for (PlannedFault plan : PAIRS.get(i % PAIRS.size()).stages().getFirst()) {
         faults.add(
             new PlannedFault(plan.fault(), begins.plus(plan.begins()), plan.lasts(), plan.seed()));
       }
     }
-    return new FaultSchedule(Workload.UNIFORM, 1, faults);
+    return new FaultSchedule(Workload.UNIFORM, 1, List.of(faults));
   }
 
   /** Samples under load, late in each interval. The run's baseline delays the faults a little. */

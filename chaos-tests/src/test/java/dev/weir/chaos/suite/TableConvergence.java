@@ -8,6 +8,7 @@ import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.chaos.cluster.TwoRegionCluster;
 import dev.weir.messages.Ticker;
+import dev.weir.node.TestTimings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +20,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class TableConvergence {
 
-  private static final Duration ONE_VIEW = Duration.ofSeconds(30);
-  private static final Duration ONE_TABLE = Duration.ofSeconds(10);
+  private static final Duration BETWEEN_SCRAPES = Duration.ofMillis(200);
 
   private final TwoRegionCluster regions;
   private final Ticker ticker;
@@ -38,9 +38,10 @@ final class TableConvergence {
   List<String> await(Observations observations) {
     List<String> status = new ArrayList<>();
     for (RegionPlan region : List.of(regions.eu(), regions.us())) {
-      Eventually.holdsWithin(ONE_VIEW, () -> haveOneView(region), ticker);
+      Eventually.holdsWithin(TestTimings.EVENTUALLY, () -> haveOneView(region), ticker);
       long viewNanos = ticker.nanos();
-      boolean agree = Eventually.holdsWithin(ONE_TABLE, () -> haveOneTable(region), ticker);
+      boolean agree =
+          Eventually.holdsWithin(TestTimings.EVENTUALLY, () -> haveOneTable(region), ticker);
       long now = ticker.nanos();
       observations.add(
           new TableAgreement(
@@ -60,7 +61,7 @@ final class TableConvergence {
     return "%s sees %d members, table %d".formatted(node.id(), metrics.members(), metrics.epoch());
   }
 
-  private static boolean haveOneView(RegionPlan region) {
+  private boolean haveOneView(RegionPlan region) {
     return haveOneView(scrape(region));
   }
 
@@ -68,14 +69,15 @@ final class TableConvergence {
     return nodes.stream().allMatch(node -> node.members() == nodes.size());
   }
 
-  private static boolean haveOneTable(RegionPlan region) {
+  private boolean haveOneTable(RegionPlan region) {
     List<NodeMetrics> nodes = scrape(region);
     return haveOneView(nodes)
         && nodes.stream().mapToLong(NodeMetrics::epoch).distinct().count() == 1;
   }
 
   /** Asks all nodes at once, because a joining node causes a new table every second. */
-  private static List<NodeMetrics> scrape(RegionPlan region) {
+  private List<NodeMetrics> scrape(RegionPlan region) {
+    Eventually.sleep(BETWEEN_SCRAPES, ticker);
     List<CompletableFuture<NodeMetrics>> scrapes =
         region.nodes().stream()
             .map(node ->

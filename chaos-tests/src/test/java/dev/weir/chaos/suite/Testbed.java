@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.chaos.checker.history.HistoryFile;
 import dev.weir.chaos.cluster.ClusterTuning;
+import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.chaos.cluster.TwoRegionCluster;
 import dev.weir.chaos.cluster.cqlproxy.DatabaseFaultProxy;
 import dev.weir.chaos.fault.Fault;
+import dev.weir.chaos.mutation.PlantedClasses;
+import dev.weir.chaos.sim.zoo.PlantedBug;
 import dev.weir.chaos.suite.faults.ClusterKeyStores;
 import dev.weir.chaos.suite.faults.FaultContext;
 import dev.weir.chaos.suite.faults.FaultTools;
@@ -26,8 +29,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.regex.Pattern;
 
 /**
  * The cluster shared by consecutive runs. Faults target eu, which has three nodes and a database
@@ -42,42 +43,36 @@ public final class Testbed implements AutoCloseable {
   private static final int US_NODES = 2;
   private static final long PROXY_SEED = 1;
 
-  /** How the I13 check reports an outcome that came, but late. */
-  private static final Pattern LATE_OUTCOME = Pattern.compile(": \\d+ ms after the deadline");
+  /** Receives each run's result and history. */
+  private static final Path RECORDS =
+      Path.of(System.getProperty("weir.home"), "chaos-tests/target/chaos");
 
   private final TwoRegionCluster regions;
   private final FaultTools tools;
-  private final Path records;
   private final Ticker ticker;
   private int runs;
 
-  private Testbed(TwoRegionCluster regions, FaultTools tools, Path records, Ticker ticker) {
+  private Testbed(TwoRegionCluster regions, FaultTools tools, Ticker ticker) {
     this.regions = regions;
     this.tools = tools;
-    this.records = records;
+
     this.ticker = ticker;
   }
 
   /**
    * Starts the cluster and blocks until all nodes serve.
    *
-   * @param instead an optional folder of classes that override the nodes' own
    * @param directory holds databases, configurations and logs
-   * @param records receives each run's result and history
    */
-  public static Testbed start(
-      Optional<Path> instead,
-      Path directory,
-      Path records,
-      Ticker ticker,
-      Consumer<String> progress) {
+  public static Testbed start(Path directory, Ticker ticker) {
     ClusterKeyStores certificates = new ClusterKeyStores(directory.resolve("certificates"));
     Map<String, String> settings = new HashMap<>(certificates.issue(FaultContext.KEYS));
     settings.put("cluster.hold-down", "1s");
     settings.put("cql.failover", "region");
+    settings.put("warm-up", "200ms");
     settings.put("failover.retry-credit", Integer.toString(RETRY_CREDIT));
     List<DatabaseFaultProxy> proxies = new ArrayList<>();
-    Optional<SkewableClock> clock = clock(directory.resolve("clock"), progress);
+    Optional<SkewableClock> clock = clock(directory.resolve("clock"));
     ClusterTuning tuning = tuning(clock);
     try {
       TwoRegionCluster regions =
@@ -85,13 +80,12 @@ public final class Testbed implements AutoCloseable {
               new TwoRegionCluster.Shape(
                   EU_NODES,
                   US_NODES,
-                  instead.map(tuning::patchedClasses).orElse(tuning),
+                  tuning.patchedClasses(directory.resolve("patches")),
                   plan -> plan.number() == 0 ? proxied(plan, settings, proxies) : settings),
               directory,
               ticker,
-              progress);
-      return new Testbed(
-          regions, new FaultTools(proxies.getFirst(), certificates, clock), records, ticker);
+              _ -> {});
+      return new Testbed(regions, new FaultTools(proxies.getFirst(), certificates, clock), ticker);
     } catch (RuntimeException e) {
       proxies.forEach(DatabaseFaultProxy::close);
       throw e;
@@ -108,11 +102,11 @@ public final class Testbed implements AutoCloseable {
     return all;
   }
 
-  private static Optional<SkewableClock> clock(Path offset, Consumer<String> progress) {
+  private static Optional<SkewableClock> clock(Path offset) {
     try {
       return Optional.of(SkewableClock.controlledBy(offset));
     } catch (WeirException e) {
-      progress.accept(e.getMessage());
+      System.out.println(e.getMessage());
       return Optional.empty();
     }
   }
@@ -128,12 +122,25 @@ public final class Testbed implements AutoCloseable {
     return new ClusterTuning(ClusterTuning.SMALL.database(), flags, extras, List.of());
   }
 
-  /** Warms the JVMs with a mild fault. That run may have late outcomes, and no other violation. */
+  /** Warms the JVMs with a mild fault. That run may miss time bounds, and nothing else. */
   void warmUp() throws InterruptedException {
     ChaosRunResult result = run(FaultSchedules.named(Fault.LOST_CLIENT.number()).getFirst());
-    assertThat(result.breaches())
-        .as("warm-up %s", result.describe())
-        .allMatch(breach -> LATE_OUTCOME.matcher(breach.description()).find());
+    assertThat(result.breaches()).as("warm-up %s", result.describe()).isEmpty();
+  }
+
+  /**
+   * Restarts the nodes of eu with a planted bug, and runs a schedule. The nodes are dead
+   * afterwards.
+   */
+  ChaosRunResult runWith(PlantedBug bug, FaultSchedule schedule) throws Exception {
+    LocalCluster cluster = regions.cluster();
+    try (var _ = PlantedClasses.write(cluster.directory().resolve("patches"), bug.mutations())) {
+      cluster.faults().killNodes(regions.eu());
+      cluster.startNodes(regions.eu());
+      return run(schedule);
+    } finally {
+      cluster.faults().killNodes(regions.eu());
+    }
   }
 
   /** Runs a schedule; blocks until all is healed and checked. */
@@ -141,9 +148,9 @@ public final class Testbed implements AutoCloseable {
     runs++;
     try (ChaosRun run = new ChaosRun(this, schedule, runs)) {
       ChaosRunResult result = run.run();
-      String name = "%02d-%s".formatted(runs, schedule.name().replace(' ', '-'));
-      HistoryFile.write(records.resolve(name + ".tsv.gz"), run.history(), run.faultNanos());
-      Files.writeString(records.resolve(name + ".txt"), result.describe() + "\n");
+      String name = "%02d-%s".formatted(runs, schedule.name().replaceAll("[ /]", "-"));
+      HistoryFile.write(RECORDS.resolve(name + ".tsv.gz"), run.history(), run.faultNanos());
+      Files.writeString(RECORDS.resolve(name + ".txt"), result.describe() + "\n");
       if (result.verdict() != ChaosRunResult.Verdict.PASSED) {
         keepLogs(name);
       }
@@ -158,7 +165,7 @@ public final class Testbed implements AutoCloseable {
     for (NodePlan node : regions.nodes()) {
       Files.copy(
           regions.cluster().log(node.id()),
-          records.resolve("%s-%s.log".formatted(run, node.id())),
+          RECORDS.resolve("%s-%s.log".formatted(run, node.id())),
           StandardCopyOption.REPLACE_EXISTING);
     }
   }

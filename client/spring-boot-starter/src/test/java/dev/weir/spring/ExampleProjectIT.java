@@ -63,7 +63,7 @@ class ExampleProjectIT {
   }
 
   @Test
-  @Tag("long")
+  @Tag("releases")
   void example_passesItsTest(@TempDir Path directory) throws Exception {
     Path example = CHECKOUT.resolve("docs/examples/spring-boot");
     Path project = directory.resolve("chat");

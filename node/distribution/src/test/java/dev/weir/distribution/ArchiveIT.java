@@ -17,6 +17,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The unpacked archive, on a {@code PATH} with java alone. */
 @ExtendWith(SharedDatabase.class)
+@Tag("releases")
 class ArchiveIT {
   @TempDir private Path directory;
   private Path home;
@@ -95,8 +96,6 @@ class ArchiveIT {
   }
 
   @Test
-  @Tag("long")
-  @Tag("longest")
   void toolsAndEmbeddedDatabase_runReadOnly_onTheShippedRuntime() throws Exception {
     unpack(BuiltFiles.CASSANDRA);
     Command.of("cp", "-r", BuiltFiles.TARGET.resolve("runtime"), home).run();
@@ -117,8 +116,7 @@ class ArchiveIT {
   }
 
   @Test
-  @Tag("long")
-  @Tag("chaos")
+  @Tag("full")
   void idleNode_staysBelow250Megabytes() throws Exception {
     try (var node = new InstalledNode(weir.with("node"))) {
       node.assertServes(weir);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The Debian packages, installed by dpkg into a root directory that has no Java. */
-@Tag("long")
+@Tag("releases")
 @ExtendWith(SharedDatabase.class)
 class DebianPackageIT {
   private static final String UNIT = "usr/lib/systemd/system/weir.service";
@@ -107,7 +107,6 @@ class DebianPackageIT {
   }
 
   @Test
-  @Tag("longest")
   void lintian_findsNoError() {
     for (String name : List.of("weir", "weir-runtime", "weir-tools", "weir-cassandra")) {
       Command.of("lintian", "--fail-on", "error", BuiltFiles.deb(name)).run();

@@ -13,7 +13,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The image's layers as a read-only root, run with the image's user, entry point and arguments. */
-@Tag("long")
+@Tag("releases")
 @ExtendWith(SharedDatabase.class)
 class ImageIT {
   private static final JsonMapper JSON = new JsonMapper();

@@ -6,30 +6,52 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Upgrades a region from an earlier archive under load, node by node, and takes it back.
- * CONTRIBUTING.md has the command.
+ * Upgrades a region from an earlier archive under load, node by node, and takes it back. {@code
+ * -Dweir.previous=FILE} names the archive; the default is a build of the last release.
  */
-@Tag("long")
-@Tag("longest")
-@EnabledIfSystemProperty(named = "weir.previous", matches = ".+")
+@Tag("releases")
 @ExtendWith(SharedDatabase.class)
+@Tag("full")
 class RollingUpgradeIT {
 
+  private static final String LAST_RELEASE = "45ec83b2";
+
+  private static Path previousArchive;
+
   @TempDir private Path directory;
+
+  @BeforeAll
+  static void findPreviousArchive(@TempDir Path checkout) throws Exception {
+    String given = System.getProperty("weir.previous");
+    previousArchive = given == null ? buildLastRelease(checkout) : Path.of(given);
+  }
+
+  private static Path buildLastRelease(Path checkout) throws Exception {
+    Command.of("git", "clone", "-q", System.getProperty("weir.home"), checkout).run();
+    Command.of("git", "-C", checkout, "checkout", "-q", LAST_RELEASE).run();
+    Process maven =
+        new ProcessBuilder("mvn", "-q", "package", "-DskipTests", "-Ddist")
+            .directory(checkout.toFile())
+            .redirectErrorStream(true)
+            .start();
+    String output = maven.inputReader().readAllAsString();
+    assertThat(maven.waitFor()).as(output).isZero();
+    return checkout.resolve("node/distribution/target/weir-0.1.0-SNAPSHOT.tar.gz");
+  }
 
   /** An operator may drain each node first. The package and the chart send only SIGTERM. */
   @ParameterizedTest(name = "drain first: {0}")
   @ValueSource(booleans = {false, true})
   void upgradeAndRollback_failNoCall_andLoseNoMessage(boolean drain) throws Exception {
-    Path previous = unpack(Path.of(System.getProperty("weir.previous")), "previous");
+    Path previous = unpack(previousArchive, "previous");
     Path current = unpack(BuiltFiles.ARCHIVE, "current");
     try (InstalledRegion region = new InstalledRegion(drain ? "upgrade_drained" : "upgrade")) {
       for (int node : InstalledRegion.NODES) {

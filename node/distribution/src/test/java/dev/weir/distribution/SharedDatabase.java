@@ -26,6 +26,6 @@ final class SharedDatabase implements BeforeAllCallback {
     Command.of("rm", "-rf", data).run();
     return EmbeddedCassandra.start(
         new DatabaseSpec("weir", List.of(new CassandraMember("db", HOST, "eu", "r1")), data)
-            .with(DatabaseTuning.DEFAULT.withStartLimit(InstalledNode.PATIENCE)));
+            .with(DatabaseTuning.DEFAULT.disposable(384).withStartLimit(InstalledNode.PATIENCE)));
   }
 }

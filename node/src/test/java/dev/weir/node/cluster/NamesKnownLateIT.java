@@ -3,6 +3,7 @@ package dev.weir.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.weir.node.TestAddresses;
 import dev.weir.node.cluster.ClusterConfig.Discovery;
 import dev.weir.topology.NodeAddress;
 import java.net.InetAddress;
@@ -22,10 +23,10 @@ import org.junit.jupiter.api.Test;
 /**
  * Members find each other when their names resolve only after the start, as with Kubernetes pods.
  */
-@Tag("long")
+@Tag("store")
 class NamesKnownLateIT {
 
-  private static final int BASE_PORT = 27_000 + (int) (ProcessHandle.current().pid() % 500) * 4;
+  private static final int BASE_PORT = TestAddresses.basePort();
   private static final NodeAddress ONE = new NodeAddress("one.test", BASE_PORT);
   private static final NodeAddress TWO = new NodeAddress("two.test", BASE_PORT + 1);
 

@@ -3,6 +3,7 @@ package dev.weir.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.weir.node.TestAddresses;
 import dev.weir.node.cluster.ClusterConfig.Discovery;
 import dev.weir.topology.NodeAddress;
 import java.time.Duration;
@@ -21,10 +22,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members that start together wait for a coordinator only while one may exist. */
-@Tag("long")
+@Tag("store")
 class StartingTogetherIT {
 
-  private static final int BASE_PORT = 25_000 + (int) (ProcessHandle.current().pid() % 250) * 4;
+  private static final int BASE_PORT = TestAddresses.basePort();
 
   private final List<NodeAddress> members =
       IntStream.range(0, 3).mapToObj(i -> new NodeAddress("127.0.0.1", BASE_PORT + i)).toList();

@@ -3,6 +3,7 @@ package dev.weir.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.weir.node.TestAddresses;
 import dev.weir.topology.NodeAddress;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
  */
 class UnreachableMemberIT {
 
-  private static final int BASE_PORT = 29_000 + (int) (ProcessHandle.current().pid() % 500) * 4;
+  private static final int BASE_PORT = TestAddresses.basePort();
   private static final int MESSAGES = 40;
 
   /** Half of the time that the connection attempts take. */

@@ -9,6 +9,7 @@ import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
 import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import dev.weir.node.Node;
 import dev.weir.node.NodeConfig;
+import dev.weir.node.TestAddresses;
 import dev.weir.node.admin.AdminJson;
 import dev.weir.node.admin.CopyPlanView;
 import dev.weir.node.admin.CopyView;
@@ -20,6 +21,7 @@ import dev.weir.node.copy.state.Participant;
 import dev.weir.node.copy.state.StateKeyspace;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
+import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.node.embedded.EmbeddedCassandra;
 import dev.weir.node.embedded.SharedCassandra;
 import dev.weir.node.operations.telemetry.TimelineEvent;
@@ -36,7 +38,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -44,9 +45,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** One copy from its plan to its stop, through the admin API, between two real databases. */
-@Tag("long")
+@Tag("copy")
+@ResourceLock("the threads of a copy")
 class CopyControlIT {
 
   private static final int ROWS = 200;
@@ -293,10 +296,11 @@ class CopyControlIT {
   }
 
   private static EmbeddedCassandra startTarget(Path directory) {
-    Random random = new Random();
-    String host = "127.%d.%d.1".formatted(random.nextInt(2, 255), random.nextInt(256));
+    String host = TestAddresses.host();
     var member = new CassandraMember("target", host, "eu", "r1");
-    return EmbeddedCassandra.start(new DatabaseSpec("target", List.of(member), directory));
+    return EmbeddedCassandra.start(
+        new DatabaseSpec(
+            "target", List.of(member), directory, DatabaseTuning.DEFAULT.disposable(384)));
   }
 
   private Node startNode(String id) {

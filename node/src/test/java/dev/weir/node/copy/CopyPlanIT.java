@@ -9,6 +9,7 @@ import dev.weir.node.admin.CopyPlanView;
 import dev.weir.node.copy.rows.CopyClock;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
+import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.node.embedded.EmbeddedCassandra;
 import dev.weir.node.embedded.SharedCassandra;
 import dev.weir.node.store.driver.StoreConnection;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Plans between two real databases, whose clusters have the same name. */
-@Tag("long")
+@Tag("copy")
 class CopyPlanIT {
   private static final String OWN_KEYSPACE = "copy_plan_it";
   private static final String REPLICATION =
@@ -52,7 +53,10 @@ class CopyPlanIT {
     source = connect(sourceAddress);
     var member = new CassandraMember("target", "127.0.32.11", "eu", "r1");
     String cluster = source.getMetadata().getClusterName().orElseThrow();
-    database = EmbeddedCassandra.start(new DatabaseSpec(cluster, List.of(member), directory));
+    database =
+        EmbeddedCassandra.start(
+            new DatabaseSpec(
+                cluster, List.of(member), directory, DatabaseTuning.DEFAULT.disposable(384)));
     targetAddress = new NodeAddress("127.0.32.11", database.contactPoints().getFirst().getPort());
     target = connect(targetAddress);
     Map<String, String> flags =

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("long")
+@Tag("copy")
 class MissedKeysIT {
 
   private static final String TABLE = "missed_keys_it.t";

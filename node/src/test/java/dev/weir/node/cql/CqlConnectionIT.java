@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Handshakes, limits, and faults on either side of a connection. */
-@Tag("long")
+@Tag("drivers")
 class CqlConnectionIT {
   private static final Query READ = new Query("SELECT v FROM link.t WHERE k = 1");
   private static final Query WRITE = new Query("INSERT INTO link.t (k, v) VALUES (9, 'x')");

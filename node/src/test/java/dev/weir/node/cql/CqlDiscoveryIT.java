@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("long")
+@Tag("drivers")
 @Tag("core")
 class CqlDiscoveryIT {
   private static final ByteBuffer THIRD = ByteBuffer.wrap(new byte[] {127, 0, 0, 3});

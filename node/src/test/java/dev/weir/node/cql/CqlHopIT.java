@@ -44,7 +44,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two endpoints in front of a real database. The entry reaches the owner through a relay. */
-@Tag("long")
+@Tag("drivers")
+@Tag("core")
 class CqlHopIT {
   private static final String READ = "SELECT v FROM hop.t WHERE k = ?";
 

@@ -54,7 +54,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An endpoint between two databases. The second one asks for a login. */
-@Tag("long")
+@Tag("copy")
 class CqlMirrorIT implements MirrorPlan.MissedWrites {
   private static final InetSocketAddress SECOND = new InetSocketAddress("127.0.32.9", 9042);
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -72,6 +72,7 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
   static void start() throws IOException {
     DatabaseTuning tuning =
         DatabaseTuning.DEFAULT
+            .disposable(384)
             .withYaml("authenticator", "PasswordAuthenticator")
             .withYaml("authorizer", "CassandraAuthorizer");
     var member = new CassandraMember("db", SECOND.getHostString(), "eu", "r1");

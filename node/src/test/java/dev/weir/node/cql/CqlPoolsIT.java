@@ -122,7 +122,7 @@ class CqlPoolsIT {
   }
 
   @Test
-  @Tag("long")
+  @Tag("drivers")
   void connectionForAMissingKeyspace_isGivenUp() throws IOException {
     direct(TestEndpoint.schema("pool_gone")[0]);
     try (var weir = new TestEndpoint(Map.of())) {

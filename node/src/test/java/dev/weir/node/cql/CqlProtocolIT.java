@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Version 5 and compression, between the Java driver and a real database. */
-@Tag("long")
+@Tag("drivers")
 class CqlProtocolIT {
   private static final SimpleStatement READ =
       SimpleStatement.newInstance("SELECT v FROM t WHERE k = 1");

@@ -37,7 +37,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** TLS on both sides, and a database with passwords and permissions. */
-@Tag("long")
+@Tag("drivers")
+@Tag("core")
 class CqlSecurityIT {
   private static final Query READ = new Query("SELECT v FROM secret.t WHERE k = 1");
 
@@ -56,6 +57,7 @@ class CqlSecurityIT {
             Files.readString(leaf.key()) + Files.readString(leaf.certificate()));
     DatabaseTuning tuning =
         DatabaseTuning.DEFAULT
+            .disposable(384)
             .withYaml("authenticator", "PasswordAuthenticator")
             .withYaml("authorizer", "CassandraAuthorizer")
             .withYaml(

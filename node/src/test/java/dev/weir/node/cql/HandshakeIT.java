@@ -11,6 +11,7 @@ import com.datastax.oss.protocol.internal.response.Authenticate;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.embedded.SharedCassandra;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -40,7 +41,7 @@ class HandshakeIT {
   }
 
   @Test
-  void shortSessions_costOneLoginEach() throws IOException {
+  void shortSessions_costOneLoginEach_andThePoolClosesAMinuteLater() throws IOException {
     try (var weir = new TestEndpoint(Map.of())) {
       askForLogins(weir, "PasswordAuthenticator");
       var logins = new AtomicInteger();
@@ -60,6 +61,8 @@ class HandshakeIT {
 
       assertThat(logins).hasValue(8);
       assertThat(weir.metric("database.connections")).as("kept for the next session").isPositive();
+      weir.pass(Duration.ofSeconds(61));
+      eventually(() -> weir.metric("database.connections") == 0);
     }
   }
 

@@ -39,7 +39,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The endpoints of two regions in front of one real database, with relays on all three links. */
-@Tag("long")
+@Tag("failover")
+@Tag("core")
 class OtherRegionIT {
 
   private static final String READ = "SELECT v FROM abroad.t WHERE k = 1";

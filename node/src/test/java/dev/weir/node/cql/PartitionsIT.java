@@ -49,7 +49,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The database prepares the statements, and computes the expected tokens. */
-@Tag("long")
+@Tag("drivers")
 class PartitionsIT {
   private static final String KEYSPACE = "system_of_a_user";
   private static final Map<String, ByteBuffer> VALUES =

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What an endpoint tells the failover stage about a driver's write. The table need not exist. */
-@Tag("long")
+@Tag("failover")
 class RegionalStatementIT {
 
   private static TestEndpoint safe;

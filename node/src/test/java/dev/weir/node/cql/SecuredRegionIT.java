@@ -15,6 +15,7 @@ import dev.weir.client.WeirClient;
 import dev.weir.client.tls.Tls;
 import dev.weir.node.Node;
 import dev.weir.node.NodeConfig;
+import dev.weir.node.TestAddresses;
 import dev.weir.node.embedded.SharedCassandra;
 import dev.weir.node.foundation.auth.TestCertificateAuthority;
 import dev.weir.node.foundation.auth.TestCertificateAuthority.Leaf;
@@ -44,10 +45,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Two whole nodes. The first has a rack and an authority for drivers; the second has neither. */
-@Tag("long")
+@Tag("drivers")
 class SecuredRegionIT {
   private static final String CLUSTER_HOST = "127.0.0.1";
-  private static final int CLUSTER_PORT = 17_561;
+  private static final int CLUSTER_PORT = TestAddresses.basePort();
   private static final Logger LOG = (Logger) LoggerFactory.getLogger("dev.weir.node");
   private static final ListAppender<ILoggingEvent> LOGGED = new ListAppender<>();
 

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What drivers see while the database sheds requests, is late, or drops their connection. */
-@Tag("long")
+@Tag("drivers")
 @Tag("core")
 class SickDatabaseIT {
   private static final Query READ = new Query("SELECT v FROM sick.t WHERE k = 1");

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The embedded database with real processes. */
-@Tag("long")
+@Tag("store")
 final class EmbeddedCassandraIT {
   @TempDir private Path directory;
   private final Random random = new Random();

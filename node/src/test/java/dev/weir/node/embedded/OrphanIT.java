@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Databases exit even if their parent is killed and runs no shutdown hook. */
-@Tag("long")
+@Tag("store")
 final class OrphanIT {
   @TempDir private Path directory;
 

@@ -24,6 +24,13 @@ public final class SharedCassandra {
   private static final String MEMBER = "shared";
   private static final String DATA_CENTER = "eu";
 
+  /** The tests create hundreds of tables, and a slab would take 1 MiB for each. */
+  private static final DatabaseTuning TUNING =
+      DatabaseTuning.DEFAULT
+          .disposable(1_024)
+          .withYaml("memtable_allocation_type", "unslabbed_heap_buffers")
+          .withYaml("write_request_timeout", "10s");
+
   private final EmbeddedCassandra database;
 
   private SharedCassandra(EmbeddedCassandra database) {
@@ -59,7 +66,8 @@ public final class SharedCassandra {
     Path directory = temporaryDirectory();
     var member =
         new CassandraMember(MEMBER, LoopbackAddress.random(new Random()), DATA_CENTER, "r1");
-    var database = EmbeddedCassandra.start(new DatabaseSpec("shared", List.of(member), directory));
+    var database =
+        EmbeddedCassandra.start(new DatabaseSpec("shared", List.of(member), directory, TUNING));
     Runtime.getRuntime().addShutdownHook(new Thread(() -> end(database, directory)));
     return new SharedCassandra(database);
   }

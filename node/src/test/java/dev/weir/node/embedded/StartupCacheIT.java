@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Concurrent starts train the start-up cache only once. */
-@Tag("long")
+@Tag("store")
 final class StartupCacheIT {
   /** A cache without Cassandra's classes, as from an unsupported class path, has half this size. */
   private static final long WHOLE_CACHE_BYTES = 50_000_000;

@@ -3,6 +3,7 @@ package dev.weir.node.ownership;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.weir.node.TestAddresses;
 import dev.weir.node.cluster.ClusterConfig;
 import dev.weir.node.cluster.ClusterConfig.Discovery;
 import dev.weir.topology.Member;
@@ -36,10 +37,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /** Splits and merges the map, with real JGroups on loopback. */
-@Tag("long")
+@Tag("store")
 class InfinispanMapIT {
 
-  private static final int BASE_PORT = 32_400 + (int) (ProcessHandle.current().pid() % 30) * 3;
+  private static final int BASE_PORT = TestAddresses.basePort();
   private static final Duration SOON = Duration.ofMinutes(1);
   private static final int RECORDS = 20;
 
@@ -130,6 +131,40 @@ class InfinispanMapIT {
 
       await("the merge").atMost(SOON).until(() -> haveViewsOf(3, others));
       assertThat(others.getFirst().getView().getCoord()).isEqualTo(leader);
+    }
+  }
+
+  /** Either side may lead the merged view. */
+  @Test
+  void aCoordinatorThatWasExcludedUnawares_endsWithTheOthersViewAndRecords() throws Exception {
+    try (SharedMap unaware = join(1, 3);
+        SharedMap second = join(2, 3);
+        SharedMap third = join(3, 3)) {
+      List<JChannel> all = List.of(channel(unaware), channel(second), channel(third));
+      await("one view").atMost(SOON).until(() -> haveViewsOf(3, all));
+      channel(unaware)
+          .getProtocolStack()
+          .insertProtocol(new NoSuspicion(), ProtocolStack.Position.BELOW, GMS.class);
+      DISCARD cut = new DISCARD().discardAll(true);
+      insert(unaware, cut);
+      await("the exclusion").atMost(SOON).until(() -> haveViewsOf(2, all.subList(1, 3)));
+      assertThat(members(unaware)).isEqualTo(3);
+
+      cut.discardAll(false);
+
+      await("the merge")
+          .atMost(SOON)
+          .until(() ->
+              haveViewsOf(3, all) && all.stream().map(JChannel::getView).distinct().count() == 1);
+      publish(unaware, "unaware");
+      publish(third, "third");
+      await("equal copies")
+          .atMost(SOON)
+          .untilAsserted(() ->
+              assertThat(unaware.read().records())
+                  .hasSize(2 * RECORDS)
+                  .hasSameElementsAs(second.read().records())
+                  .hasSameElementsAs(third.read().records()));
     }
   }
 

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.TestAddresses;
 import dev.weir.node.cluster.ClusterConfig;
 import dev.weir.node.cluster.ClusterConfig.Discovery;
 import dev.weir.topology.Member;
@@ -32,12 +33,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real clusters in one process: JGroups over loopback, Infinispan's map, the machine. */
-@Tag("long")
+@Tag("store")
 class OwnershipIT {
 
   private static final Region EU = new Region("eu");
   private static final int RANGES = 4_096;
-  private static final int BASE_PORT = 31_000 + (int) (ProcessHandle.current().pid() % 500) * 2;
+  private static final int BASE_PORT = TestAddresses.basePort();
   private static final Duration SOON = Duration.ofSeconds(30);
   private static final Duration FAILURE = Duration.ofSeconds(2);
 

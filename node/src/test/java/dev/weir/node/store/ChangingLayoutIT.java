@@ -39,7 +39,7 @@ import org.junit.jupiter.api.TestInfo;
  * Compares two nodes with the in-memory store, over a seeded history that starts in format 1 and
  * then changes its width several times. Each request goes to a random node.
  */
-@Tag("long")
+@Tag("store")
 final class ChangingLayoutIT {
 
   private static final List<Width> WIDTHS =

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Cleanup removes empty buckets from the index, and never one that holds a message. */
-@Tag("long")
+@Tag("store")
 final class EmptyMarkHidesInsertIT {
 
   private static final SettableClock WALL = CqlStores.wall();

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A database that requires TLS and a client certificate. */
-@Tag("long")
+@Tag("store")
 class EncryptedDatabaseIT {
 
   private static final String PASSWORD = "changeit";
@@ -69,7 +69,10 @@ class EncryptedDatabaseIT {
     database =
         EmbeddedCassandra.start(
             new DatabaseSpec("encrypted", List.of(member), directory.resolve("data"))
-                .with(DatabaseTuning.DEFAULT.withYaml("client_encryption_options", options)));
+                .with(
+                    DatabaseTuning.DEFAULT
+                        .disposable(384)
+                        .withYaml("client_encryption_options", options)));
   }
 
   private static Path store(KeyStore store, String name) throws Exception {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  * A failed range deletion must not record its bound, or later imports would skip the messages below
  * it.
  */
-@Tag("long")
+@Tag("store")
 final class FailedDeletionIT {
 
   private static final String KEYSPACE = "failed_deletion_test";

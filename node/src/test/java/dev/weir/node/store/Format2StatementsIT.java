@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Counts the statements of format 2, and checks that no shortcut hides a message. */
-@Tag("long")
+@Tag("store")
 final class Format2StatementsIT {
 
   private static final SettableClock WALL = CqlStores.wall();

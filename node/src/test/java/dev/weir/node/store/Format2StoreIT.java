@@ -5,7 +5,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 
 /** Runs the store contract in format 2. The contract's ids lie on both sides of its start. */
-@Tag("long")
+@Tag("store")
 @Tag("database")
 final class Format2StoreIT implements StoreContract {
 

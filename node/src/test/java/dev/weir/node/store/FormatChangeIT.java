@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two stores change the format of a real keyspace. The test's clock ends their leases. */
-@Tag("long")
+@Tag("store")
 final class FormatChangeIT {
 
   private static final SettableClock WALL = CqlStores.wall();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A channel outgrows its home under real appends, with the size bound lowered to 400 kB. */
-@Tag("long")
+@Tag("store")
 final class GrowingChannelIT {
 
   private static final int ROW_BYTES = 1_000;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Keyspaces with missing or foreign tables, or too few replicas. */
-@Tag("long")
+@Tag("store")
 class MissingTablesIT {
 
   private static final Duration LONGEST = Duration.ofSeconds(30);

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.weir.messages.WeirException;
+import dev.weir.node.TestAddresses;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
+import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.node.embedded.EmbeddedCassandra;
 import dev.weir.node.store.driver.StoreConnection;
 import dev.weir.node.store.format.FormatRow;
@@ -16,25 +18,25 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The storage format of a keyspace that two regions share from its start. */
-@Tag("long")
+@Tag("store")
 final class NewKeyspaceIT {
 
-  private final String network =
-      "127.%d.%d.".formatted(new Random().nextInt(2, 255), new Random().nextInt(256));
+  private final String network = TestAddresses.network();
   private final CassandraMember eu = new CassandraMember("eu-1", network + 1, "eu", "r1");
   private final CassandraMember us = new CassandraMember("us-1", network + 2, "us", "r1");
 
   @Test
   void regionsThatStartAtOnce_getFormatTwo_andARegionAloneFormatOne(@TempDir Path directory) {
     try (var database =
-        EmbeddedCassandra.start(new DatabaseSpec("new", List.of(eu, us), directory))) {
+        EmbeddedCassandra.start(
+            new DatabaseSpec(
+                "new", List.of(eu, us), directory, DatabaseTuning.DEFAULT.disposable(384)))) {
       var inUs =
           CompletableFuture.supplyAsync(
               () -> start(connection(us, "together")), Thread::startVirtualThread);

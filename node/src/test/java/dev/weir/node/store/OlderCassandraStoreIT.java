@@ -1,5 +1,6 @@
 package dev.weir.node.store;
 
+import dev.weir.node.TestAddresses;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.DatabaseTuning;
@@ -10,6 +11,7 @@ import dev.weir.topology.NodeAddress;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
@@ -20,12 +22,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the store contract on the older Cassandra releases, in both storage formats. */
-@Tag("long")
+@Tag("store")
 @ParameterizedClass
 @EnumSource(OlderCassandra.class)
+@Order(1) // The longest class starts first.
 final class OlderCassandraStoreIT {
 
-  private static final String HOST = "127.29." + ProcessHandle.current().pid() % 200 + ".1";
+  private static final String HOST = TestAddresses.host();
   private static final CassandraMember MEMBER = new CassandraMember("older", HOST, "dc1", "r1");
 
   @TempDir private static Path directory;

@@ -16,6 +16,7 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Slice;
+import dev.weir.node.TestAddresses;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.DatabaseTuning;
@@ -46,7 +47,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Pages skip the tombstones of a purged channel, and still show every message among them. */
-@Tag("long")
+@Tag("store")
 final class PurgedChannelIT {
 
   private static final int OPENINGS = 20;
@@ -65,12 +66,11 @@ final class PurgedChannelIT {
 
   @BeforeAll
   static void startDatabase() {
-    Random random = new Random();
-    String address = "127.%d.%d.1".formatted(random.nextInt(1, 255), random.nextInt(1, 255));
+    String address = TestAddresses.host();
     var members = List.of(new CassandraMember("purged", address, "eu", "r1"));
     database =
         EmbeddedCassandra.start(
-            new DatabaseSpec("purged", members, directory, DatabaseTuning.DEFAULT));
+            new DatabaseSpec("purged", members, directory, DatabaseTuning.DEFAULT.disposable(384)));
   }
 
   @AfterAll

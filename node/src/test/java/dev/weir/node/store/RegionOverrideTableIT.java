@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("long")
+@Tag("store")
 class RegionOverrideTableIT {
 
   private static final Instant NOON = Instant.parse("2026-06-01T12:00:00Z");

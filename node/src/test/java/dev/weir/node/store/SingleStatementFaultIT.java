@@ -14,6 +14,7 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
+import dev.weir.node.TestScale;
 import dev.weir.node.embedded.SharedCassandra;
 import dev.weir.node.store.FaultyStatements.Fault;
 import dev.weir.node.store.driver.CqlExecutor;
@@ -38,8 +39,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Runs each operation on a node with empty caches, once for each of its statements and each {@link
- * Fault}. A session on another node reads the channel during and after the fault.
+ * Runs each operation on a node with empty caches, with a {@link Fault} in each of its statements
+ * in turn. A session on another node reads the channel during and after the fault.
  *
  * <ul>
  *   <li>All kinds of read agree, and show each message as it was before or after the write.
@@ -48,6 +49,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  *   <li>A repeated write succeeds, and a read fails or is right.
  * </ul>
  */
+@Tag("store")
 final class SingleStatementFaultIT {
 
   /** The keyspace's stage, and whether the channel has hourly buckets. */
@@ -84,6 +86,9 @@ final class SingleStatementFaultIT {
 
   private static CqlSessions sessions;
 
+  /** Whether each statement meets each fault. Otherwise the faults take turns. */
+  private boolean isExhaustive = TestScale.isFull();
+
   @BeforeAll
   static void open() {
     CqlStores.open(SETTINGS, CqlStores.wall(), StoreEvents.NONE).close();
@@ -98,12 +103,12 @@ final class SingleStatementFaultIT {
 
   @Test
   void firstMessageOfABucket() {
+    isExhaustive = true;
     for (Storage storage : List.of(Storage.FORMAT_1, Storage.HOURLY)) {
       checkWrite(storage, List.of(OLD), node -> node.append(NEW));
     }
   }
 
-  @Tag("long")
   @ParameterizedTest
   @EnumSource
   void appends(Storage storage) {
@@ -113,7 +118,6 @@ final class SingleStatementFaultIT {
     checkWrite(storage, List.of(OLD), node -> appendAll(node, List.of(IMPORTED, EARLIER, NEW)));
   }
 
-  @Tag("long")
   @ParameterizedTest
   @EnumSource
   void editsAndDeletions(Storage storage) {
@@ -125,7 +129,6 @@ final class SingleStatementFaultIT {
     checkWrite(storage, SOME, node -> node.deleteBelow(NEW, CHANGED_MICROS));
   }
 
-  @Tag("long")
   @ParameterizedTest
   @EnumSource
   void reads(Storage storage) {
@@ -178,8 +181,7 @@ final class SingleStatementFaultIT {
                     .isEqualTo(find(all, id))));
   }
 
-  private static void checkWrite(
-      Storage storage, List<MessageId> stored, Consumer<StoreFixture> write) {
+  private void checkWrite(Storage storage, List<MessageId> stored, Consumer<StoreFixture> write) {
     List<Message> after = inMemory(stored, write);
     eachFault(
         storage,
@@ -222,13 +224,14 @@ final class SingleStatementFaultIT {
     return model.walkOlder(Slice.newest(), 10);
   }
 
-  /** Moves each fault through the statements, until the operation has no further one. */
-  private static void eachFault(
+  /** Moves the faults through the statements, until the operation has no further one. */
+  private void eachFault(
       Storage storage, List<MessageId> stored, List<Fault> faults, Consumer<Run> check) {
-    for (Fault fault : faults) {
+    for (int pass = 0; pass < (isExhaustive ? faults.size() : 1); pass++) {
       Run run;
       int number = 0;
       do {
+        Fault fault = faults.get((storage.ordinal() + pass + number) % faults.size());
         run = new Run(storage, stored, new FaultyStatements(sessions, number++, fault));
         try {
           check.accept(run);

@@ -9,16 +9,16 @@ import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Forwards TCP connections to a database, which gives it a second address. */
-final class TcpForwarder implements AutoCloseable {
+/** Forwards TCP connections to a server, which gives it a second address. */
+public final class TcpForwarder implements AutoCloseable {
 
   private final ServerSocket listener;
-  private final InetSocketAddress database;
+  private final InetSocketAddress server;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
 
   /** Port 0 picks a free port. */
-  TcpForwarder(InetAddress address, int port, InetSocketAddress database) {
-    this.database = database;
+  public TcpForwarder(InetAddress address, int port, InetSocketAddress server) {
+    this.server = server;
     try {
       this.listener = new ServerSocket(port, 0, address);
     } catch (IOException e) {
@@ -27,7 +27,7 @@ final class TcpForwarder implements AutoCloseable {
     Thread.startVirtualThread(this::listen);
   }
 
-  int port() {
+  public int port() {
     return listener.getLocalPort();
   }
 
@@ -35,7 +35,7 @@ final class TcpForwarder implements AutoCloseable {
     while (!listener.isClosed()) {
       try {
         Socket client = listener.accept();
-        Socket behind = new Socket(database.getAddress(), database.getPort());
+        Socket behind = new Socket(server.getAddress(), server.getPort());
         sockets.add(client);
         sockets.add(behind);
         Thread.startVirtualThread(() -> copy(client, behind));

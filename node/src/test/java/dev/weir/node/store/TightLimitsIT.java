@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 /** Under the tightest limits pages are cut everywhere, and their cursors still lose nothing. */
-@Tag("long")
+@Tag("store")
 final class TightLimitsIT {
 
   private static final SettableClock WALL = CqlStores.wall();

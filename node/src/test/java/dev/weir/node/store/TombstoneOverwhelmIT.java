@@ -14,6 +14,7 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
+import dev.weir.node.TestAddresses;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.DatabaseTuning;
@@ -24,7 +25,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Reads from a dedicated database with a low tombstone limit. The last test stops the database. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("long")
+@Tag("store")
 final class TombstoneOverwhelmIT {
 
   private static final SettableClock WALL = CqlStores.wall();
@@ -51,9 +51,10 @@ final class TombstoneOverwhelmIT {
 
   @BeforeAll
   static void open() {
-    var member = new CassandraMember("tombs", address(), "eu", "r1");
+    var member = new CassandraMember("tombs", TestAddresses.host(), "eu", "r1");
     var tuning =
         DatabaseTuning.DEFAULT
+            .disposable(384)
             .withYaml("tombstone_warn_threshold", "100")
             .withYaml("tombstone_failure_threshold", "" + THRESHOLD);
     database =
@@ -251,7 +252,9 @@ final class TombstoneOverwhelmIT {
       await().untilAsserted(() -> subject.refuses(ErrorCode.UNAVAILABLE, request));
       long before = System.nanoTime();
       subject.refuses(ErrorCode.UNAVAILABLE, request);
-      assertThat(Duration.ofNanos(System.nanoTime() - before)).isLessThan(Duration.ofSeconds(1));
+      assertThat(Duration.ofNanos(System.nanoTime() - before))
+          .as("no wait for the timeout of 10 s")
+          .isLessThan(Duration.ofSeconds(10));
     }
   }
 
@@ -272,12 +275,6 @@ final class TombstoneOverwhelmIT {
   private static StoreSettings database() {
     CassandraMember member = database.spec().members().getFirst();
     return CqlStores.settings(member.address(), member.cqlPort(), CqlStores.KEYSPACE);
-  }
-
-  private static String address() {
-    Random random = new Random();
-    return "127.%d.%d.%d"
-        .formatted(random.nextInt(1, 255), random.nextInt(1, 255), random.nextInt(1, 255));
   }
 
   private static List<MessageId> ids(StoreFixture subject, int count) {

@@ -22,6 +22,7 @@ import dev.weir.messages.Request;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
+import dev.weir.node.TestAddresses;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.DatabaseTuning;
@@ -63,7 +64,7 @@ import org.junit.jupiter.api.io.TempDir;
  * stay missing.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("long")
+@Tag("store")
 final class TwoRegionsIT {
 
   private static final SettableClock WALL = CqlStores.wall();
@@ -83,8 +84,7 @@ final class TwoRegionsIT {
 
   @BeforeAll
   static void start() {
-    String network =
-        "127.%d.%d.".formatted(new Random().nextInt(2, 255), new Random().nextInt(256));
+    String network = TestAddresses.network();
     database =
         EmbeddedCassandra.start(
             new DatabaseSpec(
@@ -93,7 +93,9 @@ final class TwoRegionsIT {
                     new CassandraMember("eu-1", network + "1", "eu", "r1"),
                     new CassandraMember("us-1", network + "2", "us", "r1")),
                 directory,
-                DatabaseTuning.DEFAULT.withYaml("hinted_handoff_enabled", "false")));
+                DatabaseTuning.DEFAULT
+                    .withYaml("hinted_handoff_enabled", "false")
+                    .withYaml("phi_convict_threshold", "5")));
   }
 
   @AfterAll
@@ -316,7 +318,7 @@ final class TwoRegionsIT {
       var database =
           new CqlExecutor(sessions, System::nanoTime, Duration.ofSeconds(10), Durability.REGION);
       ChangeLog log = new CqlLayoutTables(database, EVENTS).channel(subject.channel());
-      return new Agreement(LayoutScale.REAL, WALL, new Random())
+      return new Agreement(LayoutScale.REAL, WALL, new Random(1))
           .propose(log, Width.HOUR, subject.call())
           .toCompletableFuture()
           .join();
@@ -353,7 +355,6 @@ final class TwoRegionsIT {
   /** The hints are lost, and no reader has a session token of the failover region. */
   @Test
   @Order(8)
-  @Tag("longest")
   void regionThatReturns_isRepairedInTheBackground() {
     StoreFixture there = new StoreFixture(eu, WALL, System::nanoTime);
     StoreFixture here = there.at(us);

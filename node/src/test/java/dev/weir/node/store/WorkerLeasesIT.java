@@ -37,12 +37,15 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** On a real database, each worker number has one holder at a time. */
 @Isolated("hundreds ask the database at once")
+@Tag("store")
+@Tag("core")
 final class WorkerLeasesIT {
 
   private static final Duration LIFE = Duration.ofMinutes(5);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the server on the real database. */
-@Tag("long")
+@Tag("releases")
 final class ServerOnCassandraIT extends ServerContract {
   @RegisterExtension static WeirServer weir = WeirServer.regions("eu", "us").withCassandra();
 

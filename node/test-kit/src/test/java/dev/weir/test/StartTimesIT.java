@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Prints the start times of docs/testing.md. Run each method in a JVM of its own. */
-@Tag("long")
-@Tag("chaos")
+@Tag("releases")
+@Tag("full")
 final class StartTimesIT {
   private static final int STARTS = 8;
 

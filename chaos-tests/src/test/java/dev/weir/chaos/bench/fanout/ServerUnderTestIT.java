@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each benchmarked server returns the requested bytes. */
-@Tag("long")
+@Tag("tools")
 class ServerUnderTestIT {
 
   private interface Start {

@@ -19,9 +19,7 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
-import dev.weir.node.embedded.CassandraMember;
-import dev.weir.node.embedded.DatabaseSpec;
-import dev.weir.node.embedded.EmbeddedCassandra;
+import dev.weir.node.embedded.SharedCassandra;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.store.CqlStore;
 import dev.weir.node.store.StoreEvents;
@@ -30,7 +28,6 @@ import dev.weir.node.store.driver.DriverResources;
 import dev.weir.node.store.driver.StoreConnection;
 import dev.weir.topology.ChannelId;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -42,16 +39,13 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the store against ScyllaDB's behaviour, as imitated by the stand-in. */
-@Tag("long")
+@Tag("store")
 class ScyllaStandInIT {
 
   private static final ChannelId CHANNEL = new ChannelId(42);
@@ -61,28 +55,12 @@ class ScyllaStandInIT {
   /** Generous, for busy machines. */
   private static final Duration WAIT_LIMIT = Duration.ofSeconds(10);
 
-  @TempDir private static Path directory;
-  private static EmbeddedCassandra database;
-
   private final EventLoops loops = EventLoops.start("weir-scylla-test");
   private ScyllaStandIn scylla;
 
-  @BeforeAll
-  static void startDatabase() {
-    Random random = new Random();
-    String address = "127.%d.%d.1".formatted(random.nextInt(1, 255), random.nextInt(1, 255));
-    CassandraMember member = new CassandraMember("eu-db", address, "eu", "r1");
-    database = EmbeddedCassandra.start(new DatabaseSpec("scylla", List.of(member), directory));
-  }
-
-  @AfterAll
-  static void stopDatabase() {
-    database.close();
-  }
-
   @BeforeEach
   void start() {
-    scylla = ScyllaStandIn.before(database.contactPoints().getFirst());
+    scylla = ScyllaStandIn.before(SharedCassandra.get().contactPoint());
   }
 
   @AfterEach
@@ -157,7 +135,7 @@ class ScyllaStandInIT {
   void keyspaceWithTablets_isRefusedAtTheStart_withAdvice() {
     open("made_by_hand").close();
     scylla.close();
-    scylla = ScyllaStandIn.before(database.contactPoints().getFirst());
+    scylla = ScyllaStandIn.before(SharedCassandra.get().contactPoint());
     scylla.refuseConditionsOnTablets();
     assertThatThrownBy(() -> open("made_by_hand", Map.of(), WAIT_LIMIT))
         .isInstanceOfSatisfying(

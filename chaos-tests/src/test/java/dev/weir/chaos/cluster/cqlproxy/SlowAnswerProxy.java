@@ -1,8 +1,14 @@
 package dev.weir.chaos.cluster.cqlproxy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.weir.topology.NodeAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -18,10 +24,26 @@ public final class SlowAnswerProxy implements AutoCloseable {
           Thread.ofPlatform().daemon().name("slow-answers").factory());
   private final CqlProxy proxy;
   private volatile Duration delay = Duration.ZERO;
+  private volatile Optional<Hold> hold = Optional.empty();
+
+  private record Hold(String text, CompletableFuture<Callable<?>> release) {
+    boolean takes(CqlFrame answer, Callable<?> send) {
+      return !release.isDone()
+          && new String(answer.body(), UTF_8).contains(text)
+          && release.complete(send);
+    }
+  }
 
   /** Starts the proxy without a delay. */
   public SlowAnswerProxy(InetSocketAddress listen, InetSocketAddress database) {
     proxy = CqlProxy.start(listen, database, Filter::new);
+  }
+
+  /** Holds back the next answer that contains {@code text}, and gives the action that sends it. */
+  public CompletableFuture<Callable<?>> holdNext(String text) {
+    var next = new Hold(text, new CompletableFuture<>());
+    hold = Optional.of(next);
+    return next.release();
   }
 
   /** Sets the delay, also on open connections. */
@@ -42,14 +64,14 @@ public final class SlowAnswerProxy implements AutoCloseable {
 
     @Override
     public void onResponse(CqlFrame answer, ProxiedCqlConnection line) {
-      var _ =
-          later.schedule(
-              () -> {
-                line.answer(answer);
-                return null;
-              },
-              delay.toNanos(),
-              TimeUnit.NANOSECONDS);
+      Callable<?> send =
+          () -> {
+            line.answer(answer);
+            return null;
+          };
+      if (hold.filter(next -> next.takes(answer, send)).isEmpty()) {
+        var _ = later.schedule(send, delay.toNanos(), TimeUnit.NANOSECONDS);
+      }
     }
   }
 
@@ -57,5 +79,9 @@ public final class SlowAnswerProxy implements AutoCloseable {
   public void close() {
     proxy.close();
     later.shutdownNow();
+  }
+
+  public NodeAddress address() {
+    return proxy.address();
   }
 }

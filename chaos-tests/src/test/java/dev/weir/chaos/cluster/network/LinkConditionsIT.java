@@ -19,10 +19,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Checks each link condition by which datagrams arrive, and when. */
-@Timeout(30)
-@Tag("long")
+@Timeout(120)
+@Tag("chaos")
+@ResourceLock("VirtualNetwork")
 class LinkConditionsIT {
 
   private static final int BYTES = 1_000;

@@ -14,10 +14,12 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests connections over changing links, and the clean-up of networks. */
-@Timeout(30)
-@Tag("long")
+@Timeout(120)
+@Tag("chaos")
+@ResourceLock("VirtualNetwork")
 class VirtualNetworkIT {
 
   private static final int PORT = 5_000;

@@ -5,6 +5,7 @@ import dev.weir.chaos.cluster.NodeMetrics;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.chaos.fault.PlannedFault;
+import dev.weir.node.TestTimings;
 import dev.weir.topology.NodeId;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CertificateFaults extends RealFault {
 
-  private static final Duration ALONE = Duration.ofSeconds(20);
+  private static final Duration ALONE = TestTimings.EVENTUALLY;
 
   /** What is wrong with a certificate. */
   private enum Flaw {

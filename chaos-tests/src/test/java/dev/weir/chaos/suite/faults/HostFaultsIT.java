@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks each host fault from inside an affected JVM. */
-@Timeout(30)
-@Tag("long")
+@Timeout(120)
+@Tag("chaos")
 class HostFaultsIT {
 
   @TempDir private Path directory;

@@ -7,6 +7,7 @@ import dev.weir.chaos.cluster.NodeMetrics;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.fault.Fault;
 import dev.weir.chaos.fault.PlannedFault;
+import dev.weir.node.TestTimings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -30,7 +31,7 @@ final class JvmFaults {
     /**
      * A blocked node must report not ready within a second; the rest allows for a slow admin port.
      */
-    private static final Duration NOTICED = Duration.ofSeconds(2);
+    private static final Duration NOTICED = TestTimings.limit(Duration.ofSeconds(2));
 
     private final NodePlan victim;
     private final List<String> names;

@@ -7,6 +7,7 @@ import dev.weir.chaos.cluster.network.LinkConditions;
 import dev.weir.chaos.cluster.network.PacketFault;
 import dev.weir.chaos.fault.Fault;
 import dev.weir.chaos.fault.PlannedFault;
+import dev.weir.node.TestTimings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,7 +92,8 @@ final class PacketFaults extends RealFault {
       recordEvidence("packets are " + packetFault, more > 0, more + " of them");
     }
     Map<NodePlan, Long> now = epochs();
-    if (fault() == Fault.LOSS && !now.equals(epochs)) {
+    // A node that waits for the CPU looks dead too.
+    if (fault() == Fault.LOSS && TestTimings.areEnforced() && !now.equals(epochs)) {
       recordViolation(
           "F13", "a live node was declared dead: epochs %s, then %s".formatted(epochs, now));
     }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the extension under JUnit 5. */
-@Tag("long")
+@Tag("releases")
 final class CassandraServerIT {
   @RegisterExtension static CassandraServer cassandra = CassandraServer.create();
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Starts and stops {@code weir node} as a unit with {@code Type=notify} does. */
 @EnabledOnOs(OS.LINUX)
-@Tag("long")
+@Tag("releases")
 class NotifyingNodeIT {
 
   private static final Duration PATIENCE = Duration.ofMinutes(5);

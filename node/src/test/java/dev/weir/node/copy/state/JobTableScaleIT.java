@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /**
  * A history near its end, with one range in a thousand failed. It asserts reads, and prints times.
  */
-@Tag("long")
+@Tag("copy")
 class JobTableScaleIT {
 
   private static final int UNTRIED = 3_000;

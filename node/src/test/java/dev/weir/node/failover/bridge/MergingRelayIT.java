@@ -2,6 +2,7 @@ package dev.weir.node.failover.bridge;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.weir.node.TestAddresses;
 import dev.weir.node.cluster.JGroupsStack;
 import java.time.Duration;
 import java.util.List;
@@ -15,11 +16,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Splits the bridge's channel of one region, with real JGroups on loopback. */
-@Tag("long")
+@Tag("store")
 class MergingRelayIT {
 
   private static final Duration SOON = Duration.ofSeconds(60);
-  private static final int PORT = 21_010 + (int) (ProcessHandle.current().pid() % 900);
+  private static final int PORT = TestAddresses.basePort();
 
   @Test
   void splitRegion_mergesAgain_andKeepsOneSiteMaster() throws Exception {

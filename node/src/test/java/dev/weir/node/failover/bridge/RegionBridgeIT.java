@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.TestAddresses;
 import dev.weir.node.failover.overrides.InMemoryOverrideStore;
 import dev.weir.node.failover.overrides.RegionOverride;
 import dev.weir.node.failover.overrides.RegionOverrides;
@@ -30,13 +31,13 @@ import org.junit.jupiter.api.Test;
  * Two regions of two nodes, with real JGroups clusters on loopback. Each site master is a separate
  * process that the test kills. The test observes the second nodes in this process.
  */
-@Tag("long")
+@Tag("store")
 class RegionBridgeIT {
 
   private static final Region EU = new Region("eu");
   private static final Region US = new Region("us");
   private static final Duration SOON = Duration.ofSeconds(40);
-  private static final int PORT = 21_000 + (int) (ProcessHandle.current().pid() % 900);
+  private static final int PORT = TestAddresses.basePort();
 
   private final List<Process> processes = new ArrayList<>();
   private final List<AutoCloseable> open = new ArrayList<>();

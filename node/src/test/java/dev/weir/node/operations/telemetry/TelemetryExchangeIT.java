@@ -3,6 +3,7 @@ package dev.weir.node.operations.telemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.weir.node.TestAddresses;
 import dev.weir.node.cluster.ClusterConfig;
 import dev.weir.node.failover.bridge.BridgeProcess;
 import dev.weir.node.failover.bridge.RegionBridge;
@@ -30,11 +31,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes in this process exchange samples over real JGroups clusters on loopback. */
-@Tag("long")
+@Tag("store")
 class TelemetryExchangeIT {
 
   private static final Duration SOON = Duration.ofSeconds(40);
-  private static final int PORT = 25_000 + (int) (ProcessHandle.current().pid() % 800);
+  private static final int PORT = TestAddresses.basePort();
   private static final int BRIDGE_PORT = PORT + 20;
 
   private final List<TestNode> nodes = new ArrayList<>();

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** Runs {@code weir cql try} on a database with passwords, permissions and optional TLS. */
-@Tag("long")
+@Tag("tools")
 class CqlTryIT {
   private static final String HOST = "127.0.29.7";
   private static final String DATACENTER = "harbour";
@@ -61,6 +61,7 @@ class CqlTryIT {
             Files.readString(leaf.key()) + Files.readString(leaf.certificate()));
     DatabaseTuning tuning =
         DatabaseTuning.DEFAULT
+            .disposable(384)
             .withYaml("authenticator", "PasswordAuthenticator")
             .withYaml("authorizer", "CassandraAuthorizer")
             .withYaml(

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Rules on real nodes and a real schema. */
-@Tag("long")
+@Tag("tools")
 class RuleCommandsIT {
   private static final Duration SOON = Duration.ofMinutes(1);
   private static final String READ = "SELECT * FROM ruled.items WHERE k = 1";

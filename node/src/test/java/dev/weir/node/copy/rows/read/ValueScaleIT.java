@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /**
  * The database itself judges whether cuts are valid values, and lie in order between their bounds.
  */
-@Tag("long")
+@Tag("copy")
 final class ValueScaleIT {
   private static final String SCHEMA =
       """

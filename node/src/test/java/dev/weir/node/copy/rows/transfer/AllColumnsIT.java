@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Copies, compares and repairs a table that has every kind of column. */
-@Tag("long")
+@Tag("copy")
 final class AllColumnsIT {
   private static final List<String> WRITES =
       """

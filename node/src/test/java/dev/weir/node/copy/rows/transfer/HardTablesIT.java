@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tombstones, counters, bare keys, many rows, and a target that fails. */
-@Tag("long")
+@Tag("copy")
 final class HardTablesIT {
 
   @BeforeAll

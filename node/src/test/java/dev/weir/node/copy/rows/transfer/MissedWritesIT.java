@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a repair reads and writes for each kind of missed write. */
-@Tag("long")
+@Tag("copy")
 final class MissedWritesIT {
   private final TablePair table = new TablePair("posts");
   private final List<String> reads = new ArrayList<>();

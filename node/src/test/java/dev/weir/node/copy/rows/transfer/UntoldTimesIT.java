@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The TTLs of elements and row markers, where no read tells them. */
-@Tag("long")
+@Tag("copy")
 final class UntoldTimesIT {
   private static final TableRules NO_RULES =
       new TableRules(Optional.empty(), Optional.empty(), false);

@@ -1,0 +1,64 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: '17 2 * * *'
+
+permissions:
+  contents: read
+
+jobs:
+  group:
+    if: github.event_name != 'schedule'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        group: [quick, simulator, store, drivers, chaos, failover, copy, tools, releases]
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/actions/run-group
+        with:
+          group: ${{ matrix.group }}
+
+  # Full sizes and fresh seeds. This job gates no change.
+  nightly:
+    if: github.event_name == 'schedule'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    strategy:
+      fail-fast: false
+      matrix:
+        group: [simulator, store, drivers, chaos, failover, copy, tools, releases]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # The rolling upgrade builds the last release.
+          fetch-depth: 0
+      - run: sudo git config --system --add safe.directory "$GITHUB_WORKSPACE/.git"
+      - uses: ./.github/actions/run-group
+        with:
+          group: ${{ matrix.group }}
+          options: -Dweir.scale=full
+
+  scylladb:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+      - name: Start ScyllaDB
+        timeout-minutes: 10
+        run: |
+          sudo sysctl fs.aio-max-nr=1048576
+          docker run --detach --name scylla scylladb/scylla:2026.1 --smp 2 --memory 2G --overprovisioned 1
+          address=$(docker inspect --format '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' scylla)
+          until docker exec scylla cqlsh "$address" -e 'SELECT key FROM system.local'; do sleep 2; done
+          echo "SCYLLA=$address:9042" >> "$GITHUB_ENV"
+      - uses: ./.github/actions/run-group
+        with:
+          group: database
+          options: -Dweir.database=${{ env.SCYLLA }}
