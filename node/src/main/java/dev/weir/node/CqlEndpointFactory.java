@@ -1,9 +1,8 @@
 package dev.weir.node;
 
-import dev.weir.client.Ground;
 import dev.weir.messages.ErrorCode;
+import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
-import dev.weir.node.cql.CqlConfig;
 import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.cql.discovery.CqlMember;
 import dev.weir.node.cql.routing.DriverRing;
@@ -14,8 +13,10 @@ import dev.weir.node.cql.upstream.PeerPools;
 import dev.weir.node.failover.RemoteRegionConfig;
 import dev.weir.node.failover.bridge.RegionBridge;
 import dev.weir.node.failover.bridge.RegionDigest;
+import dev.weir.node.failover.decision.CqlClaimTable;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.requests.RetryBudget;
+import dev.weir.node.operations.DecisionOperations;
 import dev.weir.node.ownership.OwnershipStatus;
 import dev.weir.node.store.CqlStore;
 import dev.weir.node.store.PendingStore;
@@ -26,43 +27,35 @@ import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Builds a node's CQL endpoint from its store and its view of the regions. */
-record CqlEndpointFactory(
-    NodeConfig config, NodeCore core, PendingStore store, Optional<RegionBridge> bridge) {
+/** Builds a node's CQL endpoint, and connects it to the node's core. */
+public record CqlEndpointFactory(
+    NodeConfig config,
+    NodeCore core,
+    EventLoops loops,
+    MeterRegistry registry,
+    Ticker ticker,
+    InstantSource wall) {
   private static final Logger log = LoggerFactory.getLogger(CqlEndpointFactory.class);
   private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[0-9.]+|[0:]+:1");
 
   /** Returns an endpoint that is not listening yet; empty if none is configured. */
-  Optional<CqlEndpoint> create(EventLoops loops, MeterRegistry registry, Ground ground) {
-    return config.cql().map(cql -> create(cql, loops, registry, ground));
-  }
-
-  private CqlEndpoint create(
-      CqlConfig cql, EventLoops loops, MeterRegistry registry, Ground ground) {
-
-    var region =
-        new CqlEndpoint.RegionView(
-            config.identity().node(),
-            config.advertise().map(NodeAddress::host),
-            core.membership()::isDraining,
-            this::others,
-            this::remote,
-            this::peers,
-            new OtherRegions.Contacts(
-                config.regions().stream().map(RemoteRegionConfig::region).toList(),
-                this::endpointsOf,
-                store.connection().login().map(StoreConnection.Login::saslToken),
-                core.membership()::isCutOff));
+  Optional<CqlEndpoint> create(PendingStore store, Optional<RegionBridge> bridge) {
+    if (config.cql().isEmpty()) {
+      return Optional.empty();
+    }
     StoreConnection connection = store.connection();
     String datacenter = connection.localDatacenter();
     var ring = new DriverRing(() -> store.opened().map(CqlStore::session), datacenter);
@@ -74,17 +67,67 @@ record CqlEndpointFactory(
             core.budget(),
             ring,
             config.rack());
+    return Optional.of(
+        create(
+            database,
+            connection.login().map(StoreConnection.Login::saslToken),
+            () -> remote(bridge),
+            region -> endpointsOf(region, bridge)));
+  }
+
+  /**
+   * Returns an endpoint that is not listening yet. The simulator calls this, because it has no
+   * driver session and no bridge.
+   *
+   * @param token the SASL token of the node's own login
+   * @param remote the other regions' endpoints, as drivers see them
+   * @param endpoints a region's endpoints, as failover reaches them
+   */
+  public CqlEndpoint create(
+      Database database,
+      Optional<ByteBuffer> token,
+      Supplier<List<CqlMember>> remote,
+      Function<Region, List<Database.Node>> endpoints) {
+    var region =
+        new CqlEndpoint.RegionView(
+            config.identity().node(),
+            config.advertise().map(NodeAddress::host),
+            core.membership()::isDraining,
+            () -> others(database.datacenter()),
+            remote,
+            () -> peers(database.datacenter()),
+            new OtherRegions.Contacts(
+                config.regions().stream().map(RemoteRegionConfig::region).toList(),
+                endpoints,
+                token,
+                core.membership()::isCutOff));
     var instruments = new CqlEndpoint.Instruments(registry, core.observers(), Optional.empty());
     return new CqlEndpoint(
-        cql,
+        config.cql().orElseThrow(),
         region,
         database,
         core.sharedStages(),
         core.security(),
         loops,
         instruments,
-        ground.ticker(),
-        ground.wall());
+        ticker,
+        wall);
+  }
+
+  /**
+   * Joins the region's decision through a started endpoint. The core's next announcement names its
+   * address.
+   */
+  public void attach(CqlEndpoint endpoint, NodeAddress address) {
+    core.decision().ifPresent(decision -> decision.lock().connect(claims(decision, endpoint)));
+    core.membership().setCqlEndpoint(address, config.rack().orElse(""));
+  }
+
+  private CqlClaimTable claims(DecisionOperations decision, CqlEndpoint endpoint) {
+    return new CqlClaimTable(
+        (cql, values) -> endpoint.regions().query(decision.refuge(), cql, values),
+        config.store().connection().keyspace(),
+        decision.region());
   }
 
   /** Drivers would compute wrong tokens for their range queries. */
@@ -148,26 +191,28 @@ record CqlEndpointFactory(
             each.cql().isPresent() && !each.member().node().equals(config.identity().node()));
   }
 
-  private List<CqlMember> others() {
-    return otherEndpoints().map(this::member).toList();
+  private List<CqlMember> others(String datacenter) {
+    return otherEndpoints().map(each -> member(each, datacenter)).toList();
   }
 
   /** Nodes on different hosts may all listen on loopback, where a hop would reach this node. */
-  private List<Database.Node> peers() {
+  private List<Database.Node> peers(String datacenter) {
     Optional<NodeAddress> own =
         core.ownership()
             .member(config.identity().node())
             .flatMap(OwnershipStatus.MemberStatus::cql);
     return otherEndpoints()
         .filter(each -> !each.cql().equals(own))
-        .filter(each -> member(each).state() == CqlMember.State.SERVING)
+        .filter(each -> member(each, datacenter).state() == CqlMember.State.SERVING)
         .map(each ->
             PeerPools.node(
-                each.member().node(), each.member().address().host(), member(each).address()))
+                each.member().node(),
+                each.member().address().host(),
+                member(each, datacenter).address()))
         .toList();
   }
 
-  private CqlMember member(OwnershipStatus.MemberStatus status) {
+  private static CqlMember member(OwnershipStatus.MemberStatus status, String datacenter) {
     NodeAddress address = status.cql().orElseThrow();
     CqlMember.State state =
         switch (status.phase()) {
@@ -176,13 +221,13 @@ record CqlEndpointFactory(
         };
     return new CqlMember(
         status.member().node().name(),
-        store.connection().localDatacenter(),
+        datacenter,
         new InetSocketAddress(address.host(), address.port()),
         state,
         status.rack());
   }
 
-  private List<CqlMember> remote() {
+  private static List<CqlMember> remote(Optional<RegionBridge> bridge) {
     return bridge.map(RegionBridge::remoteEndpoints).orElse(List.of()).stream()
         .map(each ->
             new CqlMember(
@@ -194,7 +239,7 @@ record CqlEndpointFactory(
         .toList();
   }
 
-  private List<Database.Node> endpointsOf(Region region) {
+  private static List<Database.Node> endpointsOf(Region region, Optional<RegionBridge> bridge) {
     return bridge.stream()
         .flatMap(some -> some.remoteRegions().all().stream())
         .filter(status -> status.region().equals(region))

@@ -9,12 +9,10 @@ import dev.weir.node.admin.ReadinessCheck;
 import dev.weir.node.admin.RecentRequests;
 import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.failover.bridge.RegionBridge;
-import dev.weir.node.failover.decision.CqlClaimTable;
 import dev.weir.node.failover.decision.RegionLock;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.operations.CqlViewMapper;
-import dev.weir.node.operations.DecisionOperations;
 import dev.weir.node.operations.FailoverViewMapper;
 import dev.weir.node.operations.NodeStatusSampler;
 import dev.weir.node.operations.RegionOperations;
@@ -161,14 +159,15 @@ public final class Node implements AutoCloseable {
     started.add(() -> server.drain(config.drainTimeout()));
     Supplier<List<ReadinessCheck>> checks = () -> NodeReadiness.checks(core, store, server);
     Optional<RegionBridge> bridge = bridge(core, store, checks);
-    Optional<CqlEndpoint> cql =
-        new CqlEndpointFactory(config, core, store, bridge).create(loops, registry, ground);
+    var factory =
+        new CqlEndpointFactory(config, core, loops, registry, ground.ticker(), ground.wall());
+    Optional<CqlEndpoint> cql = factory.create(store, bridge);
     admin.starting("warming up");
     new WarmUp(core.handler(), loops, ground.ticker()).read(config.warmUp());
     var copy = new NodeCopy(config, new NodeCopy.Parts(core, wait, bridge), cql, registry, ground);
     cql.filter(_ -> bridge.isPresent() && store.opened().isEmpty()).ifPresent(this::awaitStandIn);
     startRules(admin, cql, platform.map(), store, cancelled);
-    cql.ifPresent(endpoint -> startCql(endpoint, copy, core));
+    cql.ifPresent(endpoint -> startCql(endpoint, copy, factory));
     copy.serve(admin);
 
     NodeAdvice advice = new NodeAdvice(config, core, store, cql, ground);
@@ -259,25 +258,19 @@ public final class Node implements AutoCloseable {
     rules.serve(admin);
   }
 
-  private void startCql(CqlEndpoint endpoint, NodeCopy copy, NodeCore core) {
+  private void startCql(CqlEndpoint endpoint, NodeCopy copy, CqlEndpointFactory factory) {
     started.add(endpoint);
     // The copy sees every write: it starts before the first, and stops after the last.
     started.add(copy).start();
     NodeAddress advertised = endpoint.start();
-    core.decision().ifPresent(decision -> joinDecision(decision, endpoint));
+    factory.core().decision().ifPresent(decision -> retireClaimAtStop(decision.lock()));
     started.add(() -> endpoint.drain(config.drainTimeout()));
-    core.membership().setCqlEndpoint(advertised, config.rack().orElse(""));
+    factory.attach(endpoint, advertised);
     cqlAddress = Optional.of(advertised);
   }
 
   /** The claim is retired after the last statement, while the endpoint still reaches the refuge. */
-  private void joinDecision(DecisionOperations decision, CqlEndpoint endpoint) {
-    RegionLock lock = decision.lock();
-    lock.connect(
-        new CqlClaimTable(
-            (cql, values) -> endpoint.regions().query(decision.refuge(), cql, values),
-            config.store().connection().keyspace(),
-            decision.region()));
+  private void retireClaimAtStop(RegionLock lock) {
     started.add(() ->
         failure(lock.stop(), CLAIM_RETIRE_TIMEOUT)
             .ifPresent(e ->

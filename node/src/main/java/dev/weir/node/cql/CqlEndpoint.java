@@ -30,8 +30,10 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -203,11 +205,24 @@ public final class CqlEndpoint implements AutoCloseable {
     }
     listener = bound.channel();
     InetSocketAddress address = advertised((InetSocketAddress) listener.localAddress());
-    refresh(address);
-    refreshes =
-        PeriodicTask.schedule(listener.eventLoop(), Duration.ZERO, REFRESH, () -> refresh(address));
+    startRefreshes(address, listener.eventLoop());
     listener.config().setAutoRead(true);
     return new NodeAddress(address.getAddress().getHostAddress(), address.getPort());
+  }
+
+  /**
+   * Starts without a socket, for the simulator. Does not block.
+   *
+   * @return the handler for each connection that the caller accepts at {@code address}
+   */
+  public ChannelHandler startUnbound(InetSocketAddress address) {
+    startRefreshes(address, loops.loop(0));
+    return new Acceptor();
+  }
+
+  private void startRefreshes(InetSocketAddress address, EventLoop loop) {
+    refresh(address);
+    refreshes = PeriodicTask.schedule(loop, Duration.ZERO, REFRESH, () -> refresh(address));
   }
 
   private InetSocketAddress advertised(InetSocketAddress bound) {

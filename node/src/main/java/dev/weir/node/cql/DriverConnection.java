@@ -115,7 +115,9 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     this.ended = ended;
     writer = new FrameWriter(channel, context.buffers()::holdAnswer, this::onBacklog);
     codec = new DriverCodec(writer, this, context.greatestVersion());
-    session = new DriverSession(((InetSocketAddress) channel.remoteAddress()).getHostString());
+    session =
+        new DriverSession(
+            channel.id().hashCode(), ((InetSocketAddress) channel.remoteAddress()).getHostString());
     events = new DriverEvents(session, codec, channel.eventLoop());
     upstream = new Upstream(context.pools(), context.regions(), channel.eventLoop(), this);
     router = new StatementRouter(context, session, upstream, channel.eventLoop());

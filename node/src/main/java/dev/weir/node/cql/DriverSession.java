@@ -43,9 +43,9 @@ final class DriverSession {
   private boolean ready;
   private Optional<String> refusal = Optional.empty();
 
-  DriverSession(String host) {
+  DriverSession(int connection, String host) {
     this.host = host;
-    this.caller = new HopFrames.Caller(System.identityHashCode(this), host, false, false);
+    this.caller = new HopFrames.Caller(connection, host, false, false);
     this.identity = new CallerIdentity("", "", host);
   }
 

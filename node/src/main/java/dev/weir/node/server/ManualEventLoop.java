@@ -12,12 +12,16 @@ import io.netty.util.concurrent.Future;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An event loop without a thread, driven by its caller and an injected clock. Code is "in the event
  * loop" only during {@link #runTasks}.
  */
-final class ManualEventLoop extends AbstractScheduledEventExecutor implements EventLoop {
+public final class ManualEventLoop extends AbstractScheduledEventExecutor implements EventLoop {
+
+  private static final Logger log = LoggerFactory.getLogger(ManualEventLoop.class);
 
   private final SinceStart time;
   private final Runnable wakeUp;
@@ -25,7 +29,7 @@ final class ManualEventLoop extends AbstractScheduledEventExecutor implements Ev
   private boolean wakeUpSent;
   private boolean running;
 
-  ManualEventLoop(Ticker ticker, Runnable wakeUp) {
+  public ManualEventLoop(Ticker ticker, Runnable wakeUp) {
     this.time = new SinceStart(ticker, ticker.nanos());
     this.wakeUp = wakeUp;
   }
@@ -59,16 +63,25 @@ final class ManualEventLoop extends AbstractScheduledEventExecutor implements Ev
     }
   }
 
-  void runTasks() {
+  public void runTasks() {
     running = true;
     try {
       takeDue();
       for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-        safeExecute(task);
+        runLogged(task);
       }
     } finally {
       wakeUpSent = false;
       running = false;
+    }
+  }
+
+  /** Netty would log only a warning. An error fails the simulated run. */
+  private static void runLogged(Runnable task) {
+    try {
+      task.run();
+    } catch (RuntimeException e) {
+      log.error("a task of the event loop failed", e);
     }
   }
 
@@ -79,7 +92,7 @@ final class ManualEventLoop extends AbstractScheduledEventExecutor implements Ev
     }
   }
 
-  long leftNanos() {
+  public long leftNanos() {
     if (!tasks.isEmpty()) {
       return 0;
     }

@@ -18,7 +18,7 @@ class DriverSessionTest {
   private static String scopeAfter(Map<String, String> options) {
     return new Login(
             4,
-            List.of(new DriverSession("host").admit(RawDriver.frame(new Startup(options)))),
+            List.of(new DriverSession(1, "host").admit(RawDriver.frame(new Startup(options)))),
             true)
         .key();
   }
@@ -56,7 +56,7 @@ class DriverSessionTest {
             "SCYLLA_SHARDING_IGNORE_MSB",
             "SCYLLA_PARTITIONER",
             "SCYLLA_SHARDING_ALGORITHM");
-    assertThat(new DriverSession("host").admit(startup).message().readStringMap())
+    assertThat(new DriverSession(1, "host").admit(startup).message().readStringMap())
         .containsOnlyKeys(MARK, "CQL_VERSION");
   }
 

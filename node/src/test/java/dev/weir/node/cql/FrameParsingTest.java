@@ -140,7 +140,7 @@ class FrameParsingTest {
             false,
             "eu");
     Frame requested =
-        new DriverSession("host")
+        new DriverSession(1, "host")
             .admit(
                 RawDriver.frame(
                     new Startup(Map.of("SCYLLA_USE_METADATA_ID", "", "COMPRESSION", "lz4"))));

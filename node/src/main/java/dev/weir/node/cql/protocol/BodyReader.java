@@ -43,15 +43,15 @@ public final class BodyReader {
     return position;
   }
 
-  int readByte() {
+  public int readByte() {
     return Byte.toUnsignedInt(body[advance(1)]);
   }
 
-  int readShort() {
+  public int readShort() {
     return (char) SHORTS.get(body, advance(Short.BYTES));
   }
 
-  int readInt() {
+  public int readInt() {
     return (int) INTS.get(body, advance(Integer.BYTES));
   }
 
@@ -67,7 +67,7 @@ public final class BodyReader {
   }
 
   /** Returns a view of the next bytes. */
-  ByteBuffer read(int length) {
+  public ByteBuffer read(int length) {
     return ByteBuffer.wrap(body, advance(length), length);
   }
 

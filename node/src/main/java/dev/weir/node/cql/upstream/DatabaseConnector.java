@@ -6,7 +6,6 @@ import dev.weir.messages.Ticker;
 import dev.weir.node.cql.routing.Sharding;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.eventloops.TlsHandshakePool;
-import dev.weir.node.foundation.eventloops.Transport;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -49,16 +48,16 @@ final class DatabaseConnector implements AutoCloseable {
   private static final Duration SHARD_PORT_REST = Duration.ofMinutes(1);
 
   private final Database database;
-  private final Transport transport;
+  private final EventLoops loops;
   private final Duration timeout;
   private final Cache<Coordinator, String> avoidedShardPorts;
   private final AtomicInteger nextPort;
   private final TlsHandshakePool handshakes =
       new TlsHandshakePool(Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
 
-  DatabaseConnector(Database database, Transport transport, Duration timeout, Ticker ticker) {
+  DatabaseConnector(Database database, EventLoops loops, Duration timeout, Ticker ticker) {
     this.database = database;
-    this.transport = transport;
+    this.loops = loops;
     this.timeout = timeout;
     this.nextPort = new AtomicInteger(Long.hashCode(ticker.nanos()));
     this.avoidedShardPorts =
@@ -172,9 +171,8 @@ final class DatabaseConnector implements AutoCloseable {
     }
 
     private Bootstrap bootstrap(Duration limit) {
-      return new Bootstrap()
-          .group(loop)
-          .channel(transport.caller())
+      return loops
+          .bootstrap(loop)
           .option(ChannelOption.TCP_NODELAY, true)
           .option(ChannelOption.SO_KEEPALIVE, true)
           .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(limit.toMillis()))

@@ -153,7 +153,7 @@ public final class DatabasePools implements AutoCloseable {
     nextWarningNanos = ticker.nanos();
     arrivingBytes = new Semaphore(limits.answerBytes());
     coordinators = new Coordinators(database, link.noun, ticker);
-    connector = new DatabaseConnector(database, loops.transport(), limits.requestTimeout(), ticker);
+    connector = new DatabaseConnector(database, loops, limits.requestTimeout(), ticker);
     partitions = new Partitions(database.ring(), prepared);
     var seeds = new SplittableRandom(ticker.nanos());
     for (int index = 0; index < loops.count(); index++) {

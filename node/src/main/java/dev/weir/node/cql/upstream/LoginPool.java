@@ -58,6 +58,13 @@ public final class LoginPool {
     boolean control() {
       return purpose == Purpose.CONTROL;
     }
+
+    /** Avoids identity hashes, so that iteration order is the same in every simulator replay. */
+    @Override
+    public int hashCode() {
+      return 31 * (31 * node.node().hostId().hashCode() + keyspace.hashCode())
+          + purpose.name().hashCode();
+    }
   }
 
   private record Preparing(Coordinator node, ByteBuffer id) {}

@@ -16,7 +16,7 @@ import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -77,7 +77,7 @@ public final class Upstream {
   private @Nullable LoginPool pool;
 
   /** The same login's connections to other Weir nodes, each from its first use. */
-  private final Map<PeerPools, LoginPool> hops = new HashMap<>();
+  private final Map<PeerPools, LoginPool> hops = new LinkedHashMap<>();
 
   /** The connection that brings the driver's events, and the home node at its REGISTER. */
   private @Nullable PooledConnection events;

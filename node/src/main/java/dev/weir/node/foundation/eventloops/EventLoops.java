@@ -1,5 +1,6 @@
 package dev.weir.node.foundation.eventloops;
 
+import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -9,7 +10,11 @@ import io.netty.util.concurrent.FastThreadLocal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * Netty event loops, by default one per processor. Nothing that runs on them may block.
@@ -26,19 +31,22 @@ public final class EventLoops implements AutoCloseable {
   private final Transport transport;
   private final EventLoopGroup group;
   private final List<EventLoop> each;
-  private final FastThreadLocal<Integer> number;
+  private final IntSupplier currentIndex;
+  private final Supplier<Bootstrap> sockets;
   private final boolean lent;
 
   private EventLoops(
       Transport transport,
       EventLoopGroup group,
       List<EventLoop> each,
-      FastThreadLocal<Integer> number,
+      IntSupplier currentIndex,
+      Supplier<Bootstrap> sockets,
       boolean lent) {
     this.transport = transport;
     this.group = group;
     this.each = each;
-    this.number = number;
+    this.currentIndex = currentIndex;
+    this.sockets = sockets;
     this.lent = lent;
   }
 
@@ -60,12 +68,38 @@ public final class EventLoops implements AutoCloseable {
       each.add((EventLoop) executor);
       executor.execute(() -> number.set(own));
     }
-    return new EventLoops(transport, group, List.copyOf(each), number, false);
+    return new EventLoops(
+        transport,
+        group,
+        List.copyOf(each),
+        () -> Objects.requireNonNullElse(number.getIfExists(), NOT_A_LOOP),
+        () -> new Bootstrap().channel(transport.caller()),
+        false);
+  }
+
+  /**
+   * Wraps loops that the simulator drives. They cannot listen at a port.
+   *
+   * @param sockets implements {@link #bootstrap}
+   */
+  public static EventLoops simulated(List<EventLoop> loops, Supplier<Bootstrap> sockets) {
+    IntSupplier running =
+        () ->
+            IntStream.range(0, loops.size())
+                .filter(index -> loops.get(index).inEventLoop())
+                .findFirst()
+                .orElse(NOT_A_LOOP);
+    return new EventLoops(Transport.NIO, loops.getFirst(), loops, running, sockets, true);
   }
 
   /** A view of the same threads whose {@link #close} does nothing. */
   public EventLoops lent() {
-    return new EventLoops(transport, group, each, number, true);
+    return new EventLoops(transport, group, each, currentIndex, sockets, true);
+  }
+
+  /** Returns a new bootstrap for an outgoing connection on one of these loops. */
+  public Bootstrap bootstrap(EventLoop loop) {
+    return sockets.get().group(loop);
   }
 
   public Transport transport() {
@@ -87,8 +121,7 @@ public final class EventLoops implements AutoCloseable {
 
   /** The index of the calling thread's loop, or {@link #NOT_A_LOOP}. */
   public int currentIndex() {
-    Integer own = number.getIfExists();
-    return own == null ? NOT_A_LOOP : own;
+    return currentIndex.getAsInt();
   }
 
   /** Runs a task on a loop, at once if the caller is on it. A loop that is stopping takes none. */
