@@ -59,6 +59,11 @@ record ReplayCommand(
     return command.toString();
   }
 
+  /** Returns the command line for a seed of the CQL simulation. */
+  static String ofCql(long seed) {
+    return WeirHome.ofProcess().command() + " sim --cql --seeds 1 --seed " + seed;
+  }
+
   private static String words(Set<Fault> faults) {
     return faults.isEmpty()
         ? SimCommand.NO_FAULTS

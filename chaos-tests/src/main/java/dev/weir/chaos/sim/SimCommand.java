@@ -31,9 +31,10 @@ import picocli.CommandLine.Option;
     name = "sim",
     header = "Simulates regions under faults, and checks the invariants.",
     description = {
-      "Each seed determines the regions, limits, load and faults of one run. A run uses one"
-          + " thread and virtual time, so it is reproducible. It executes Weir's production code"
-          + " with a simulated network, database, clocks and membership.",
+      "Each seed determines the regions, limits, load and faults of one run. A run uses one thread"
+          + " and virtual time, so it is reproducible. It executes Weir's production code with a"
+          + " simulated network, database, clocks and membership. Each seed also runs the CQL"
+          + " endpoint for a few seconds, under faults of its own.",
       "",
       "A failing seed is printed with the command that replays it. Exits with 1 if a seed fails"
           + " or no run is valid.",
@@ -43,6 +44,7 @@ import picocli.CommandLine.Option;
       "  weir sim --seeds 100 --seed 1001 --faults F4,F10",
       "  weir sim --seeds 1 --seed 17 --shrink    minimise a failing run",
       "  weir sim --seeds 20 --twice              check determinism",
+      "  weir sim --seeds 500 --cql               only the CQL endpoint",
     })
 public final class SimCommand implements CliCommand {
 
@@ -102,10 +104,45 @@ public final class SimCommand implements CliCommand {
   @Option(names = "--twice", description = "Run each seed twice, and fail if the runs differ.")
   private boolean twice;
 
+  @Option(
+      names = "--cql",
+      description =
+          "Run only the CQL simulation, which ignores --minutes, --faults, --without,"
+              + " --operations and --shrink.")
+  private boolean onlyCql;
+
+  private boolean interrupted;
+
   @Override
   public int run(CommandContext context) {
     LogSetup.configure(LogFormat.TEXT, LogLevel.ERROR);
     SeedSweep.Scope scope = scope();
+    Map<String, Object> json = new LinkedHashMap<>();
+    boolean nativeGood = onlyCql || runNative(context, scope, json);
+    boolean cqlGood = interrupted || runCql(context, json);
+    if (interrupted) {
+      context.output().note("interrupted: the report covers the completed seeds");
+    }
+    if (context.output().isJson()) {
+      context.output().json(json);
+    }
+    return nativeGood && cqlGood ? ExitStatus.OK : ExitStatus.FAILED;
+  }
+
+  private boolean runCql(CommandContext context, Map<String, Object> json) {
+    CqlSweep sweep = new CqlSweep(twice, trace, context.output()::note);
+    try (var _ = context.onInterrupt(Thread.currentThread()::interrupt)) {
+      sweep.run(first, seeds, threads);
+    } catch (InterruptedException _) {
+      interrupted = true;
+    }
+    sweep.lines().forEach(context.output()::line);
+    json.put("cql", sweep.json());
+    return sweep.isGood();
+  }
+
+  private boolean runNative(
+      CommandContext context, SeedSweep.Scope scope, Map<String, Object> json) {
     ReplayCommand replay =
         new ReplayCommand(
             scope.length(),
@@ -120,14 +157,11 @@ public final class SimCommand implements CliCommand {
         new SweepReport.TimeSpent(context.ticker().nanos() - began, cpuNanos() - cpu);
     Output output = context.output();
     report.lines(scope, spent).forEach(output::line);
-    Map<String, Object> json = report.json(scope, spent, replay);
+    json.putAll(report.json(scope, spent, replay));
     if (shrink && !report.failures().isEmpty()) {
       json.put("shrunk", shrunk(output, scope, replay, report.failures().getFirst()));
     }
-    if (output.isJson()) {
-      output.json(json);
-    }
-    return report.isGood() ? ExitStatus.OK : ExitStatus.FAILED;
+    return report.isGood();
   }
 
   private SeedSweep.Scope scope() {
@@ -187,9 +221,7 @@ public final class SimCommand implements CliCommand {
             });
     Thread main = Thread.currentThread();
     try (var _ = context.onInterrupt(main::interrupt)) {
-      if (!sweep.run(scope, replay::cut)) {
-        output.note("interrupted: the report covers the completed seeds");
-      }
+      interrupted = !sweep.run(scope, replay::cut);
     }
     line.end();
   }

@@ -248,7 +248,7 @@ final class SweepReport {
     return formatted;
   }
 
-  private static String formatted(Map<String, ?> counts) {
+  static String formatted(Map<String, ?> counts) {
     List<String> parts = new ArrayList<>();
     counts.forEach((name, count) -> parts.add("%s %s".formatted(name, count)));
     return String.join(", ", parts);

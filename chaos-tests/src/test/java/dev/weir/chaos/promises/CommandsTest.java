@@ -90,7 +90,11 @@ class CommandsTest {
           new Seal(
               "2026-12-28, rules",
               1239,
-              "e174bb8f21707b64874f4dde366e5e8efcf032b43f269bbc06a764adf4784670"));
+              "e174bb8f21707b64874f4dde366e5e8efcf032b43f269bbc06a764adf4784670"),
+          new Seal(
+              "2026-12-31",
+              1240,
+              "bc1ec8b91ddc4d6f803018321ceac1458e9c68899dec8d32dd2e0eda6eafcbb0"));
 
   private final Set<String> lines = new LinkedHashSet<>();
 

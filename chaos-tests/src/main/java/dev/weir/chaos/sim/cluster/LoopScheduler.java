@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs iterations of an event loop on a host: after a wake-up, and when a timer is due. */
-final class LoopScheduler {
+public final class LoopScheduler {
 
   private static final long SOON_NANOS = 2_000;
 
@@ -23,14 +23,14 @@ final class LoopScheduler {
    *
    * @param leftNanos the time until the next timer; {@link Long#MAX_VALUE} if there is none
    */
-  LoopScheduler(SimHost host, Runnable turn, LongSupplier leftNanos) {
+  public LoopScheduler(SimHost host, Runnable turn, LongSupplier leftNanos) {
     this.host = host;
     this.turn = turn;
     this.leftNanos = leftNanos;
   }
 
   /** Schedules an iteration. */
-  void wake() {
+  public void wake() {
     if (!woken && !stopped) {
       woken = true;
       host.after(SOON_NANOS, this::now);

@@ -1,0 +1,27 @@
+package dev.weir.chaos.sim.cql;
+
+import java.util.Locale;
+
+/** What must hold in every run. */
+enum Check {
+  /** Each request gets exactly one answer, unless the endpoint withholds it by design. */
+  ONE_ANSWER,
+  /** A success comes from a run of the request's own statement, on its own row and keyspace. */
+  OWN_ANSWER,
+  /** A statement runs under its driver's login, also if it is coalesced or forwarded. */
+  OWN_LOGIN,
+  /** A write that is reported as not run never runs. */
+  NOT_RUN,
+  /** An increment runs at most once. Another write runs again only with its first timestamp. */
+  AT_MOST_ONCE,
+  /** A read sees every write that was acknowledged before the read was sent. */
+  FRESH_READ,
+  /** After the last driver has left, no node holds a permit or a buffer. */
+  NO_LEAK,
+  /** After the faults, all statements of all drivers succeed again. */
+  RECOVERY;
+
+  String label() {
+    return "cql-" + name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

@@ -1,0 +1,21 @@
+package dev.weir.chaos.sim.cql;
+
+/** The paths that a sweep must take, because a check on a path without requests proves nothing. */
+public enum Coverage {
+  /** A read got the rows of another read's query. */
+  COALESCED,
+  /** A statement reached the database through the region's other node. */
+  FORWARDED,
+  /** A statement ran in the other region. */
+  FAILED_OVER,
+  /** An idempotent write ran twice. */
+  REPEATED,
+  /** Admission control refused a statement. */
+  SHED,
+  /** A write was reported as not run. */
+  NOT_RUN,
+  /** An increment ran, and its driver got an error. */
+  UNKNOWN_OUTCOME,
+  /** An increment ran, and the endpoint closed its connection without an answer. */
+  WITHHELD
+}

@@ -1,0 +1,34 @@
+package dev.weir.chaos.sim.cql;
+
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The drivers' statements. No text names its keyspace. A write binds its request's number, so the
+ * database can tell which request has run.
+ */
+enum Operation {
+  READ("SELECT v FROM registers WHERE k = ?"),
+  TIMED_READ("SELECT v FROM registers WHERE k = ? USING TIMEOUT 200ms"),
+  WRITE("UPDATE registers SET v = ? WHERE k = ?"),
+  TIMED_WRITE("UPDATE registers USING TIMEOUT 200ms SET v = ? WHERE k = ?"),
+  INCREMENT("UPDATE counters SET v = v + ? WHERE k = ?");
+
+  final String text;
+
+  Operation(String text) {
+    this.text = text;
+  }
+
+  static Optional<Operation> of(String text) {
+    return Stream.of(values()).filter(each -> each.text.equals(text)).findAny();
+  }
+
+  boolean isRead() {
+    return this == READ || this == TIMED_READ;
+  }
+
+  String table() {
+    return this == INCREMENT ? "counters" : "registers";
+  }
+}

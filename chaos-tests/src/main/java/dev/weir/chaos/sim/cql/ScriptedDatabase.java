@@ -1,0 +1,144 @@
+package dev.weir.chaos.sim.cql;
+
+import dev.weir.chaos.sim.cluster.SimCluster;
+import dev.weir.chaos.sim.cluster.SimNode;
+import dev.weir.chaos.sim.database.Replica;
+import dev.weir.node.cql.routing.Ring;
+import dev.weir.node.cql.upstream.Database;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.UUID;
+
+/**
+ * The data of both regions. It has one copy, so only Weir can make a read stale. Every node counts
+ * as a replica of every row.
+ */
+final class ScriptedDatabase implements Ring {
+  private static final Map<String, String> REPLICATION =
+      Map.of("class", "NetworkTopologyStrategy", datacenter(0), "3", datacenter(1), "3");
+
+  /** A register or a counter. */
+  record Row(String keyspace, String table, long key) {}
+
+  /** The login of a connection, and the hosts at its ends. */
+  record Origin(String login, SimNode sender, ScriptedNode coordinator) {
+    @Override
+    public String toString() {
+      return "%s from %s at %s".formatted(login, sender.host(), coordinator);
+    }
+  }
+
+  /**
+   * One run of a statement.
+   *
+   * @param value the number of the write that it is, or that it has read
+   */
+  record Execution(
+      Origin origin, Operation operation, Row row, long value, OptionalLong timestamp) {}
+
+  final List<ScriptedNode> nodes = new ArrayList<>();
+  private final Map<Row, Long> registers = new HashMap<>();
+  private final List<Execution> reads = new ArrayList<>();
+  private final Map<Long, List<Execution>> writes = new HashMap<>();
+
+  /** By region and holder. A deleted claim has no cells. */
+  private final Map<List<ByteBuffer>, Claim> claims = new LinkedHashMap<>();
+
+  private record Claim(long timestamp, List<ByteBuffer> cells) {}
+
+  ScriptedDatabase(SimCluster cluster, boolean scylla) {
+    for (Replica replica : cluster.database().replicas()) {
+      nodes.add(new ScriptedNode(this, cluster, replica, nodes.size(), scylla));
+    }
+  }
+
+  static String datacenter(int region) {
+    return "dc" + region;
+  }
+
+  List<ScriptedNode> nodes(int region) {
+    return nodes.subList(region * Plan.REPLICAS, (region + 1) * Plan.REPLICAS);
+  }
+
+  List<Database.Node> describeNodes() {
+    return nodes.stream().map(ScriptedNode::describe).toList();
+  }
+
+  /** The endpoint takes unknown replicas for all local nodes. */
+  @Override
+  public List<UUID> replicas(String keyspace, long token) {
+    return List.of();
+  }
+
+  @Override
+  public Map<String, String> replication(String keyspace) {
+    return REPLICATION;
+  }
+
+  /**
+   * Runs a statement. The write with the highest number wins. A read's one cell identifies its
+   * execution.
+   */
+  Wire execute(
+      Origin origin,
+      String keyspace,
+      Operation operation,
+      List<ByteBuffer> values,
+      OptionalLong timestamp) {
+    var row = new Row(keyspace, operation.table(), values.getLast().getLong(0));
+    if (operation.isRead()) {
+      reads.add(new Execution(origin, operation, row, registers.getOrDefault(row, 0L), timestamp));
+      return Wire.rows(List.of(List.of(Wire.bigint(reads.size() - 1))));
+    }
+    long number = values.getFirst().getLong(0);
+    registers.merge(row, number, Math::max);
+    writes
+        .computeIfAbsent(number, _ -> new ArrayList<>())
+        .add(new Execution(origin, operation, row, number, timestamp));
+    return Wire.result(Wire.VOID);
+  }
+
+  /** Returns all runs of a write, or the run that has answered a read. */
+  List<Execution> executionsOf(Request request) {
+    if (!request.operation.isRead()) {
+      return writes.getOrDefault(request.number, List.of());
+    }
+    return request
+        .answer
+        .filter(answer -> answer.resultKind() == Wire.ROWS)
+        .map(answer ->
+            List.of(
+                reads.get(
+                    (int)
+                        ByteBuffer.wrap(answer.body()).getLong(answer.body().length - Long.BYTES))))
+        .orElse(List.of());
+  }
+
+  /** Runs a statement of Weir's own. All tables but that of {@code CqlClaimTable} are empty. */
+  Wire executeForWeir(String text, List<ByteBuffer> values) {
+    if (text.startsWith("INSERT")) {
+      List<ByteBuffer> cells = new ArrayList<>(values.subList(1, values.size() - 1));
+      cells.add(Wire.bigint(0)); // No operator reports a repair.
+      return store(values.subList(0, 2), new Claim(values.getLast().getLong(0), cells));
+    }
+    if (text.startsWith("DELETE")) {
+      return store(values.subList(1, 3), new Claim(values.getFirst().getLong(0), List.of()));
+    }
+    return Wire.rows(
+        claims.entrySet().stream()
+            .filter(claim -> values.contains(claim.getKey().getFirst()))
+            .map(claim -> claim.getValue().cells())
+            .filter(cells -> !cells.isEmpty())
+            .toList());
+  }
+
+  private Wire store(List<ByteBuffer> key, Claim claim) {
+    claims.merge(key, claim, (old, _) -> old.timestamp() > claim.timestamp() ? old : claim);
+    return Wire.result(Wire.VOID);
+  }
+}
