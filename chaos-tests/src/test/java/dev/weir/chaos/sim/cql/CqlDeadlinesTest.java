@@ -1,0 +1,268 @@
+package dev.weir.chaos.sim.cql;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.weir.chaos.sim.cql.Request.Outcome;
+import dev.weir.chaos.sim.cql.ScriptedDatabase.Origin;
+import dev.weir.chaos.sim.cql.ScriptedDriver.Kind;
+import dev.weir.chaos.sim.cql.ScriptedNode.Behaviour;
+import dev.weir.node.TestSeeds;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * How soon the endpoint gets over a fault, with its default timeouts. Faults hit the first region.
+ * Each test ends with all checks of the simulation.
+ */
+@Tag("simulator")
+class CqlDeadlinesTest {
+  private static final Duration DRIVERS_TIMEOUT = ofSeconds(2);
+  private static final Duration PACE = ofMillis(20);
+  private static final int KEYS = 30;
+
+  private long seed;
+  private Deployment deployment;
+  private List<ScriptedDriver> drivers;
+  private Runnable repair = () -> {};
+
+  @BeforeEach
+  void drawSeed(TestInfo test) {
+    seed = TestSeeds.of(test);
+  }
+
+  @AfterEach
+  void check() {
+    heal();
+    assertThat(deployment.finish()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DATABASE_KILLED", "DATABASE_FROZEN"})
+  void lostDatabase_failsNoRead_andIncrementsResumeWithinTwoSeconds(Outage outage) {
+    start(Map.of("cql.failover", "region"));
+    begin(outage, 0);
+    assertServed(reads(load(DRIVERS_TIMEOUT)), DRIVERS_TIMEOUT);
+    List<Request> later = load(ofSeconds(2));
+    assertServed(later, ofMillis(500));
+    assertThat(share(later, run -> run.sender().region() == 1)).isOne();
+
+    heal();
+    assertServed(reads(load(ofSeconds(10))), DRIVERS_TIMEOUT);
+    assertThat(share(load(ofSeconds(1)), run -> run.sender().region() == 0)).isOne();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"DATABASE_KILLED, 200", "DATABASE_FROZEN, 2000"})
+  void safeFailover_servesLevelOne_andRefusesLocalLevelsAtOnce(Outage outage, int noticedMillis) {
+    start(Map.of());
+    begin(outage, 0);
+    List<Request> atOne =
+        drivers.stream().map(driver -> driver.send(Operation.READ, 0, Wire.ONE)).toList();
+    load(ofMillis(noticedMillis));
+    List<Request> local = load(ofSeconds(1));
+    assertServed(atOne, DRIVERS_TIMEOUT);
+    assertEnded(local, Outcome.NOT_RUN, ofMillis(50));
+  }
+
+  @Test
+  void cutBetweenRegions_delaysNothing_andALaterOutageFailsFast() {
+    start(Map.of("cql.failover", "region"));
+    Runnable reconnect = Outage.REGIONS_CUT.begin(deployment, 0, 0);
+    assertServed(load(ofSeconds(5)), ofMillis(50));
+    begin(Outage.DATABASE_KILLED, 0);
+    List<Request> requests = load(ofSeconds(2));
+    deployment.pass(DRIVERS_TIMEOUT);
+    assertThat(requests).noneMatch(Request::succeeded).noneMatch(Request::awaitsAnswer);
+    assertThat(slowest(requests)).isLessThan(DRIVERS_TIMEOUT);
+
+    reconnect.run();
+    load(ofSeconds(10));
+    assertServed(load(ofSeconds(1)), ofMillis(500));
+  }
+
+  @Test
+  void endpointWithoutItsDatabase_failsNoRead() {
+    start(Map.of("cql.failover", "region"));
+    begin(Outage.ENDPOINT_CUT_FROM_DATABASE, 0);
+    assertServed(reads(load(ofSeconds(3))), DRIVERS_TIMEOUT);
+    assertServed(load(ofSeconds(1)), ofMillis(500));
+  }
+
+  @ParameterizedTest
+  @EnumSource(
+      names = {"DATABASE_NODE_KILLED", "DATABASE_NODE_FROZEN", "DATABASE_NODE_CUT_FROM_PEERS"})
+  void sickDatabaseNode_delaysNoReadBeyondASecond_andGetsItsShareBack(Outage outage) {
+    start(Map.of("rack", "rack0"));
+    begin(outage, 0);
+    assertServed(reads(load(ofSeconds(2))), ofSeconds(1));
+    assertServed(load(ofSeconds(14)), ofSeconds(1));
+    assertFirstNodeIsReadmitted();
+  }
+
+  @Test
+  void slowDatabaseNode_isEjectedWithinSixSeconds() {
+    start(Map.of("rack", "rack0"));
+    script(List.of(firstNode()), Behaviour.DELAYS);
+    assertServed(load(ofSeconds(6)), ofSeconds(1));
+    assertThat(share(load(ofSeconds(1)), run -> run.coordinator() == firstNode())).isLessThan(0.1);
+    assertFirstNodeIsReadmitted();
+  }
+
+  private void assertFirstNodeIsReadmitted() {
+    heal();
+    assertServed(load(ofSeconds(10)), ofSeconds(1));
+    assertThat(share(load(ofSeconds(1)), run -> run.coordinator() == firstNode()))
+        .isGreaterThan(0.95);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ENDPOINT_KILLED, 100", "ENDPOINT_FROZEN, 1000"})
+  void lostOwner_failsNoReadAtTheOtherNode(Outage outage, int slowestMillis) {
+    start(Map.of());
+    repeat(ofMillis(200), () -> drivers.forEach(driver -> crowd(driver, Operation.WRITE)));
+    List<Request> hot =
+        repeat(PACE, () -> drivers.forEach(driver -> crowd(driver, Operation.READ)));
+    double atSecond = share(hot, run -> run.sender() == drivers.getLast().endpoint.node);
+    assertThat(atSecond).as("one owner serves both nodes").isIn(0.0, 1.0);
+    int owner = (int) atSecond;
+
+    begin(outage, owner);
+    assertServed(
+        repeat(ofSeconds(2), () -> crowd(drivers.get(1 - owner), Operation.READ)),
+        ofMillis(slowestMillis));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"READ, 10000", "INCREMENT, 10000", "TIMED_READ, 2200", "TIMED_WRITE, 2200"})
+  void droppedStatement_timesOutAtItsDeadline(Operation operation, int deadlineMillis) {
+    start(Map.of());
+    script(deployment.database.nodes, Behaviour.DROPS);
+    Request request = drivers.getFirst().send(operation, 0, Wire.LOCAL_QUORUM);
+    assertEnded(List.of(request), Outcome.UNKNOWN, ofMillis(deadlineMillis + 150));
+    assertThat(request.latency).isGreaterThan(ofMillis(deadlineMillis));
+  }
+
+  @Test
+  void droppedQueries_delayAnIdenticalReadByASecondAtMost() {
+    start(Map.of());
+    Runnable read = () -> drivers.getFirst().send(Operation.TIMED_READ, 0, Wire.LOCAL_QUORUM);
+    script(deployment.database.nodes, Behaviour.DROPS);
+    repeat(ofMillis(200), read);
+    heal();
+    assertServed(repeat(PACE, read), ofSeconds(1));
+  }
+
+  @Test
+  void lostIncrement_closesAnUnnamedDriversConnection_evenWhileAReadIsStuck() {
+    start(Map.of());
+    ScriptedDriver driver = connect(deployment.endpoints.getFirst(), Kind.UNNAMED);
+    script(deployment.database.nodes, Behaviour.DROPS);
+    driver.send(Operation.READ, 0, Wire.LOCAL_QUORUM);
+    deployment.pass(ofSeconds(1));
+    script(deployment.database.nodes, Behaviour.DISCONNECTS);
+    Request increment = driver.send(Operation.INCREMENT, 0, Wire.LOCAL_QUORUM);
+    assertEnded(List.of(increment), Outcome.CLOSED, ofSeconds(6));
+    assertThat(increment.latency).isGreaterThan(ofSeconds(5));
+  }
+
+  private void start(Map<String, String> settings) {
+    deployment = new Deployment(new Plan(seed, /* scylla= */ false, 1, 0, settings));
+    drivers = deployment.endpoints(0).stream().map(each -> connect(each, Kind.JAVA)).toList();
+    assertServed(load(ofSeconds(1)), ofMillis(100));
+  }
+
+  private ScriptedDriver connect(SimEndpoint endpoint, Kind kind) {
+    ScriptedDriver driver = deployment.connect(endpoint, "alice", "shop", kind);
+    assertThat(deployment.await(driver::isReady)).isTrue();
+    return driver;
+  }
+
+  private ScriptedNode firstNode() {
+    return deployment.database.nodes.getFirst();
+  }
+
+  private void begin(Outage outage, int victim) {
+    repair = outage.begin(deployment, 0, victim);
+  }
+
+  private void script(List<ScriptedNode> nodes, Behaviour behaviour) {
+    nodes.forEach(node -> node.script = () -> behaviour);
+    repair = () -> nodes.forEach(node -> node.script = () -> Behaviour.SERVES);
+  }
+
+  private void heal() {
+    repair.run();
+    repair = () -> {};
+  }
+
+  /** Each driver sends 50 reads and 50 increments a second, over many partitions. */
+  private List<Request> load(Duration time) {
+    return repeat(
+        time,
+        () -> {
+          long key = deployment.nanos() / PACE.toNanos() % KEYS;
+          for (ScriptedDriver driver : drivers) {
+            driver.send(Operation.READ, key, Wire.LOCAL_QUORUM);
+            driver.send(Operation.INCREMENT, key, Wire.LOCAL_QUORUM);
+          }
+        });
+  }
+
+  private static void crowd(ScriptedDriver driver, Operation operation) {
+    driver.sendMany(40, operation, 0, Wire.LOCAL_QUORUM);
+  }
+
+  /** Returns the requests that the rounds have sent. */
+  private List<Request> repeat(Duration time, Runnable round) {
+    List<Request> all = deployment.ledger.requests;
+    int before = all.size();
+    for (long left = time.dividedBy(PACE); left > 0; left--) {
+      round.run();
+      deployment.pass(PACE);
+    }
+    return List.copyOf(all.subList(before, all.size()));
+  }
+
+  private static List<Request> reads(List<Request> requests) {
+    return requests.stream().filter(request -> request.operation.isRead()).toList();
+  }
+
+  private static Duration slowest(List<Request> requests) {
+    return Collections.max(requests.stream().map(request -> request.latency).toList());
+  }
+
+  private double share(List<Request> requests, Predicate<Origin> wanted) {
+    return requests.stream()
+        .flatMap(request -> deployment.database.executionsOf(request).stream())
+        .mapToInt(run -> wanted.test(run.origin()) ? 1 : 0)
+        .average()
+        .orElseThrow();
+  }
+
+  private void assertServed(List<Request> requests, Duration limit) {
+    assertEnded(requests, Outcome.SUCCEEDED, limit);
+  }
+
+  private void assertEnded(List<Request> requests, Outcome outcome, Duration limit) {
+    long deadlineNanos = deployment.nanos() + limit.toNanos();
+    for (Request request : requests) {
+      deployment.cluster.events().runUntil(() -> request.outcome != Outcome.PENDING, deadlineNanos);
+      assertThat(request.outcome).as(request::toString).isEqualTo(outcome);
+    }
+
+    assertThat(slowest(requests)).isLessThanOrEqualTo(limit);
+  }
+}
