@@ -38,6 +38,9 @@ final class RegionSelector {
   /** A restarted process that crashes again usually does so within this time. */
   private static final Duration HOLD_DOWN = Duration.ofSeconds(2);
 
+  /** With the 2 s of the steps, all channels are back 10 s after the last loss. */
+  private static final Duration MAX_HOLD_DOWN = Duration.ofSeconds(8);
+
   private static final long ADVICE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /** A reconnect within this time counts as no outage, unless every node was tried. */
@@ -60,7 +63,7 @@ final class RegionSelector {
     forgetOldAdvice(nowNanos);
     if (now == Reachability.REACHED) {
       if (wasGone(nowNanos)) {
-        gradualReturn.recordOutage(unreachedNanos);
+        startHoldDown();
         gradualReturn.begin(nowNanos);
       }
     } else if (reachability == Reachability.REACHED) {
@@ -69,6 +72,15 @@ final class RegionSelector {
     // A new connection attempt does not end the outage.
     reachability =
         now == Reachability.SOUGHT && reachability == Reachability.GONE ? Reachability.GONE : now;
+  }
+
+  private void startHoldDown() {
+    gradualReturn.recordOutage(unreachedNanos);
+    long excessNanos = gradualReturn.holdDown().minus(MAX_HOLD_DOWN).toNanos();
+    if (excessNanos > 0) {
+      // An earlier start ends the hold-down in time, and counts as no further relapse.
+      gradualReturn.recordOutage(unreachedNanos - excessNanos);
+    }
   }
 
   /** Records the percentage of channels that the home region advises to send away. */

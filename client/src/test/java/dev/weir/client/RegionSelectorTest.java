@@ -58,13 +58,22 @@ class RegionSelectorTest {
   }
 
   @Test
-  void relapses_doubleTheHoldDown_toHalfAMinute() {
-    for (int held : new int[] {2, 4, 8, 16, 30, 30, 30}) {
+  void relapses_doubleTheHoldDown_toEightSeconds() {
+    for (int held : new int[] {2, 4, 8, 8, 8, 8}) {
       selector.update(GONE, now);
       assertThat(selector.share(now)).isZero();
       selector.update(REACHED, now);
       assertShares(0, TimeUnit.SECONDS.toMillis(held) - 1, 0);
       assertShares(1, 0, 25);
+    }
+  }
+
+  @Test
+  void flappingHome_hasAllItsChannels_tenSecondsAfterItsLastLoss() {
+    for (int relapse = 0; relapse < 10; relapse++) {
+      selector.update(GONE, now);
+      selector.update(REACHED, now);
+      assertShares(10_000, 0, 100);
     }
   }
 
