@@ -151,6 +151,7 @@ final class ChannelFlights {
   @SuppressWarnings("unchecked") // The flight of a History request yields a Page.
   private <A extends Answer> boolean joinLarger(
       Waiter<A> waiter, Request<A> request, History wanted, Call call, JoinContext context) {
+    tailBatches.markLaggingFlights(latest.values(), wanted);
     Flight<A> found = null;
     for (Flight<?> flight : latest.values()) {
       if (flight.request instanceof History larger

@@ -7,6 +7,7 @@ import dev.weir.messages.Page;
 import dev.weir.messages.Request;
 import dev.weir.messages.Slice;
 import dev.weir.node.coalesce.Flight.JoinContext;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -20,6 +21,9 @@ final class TailReadBatches {
 
   /** A cursor lags if more messages than this lie above it. */
   static final int MAX_LAG = 50;
+
+  /** A cursor also lags if it is this much older than another reader's. */
+  private static final long MAX_LAG_MILLIS = Duration.ofDays(1).toMillis();
 
   private final FlightSettings settings;
 
@@ -50,6 +54,24 @@ final class TailReadBatches {
   /** Records that the cursors below this id lag. */
   void markLagging(MessageId id) {
     lagsBelow = id.compareTo(lagsBelow) > 0 ? id : lagsBelow;
+  }
+
+  /**
+   * Marks the flights far behind the wanted cursor as lagging. A page would show their lag only
+   * after a follower has waited for two queries.
+   */
+  void markLaggingFlights(Collection<Flight<?>> flights, History wanted) {
+    MessageId cursor = PageOverlap.cursorOf(wanted).orElse(null);
+    if (cursor == null) {
+      return;
+    }
+    for (Flight<?> flight : flights) {
+      if (flight.request instanceof History running) {
+        PageOverlap.cursorOf(running)
+            .filter(from -> cursor.unixMillis() - from.unixMillis() > MAX_LAG_MILLIS)
+            .ifPresent(from -> markLagging(new MessageId(from.value() + 1)));
+      }
+    }
   }
 
   /** Whether this is a tail read known to lag. */

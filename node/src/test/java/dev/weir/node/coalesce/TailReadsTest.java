@@ -156,6 +156,21 @@ class TailReadsTest {
     assertThat(news.join().answer().messages()).hasSize(10);
   }
 
+  @Test
+  void firstFollowers_awaitNoPageOfLastWeek() {
+    write(10);
+    long lastWeek = -Duration.ofDays(7).toMillis();
+    follow(lastWeek, 3);
+    follow(lastWeek - 1, 3);
+    List<CompletableFuture<?>> news = List.of(follow(8, 50), follow(9, 50));
+
+    assertThat(fixture.queries).hasSize(2);
+    answer(fixture.queries.getLast());
+    assertThat(news).allMatch(CompletableFuture::isDone);
+    answerAll();
+    assertAnswered();
+  }
+
   /**
    * After an outage, many clients are more than a page behind. The first page reveals that, and
    * then all read concurrently.
@@ -188,14 +203,14 @@ class TailReadsTest {
     }
   }
 
-  private CompletableFuture<Served<Page>> follow(int place, int limit) {
+  private CompletableFuture<Served<Page>> follow(long place, int limit) {
     History wanted = after(place, limit);
     CompletableFuture<Served<Page>> follower = fixture.send(wanted);
     followers.put(wanted, follower);
     return follower;
   }
 
-  private static History after(int place, int limit) {
+  private static History after(long place, int limit) {
     return new History(CoalescerFixture.CHANNEL, Slice.after(CoalescerFixture.id(place)), limit);
   }
 
