@@ -78,6 +78,11 @@ final class FailoverStatement<T> {
       return term != null && term.isRevoked();
     }
 
+    /** Whether it tries a suspect database while the region decides. */
+    boolean isTentative() {
+      return term != null && term.stance() == Stance.WAITING;
+    }
+
     @Override
     public void accept(@Nullable T answer, @Nullable Throwable error) {
       if (!Work.MOVES.equals(error)) {
@@ -170,7 +175,8 @@ final class FailoverStatement<T> {
     // A local Paxos round can succeed before its spanning commit finds too few replicas.
     mayHaveRun |= kind == Failure.REFUSED && attempt.route.spanning() && !work.isIdempotent();
     boolean inDoubt = kind == Failure.LOST || kind == Failure.REFUSED;
-    if (kind == Failure.FINAL || (inDoubt && !work.isIdempotent())) {
+    boolean awaitsSwitch = attempt.isTentative() && !Work.MOVES.equals(error);
+    if ((kind == Failure.FINAL && !awaitsSwitch) || (inDoubt && !work.isIdempotent())) {
       return fail(error);
     }
     mayHaveRun |= kind == Failure.LOST;

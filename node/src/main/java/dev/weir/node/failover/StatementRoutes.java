@@ -50,12 +50,21 @@ final class StatementRoutes {
       case STANCE ->
           switch (term.stance()) {
             case HOME -> List.of(new Route(home, false, false));
-            case WAITING -> List.of();
+            case WAITING -> whileWaiting(work);
             case AWAY -> atRefuge(work, false, true);
             case BOTH -> spanning(work);
           };
       case CONDITION -> ofCondition(work, term);
     };
+  }
+
+  /**
+   * A quorum of every region is right whatever the region decides, so a read tries it at once. The
+   * local coordinator keeps the read off the other region's threads, which the switch needs. A
+   * write waits, because a dead database would leave its outcome unknown.
+   */
+  private List<Route> whileWaiting(RegionalWork<?> work) {
+    return work.isWrite() ? List.of() : List.of(new Route(home, true, false));
   }
 
   /**

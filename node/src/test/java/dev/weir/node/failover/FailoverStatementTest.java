@@ -189,6 +189,7 @@ class FailoverStatementTest {
   @ParameterizedTest
   @CsvSource({
     "STANCE, HOME, HOME, eu, rows",
+    "STANCE, WAITING, HOME, eu spanning, rows",
     "STANCE, AWAY, HOME, us, rows of us",
     "STANCE, BOTH, NOWHERE, eu spanning, rows",
     "CONDITION, HOME, HOME, eu, rows",
@@ -233,8 +234,8 @@ class FailoverStatementTest {
   }
 
   @ParameterizedTest
-  @EnumSource
-  void statementThatHasNotRun_waitsForTheSwitch(Kind kind) {
+  @EnumSource(names = {"INSERT", "COUNTER"})
+  void writeThatHasNotRun_waitsForTheSwitch(Kind kind) {
     Statement refused = new Statement(Reach.STANCE, kind);
     refused.fail(ErrorCode.NOT_CONNECTED);
     Statement queued = new Statement(Reach.STANCE, kind);
@@ -245,6 +246,32 @@ class FailoverStatementTest {
     node.pass(10);
 
     assertThat(refused.routes).isEqualTo(queued.routes).containsExactly("eu", "us");
+  }
+
+  @Test
+  void readBehindAnOpenBreaker_isAnsweredWhileTheRegionDecides() {
+    node.stallLocalDatabase();
+    switchTo(Stance.WAITING);
+    Statement read = new Statement(Reach.STANCE, Kind.READ);
+
+    assertThat(read.routes).containsExactly("eu spanning");
+    read.answer();
+    assertThat(read.outcome).isCompletedWithValue("rows");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"NOT_CONNECTED", "OVERLOADED", "DEADLINE_EXCEEDED"})
+  void readThatFailsOrHangsWhileTheRegionDecides_followsTheSwitch(ErrorCode code) {
+    node.stallLocalDatabase();
+    switchTo(Stance.WAITING);
+    Statement hanging = new Statement(Reach.STANCE, Kind.READ);
+    Statement failed = new Statement(Reach.STANCE, Kind.READ);
+    failed.fail(code);
+    node.pass(900);
+    node.term = new Term(Stance.AWAY, Conditions.HOME, false);
+    node.pass(10);
+
+    assertThat(failed.routes).isEqualTo(hanging.routes).containsExactly("eu spanning", "us");
   }
 
   @Test
@@ -396,14 +423,14 @@ class FailoverStatementTest {
 
   @Test
   void switchThatEndsAtHome_triesHomeAgain() {
-    Statement read = new Statement(Reach.STANCE, Kind.READ);
-    read.fail(ErrorCode.NOT_CONNECTED);
+    Statement write = new Statement(Reach.STANCE, Kind.INSERT);
+    write.fail(ErrorCode.NOT_CONNECTED);
     switchTo(Stance.WAITING);
     node.pass(2_000);
     switchTo(Stance.HOME);
     node.pass(10);
 
-    assertThat(read.routes).containsExactly("eu", "eu");
+    assertThat(write.routes).containsExactly("eu", "eu");
   }
 
   @Test

@@ -59,6 +59,14 @@ class RegionDecisionTest {
   }
 
   @Test
+  void openBreaker_holdsNoStatement_whileTheRefugeDoesNotAnswer() {
+    table.reachable = false;
+    first.tick(true, false, true);
+
+    assertThat(first.current().stance()).isEqualTo(HOME);
+  }
+
+  @Test
   void relapse_voidsTheRepair_butOneNodesTroubleDoesNot() {
     int voided = outage();
     int latest = outage();

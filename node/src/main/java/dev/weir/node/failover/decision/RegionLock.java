@@ -30,7 +30,7 @@ public final class RegionLock implements RegionDecision {
 
   private static final Logger log = LoggerFactory.getLogger(RegionLock.class);
 
-  /** How long statements wait for the other nodes' breakers. */
+  /** How long writes wait for the other nodes' breakers. */
   private static final long WAIT_NANOS = Duration.ofSeconds(1).toNanos();
 
   private static final long CALL_TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
@@ -239,7 +239,8 @@ public final class RegionLock implements RegionDecision {
     if (orders.refugeLost() || rights.stance() == Stance.AWAY) {
       return rights.stance();
     }
-    if (isWaiting()) {
+    // A node keeps HOME until the refuge answers. Without that answer there is no switch to await.
+    if (isWaiting() && rights.stance() != Stance.HOME) {
       return Stance.WAITING;
     }
     return rights.stance() == Stance.HOME && !orders.evacuated() ? Stance.HOME : Stance.BOTH;

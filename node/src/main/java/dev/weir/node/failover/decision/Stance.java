@@ -4,7 +4,10 @@ package dev.weir.node.failover.decision;
 public enum Stance {
   /** Unchanged, at the local database. */
   HOME,
-  /** Not yet, because the region may be about to leave. As a claim, it claims nothing. */
+  /**
+   * Writes wait, because the region may be about to leave. Reads try {@link #BOTH}. As a claim, it
+   * claims nothing.
+   */
   WAITING,
   /** Unchanged, at the refuge. */
   AWAY,
