@@ -12,6 +12,7 @@ import dev.weir.messages.WeirException;
 import dev.weir.messages.WorkerGrant;
 import dev.weir.messages.WorkerLease;
 import dev.weir.node.ids.OwnWorkerLease;
+import dev.weir.node.ids.ServerSideMessageIds;
 import dev.weir.node.ids.WorkerLeaseService;
 import dev.weir.node.ids.lease.WorkerLeases;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -130,6 +131,15 @@ class OwnWorkerLeaseTest {
     database.mendLeases();
     time.advance(Duration.ofSeconds(2));
     assertThat(first).isCompleted();
+  }
+
+  @Test
+  void leaseFromAClockFiveMinutesAhead_isRejected() {
+    VirtualNetwork machine = new VirtualNetwork(time, 1).ahead(Duration.ofMinutes(-5));
+    var ids = new ServerSideMessageIds(machine, new OwnRegion(), scheduler, Duration.ofMinutes(1));
+    time.advance(Duration.ofSeconds(1));
+    assertThat(count("weir.leases.granted")).isPositive();
+    assertThat(ids.firstLease().toCompletableFuture()).isNotDone();
   }
 
   @Test

@@ -73,5 +73,9 @@ class SteppedClockTest {
     for (int i = 0; i < 3; i++) {
       assertThat(append(client).resultNow().time()).isBefore(time.instant());
     }
+
+    // The wrong time is under a minute ahead, so a client would accept it.
+    time.advance(Duration.ofMinutes(4));
+    assertThat(append(client()).resultNow().time()).isBefore(time.instant());
   }
 }

@@ -144,6 +144,21 @@ class FailoverAndFailbackTest {
     assertThat(FailoverFixture.failureOf(fixture.read())).isEqualTo(ErrorCode.UNAVAILABLE);
   }
 
+  /** An unhealthy node gives its ranges away, and then takes none from an isolated peer. */
+  @Test
+  void nodeOfASingleRegion_isHealthyDuringItsHoldDown_onceProbesSucceed() {
+    FailoverFixture single = new FailoverFixture();
+    for (int relapse = 0; relapse < 3; relapse++) {
+      single.pass(10_000);
+      single.stallLocalDatabase();
+      assertThat(single.failover.isLocalHealthy()).isFalse();
+      single.probeBehaviour = FailoverFixture.ProbeBehaviour.GOOD;
+    }
+    single.pass(4_000);
+    assertThat(single.failover.localState()).isEqualTo(BreakerState.OPEN);
+    assertThat(single.failover.isLocalHealthy()).isTrue();
+  }
+
   @Test
   void idleNode_noticesTheStop_too() {
     fixture.probeBehaviour = FailoverFixture.ProbeBehaviour.SILENT;

@@ -45,6 +45,7 @@ class OwnerRoutingTest {
 
   private final List<String> served = new ArrayList<>();
   private final List<RouteOutcome> outcomes = new ArrayList<>();
+  private boolean aboveLimit;
   private RetryBudget budget = new RetryBudget(0);
   private Optional<ErrorCode> peersFail = Optional.empty();
   private List<NodeId> lost = List.of(A.node(), B.node());
@@ -142,6 +143,15 @@ class OwnerRoutingTest {
     assertThat(served).containsExactly("a forwarded", "b forwarded", "a forwarded");
   }
 
+  @Test
+  void databaseFailureAtOwner_isNotRetried_aboveTheInFlightLimit() {
+    budget = new RetryBudget(1);
+    peersFail = Optional.of(ErrorCode.UNAVAILABLE);
+    aboveLimit = true;
+    assertThatThrownBy(() -> ask(C, table(A, B), CALL)).hasMessageContaining("UNAVAILABLE");
+    assertThat(served).containsExactly("a forwarded");
+  }
+
   /** The final error of a write that fails with these codes at owner and standby. */
   private static ErrorCode writeRefusedBy(ErrorCode owner, ErrorCode standby) {
     Asking asking =
@@ -209,7 +219,7 @@ class OwnerRoutingTest {
         () -> Optional.of(table),
         outcomes::add,
         budget,
-        () -> false,
+        () -> aboveLimit,
         new HotKeys(_ -> false, _ -> false, () -> 0));
   }
 
