@@ -89,7 +89,8 @@ public final class Failover implements RequestHandler, SharedStage {
   @Override
   public <T> void run(Work<T> work, Consumer<Reply<T>> rest, Reply<T> reply) {
     if (work instanceof RegionalWork<T> regional && statements.routes().mayLeave(regional)) {
-      var pending = new FailoverStatement<>(regional, rest, reply, statements);
+      var pending =
+          new FailoverStatement<>(begun.getAndIncrement(), regional, rest, reply, statements);
       statements.pending().add(pending);
       pending.advance();
     } else {

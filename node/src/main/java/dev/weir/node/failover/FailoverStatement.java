@@ -92,6 +92,7 @@ final class FailoverStatement<T> {
     }
   }
 
+  private final int number;
   private final RegionalWork<T> work;
   private final Consumer<Reply<T>> rest;
   private final Reply<T> reply;
@@ -118,13 +119,26 @@ final class FailoverStatement<T> {
   private boolean started;
   private boolean finished;
 
-  FailoverStatement(RegionalWork<T> work, Consumer<Reply<T>> rest, Reply<T> reply, Shared shared) {
+  FailoverStatement(
+      int number, RegionalWork<T> work, Consumer<Reply<T>> rest, Reply<T> reply, Shared shared) {
+    this.number = number;
     this.work = work;
     this.rest = rest;
     this.reply = reply;
     this.shared = shared;
     this.context = shared.context();
     this.waitingNanos = context.ticker().nanos();
+  }
+
+  /** Avoids the identity hash, so that iteration order is the same in every simulator replay. */
+  @Override
+  public int hashCode() {
+    return number;
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return this == other;
   }
 
   /** Starts, moves or ends the statement, if one of these is due. */
