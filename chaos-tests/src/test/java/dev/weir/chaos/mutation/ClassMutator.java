@@ -5,11 +5,17 @@ import java.lang.classfile.ClassFile.ClassHierarchyResolverOption;
 import java.lang.classfile.ClassHierarchyResolver;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.ClassTransform;
+import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.CodeModel;
 import java.lang.classfile.CodeTransform;
+import java.lang.classfile.Label;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.MethodTransform;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.ConstantDescs;
+import java.lang.constant.MethodTypeDesc;
 import java.lang.reflect.AccessFlag;
+import java.util.Iterator;
 import java.util.List;
 
 /** Applies mutations to class files and rejects those that do not match. */
@@ -53,6 +59,45 @@ final class ClassMutator {
       bytes = transformed(model, mutation);
     }
     return bytes;
+  }
+
+  /**
+   * Returns {@code base} with a further body in each mutated method, behind {@link MutantSwitch}.
+   */
+  byte[] addSwitched(byte[] base, byte[] original, String mutant, List<Mutation> mutations) {
+    Iterator<MethodModel> mutated = files.parse(mutate(original, mutations)).methods().iterator();
+    return files.transformClass(
+        files.parse(base),
+        (builder, element) -> {
+          if (!(element instanceof MethodModel method)) {
+            builder.with(element);
+            return;
+          }
+          MethodModel changed = mutated.next();
+          if (mutations.stream().anyMatch(mutation -> mutation.concerns(method))) {
+            builder.withMethodBody(
+                method.methodName(),
+                method.methodType(),
+                method.flags().flagsMask(),
+                code -> writeSwitch(code, mutant, changed, method));
+          } else {
+            builder.with(method);
+          }
+        });
+  }
+
+  private static void writeSwitch(
+      CodeBuilder code, String mutant, MethodModel on, MethodModel off) {
+    Label otherwise = code.newLabel();
+    code.loadConstant(mutant)
+        .invokestatic(
+            ClassDesc.of(MutantSwitch.class.getName()),
+            "isOn",
+            MethodTypeDesc.of(ConstantDescs.CD_boolean, ConstantDescs.CD_String))
+        .ifeq(otherwise)
+        .transform(on.code().orElseThrow(), CodeTransform.ACCEPT_ALL)
+        .labelBinding(otherwise)
+        .transform(off.code().orElseThrow(), CodeTransform.ACCEPT_ALL);
   }
 
   private byte[] transformed(ClassModel model, Mutation mutation) {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * A class loader that reloads all Weir classes and mutates some of them. Libraries come from the
@@ -18,6 +19,7 @@ public final class MutantLoader extends ClassLoader {
   private static final String PACKAGE_PREFIX = "dev.weir.";
 
   private final Map<String, List<Mutation>> mutations = new TreeMap<>();
+  private final Map<String, byte[]> switched = new TreeMap<>();
   private final ClassMutator mutator;
 
   /** Creates a loader that applies each mutation when its class is first loaded. */
@@ -27,6 +29,26 @@ public final class MutantLoader extends ClassLoader {
     for (Mutation mutation : mutations) {
       this.mutations.computeIfAbsent(mutation.type(), _ -> new ArrayList<>()).add(mutation);
     }
+  }
+
+  /**
+   * Creates one loader for many named mutants, of which {@link MutantSwitch} selects one. A loader
+   * for each would spend most of its time on loading and compiling the same classes.
+   */
+  public static MutantLoader switching(ClassLoader parent, Map<String, List<Mutation>> mutants)
+      throws ClassNotFoundException {
+    MutantLoader loader = new MutantLoader(parent, List.of());
+    for (var mutant : mutants.entrySet()) {
+      for (var ofType :
+          mutant.getValue().stream().collect(Collectors.groupingBy(Mutation::type)).entrySet()) {
+        String type = ofType.getKey();
+        loader.switched.put(
+            type,
+            loader.mutator.addSwitched(
+                loader.changed(type), loader.read(type), mutant.getKey(), ofType.getValue()));
+      }
+    }
+    return loader;
   }
 
   /**
@@ -76,7 +98,9 @@ public final class MutantLoader extends ClassLoader {
 
   private byte[] changed(String name) throws ClassNotFoundException {
     List<Mutation> wanted = mutations.getOrDefault(name, List.of());
-    return wanted.isEmpty() ? read(name) : mutator.mutate(read(name), wanted);
+    return wanted.isEmpty()
+        ? switched.getOrDefault(name, read(name))
+        : mutator.mutate(read(name), wanted);
   }
 
   private byte[] read(String name) throws ClassNotFoundException {

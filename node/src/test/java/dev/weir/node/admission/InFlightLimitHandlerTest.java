@@ -59,7 +59,7 @@ class InFlightLimitHandlerTest {
   void tooMany_areRefusedAtOnce_untilOneIsAnswered() {
     CompletableFuture<?> first = ask();
     ask();
-    assertThatThrownBy(ask()::join)
+    assertThatThrownBy(() -> ask().getNow(null))
         .cause()
         .isInstanceOfSatisfying(
             WeirException.class,

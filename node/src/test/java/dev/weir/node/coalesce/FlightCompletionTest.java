@@ -3,11 +3,14 @@ package dev.weir.node.coalesce;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.messages.Caller;
+import dev.weir.messages.Degraded;
 import dev.weir.messages.Page;
+import dev.weir.messages.Receipt;
 import dev.weir.messages.Served;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -57,6 +60,15 @@ class FlightCompletionTest {
     assertThat(told(elsewhere)).isZero();
     others.remove().run();
     assertThat(told(elsewhere)).isEqualTo(1);
+  }
+
+  @Test
+  void degradedMark_reachesEveryWaiter() {
+    List<CompletableFuture<Served<Page>>> readers = readers(Runnable::run, 2);
+    Optional<Degraded> mark = Optional.of(new Degraded(Degraded.Reason.OTHER_REGION, 2, 1));
+    Receipt receipt = new Receipt(Optional.empty(), mark, Optional.empty());
+    fixture.queries.getFirst().outcome().complete(Served.of(Page.EMPTY, receipt));
+    assertThat(readers).allMatch(reader -> reader.resultNow().receipt().degraded().equals(mark));
   }
 
   @Test

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.weir.messages.Page;
 import dev.weir.messages.Served;
 import dev.weir.messages.Token;
+import dev.weir.topology.NodeId;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -37,5 +39,16 @@ class StartTokenReadsBackwardsTest {
     assertThat(again).as("flight 2 may have read before flight 1 did").isNotDone();
     fixture.complete(fixture.queries.getLast(), CoalescerFixture.page(2, 1));
     assertThat(again.join().answer().messages()).hasSize(2);
+  }
+
+  @Test
+  void token_isDrawnWhenTheQueryEnds() {
+    OwnershipView alone = new OwnershipView(new NodeId("eu-1"), Optional::empty);
+    var stamping =
+        new TokenStamping(fixture, 1, 1, () -> fixture.nowNanos, Enum::name, alone, _ -> {});
+    var read = stamping.handle(CoalescerFixture.LATEST, fixture.call()).toCompletableFuture();
+    fixture.advanceMillis(1);
+    fixture.complete(fixture.queries.getFirst(), Page.EMPTY);
+    assertThat(read.resultNow().receipt().token()).contains(new Token(1, 1, fixture.nowNanos));
   }
 }

@@ -27,16 +27,25 @@ class TailReadDeadlockTest {
 
   @Test
   void followersOfNodesThatTakeEachOtherForTheOwner_areAnsweredAtOnce() {
+    assertAnsweredAtOnce(after(2), after(1));
+  }
+
+  @Test
+  void identicalReads_joinNoForwardedFlight() {
+    assertAnsweredAtOnce(CoalescerFixture.LATEST, CoalescerFixture.LATEST);
+  }
+
+  private void assertAnsweredAtOnce(History atA, History atB) {
     regions.confuse();
     List<CompletableFuture<Served<Page>>> followers =
         List.of(
             regions
                 .node(TwoRegionFixture.A)
-                .handle(after(2), TwoRegionFixture.call())
+                .handle(atA, TwoRegionFixture.call())
                 .toCompletableFuture(),
             regions
                 .node(TwoRegionFixture.B)
-                .handle(after(1), TwoRegionFixture.call())
+                .handle(atB, TwoRegionFixture.call())
                 .toCompletableFuture());
     regions.deliver();
     regions.home.arriveAll();

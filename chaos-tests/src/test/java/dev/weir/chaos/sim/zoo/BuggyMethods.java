@@ -30,18 +30,20 @@ import java.util.concurrent.CompletionStage;
  */
 public final class BuggyMethods {
 
-  private static final Map<Object, Boolean> SENT = new IdentityHashMap<>();
+  private static final ThreadLocal<RunState> STATE = ThreadLocal.withInitial(RunState::new);
 
-  private static boolean waiterExpired;
-  private static Object failing = "";
+  /** What the methods remember during one run. */
+  private static final class RunState {
+    final Map<Object, Boolean> sent = new IdentityHashMap<>();
+    boolean waiterExpired;
+    Object failing = "";
+  }
 
   private BuggyMethods() {}
 
   /** Resets the state for a new run. */
   static void forget() {
-    SENT.clear();
-    waiterExpired = false;
-    failing = "";
+    STATE.remove();
   }
 
   /** Drops the session tokens from a call. */
@@ -79,12 +81,12 @@ public final class BuggyMethods {
   public static void leave(Object flight, long nowNanos, List<?> over) {
     int before = over.size();
     ReflectiveAccess.call(flight, "expireWaiters", nowNanos, over);
-    waiterExpired = over.size() > before;
+    STATE.get().waiterExpired = over.size() > before;
   }
 
   /** Abandons a flight as soon as any waiter has expired. */
   public static boolean hasLost(Object flight) {
-    return waiterExpired || (boolean) ReflectiveAccess.call(flight, "isUnwanted");
+    return STATE.get().waiterExpired || (boolean) ReflectiveAccess.call(flight, "isUnwanted");
   }
 
   /** Returns the younger flight in place of the older one. */
@@ -94,7 +96,7 @@ public final class BuggyMethods {
 
   /** Records the request of a failing flight. */
   public static Object failing(Object flights, Object channel, Object flight) {
-    failing = ReflectiveAccess.field(flight, "request");
+    STATE.get().failing = ReflectiveAccess.field(flight, "request");
     return ReflectiveAccess.call(flights, "fail", channel, flight);
   }
 
@@ -103,7 +105,7 @@ public final class BuggyMethods {
     @SuppressWarnings("unchecked")
     CompletableFuture<Object> stage = (CompletableFuture<Object>) waiter;
     return stage.complete(
-        failing instanceof Get
+        STATE.get().failing instanceof Get
             ? Served.of(new Found(Optional.empty()), Receipt.NONE)
             : Served.of(Page.EMPTY, Receipt.NONE));
   }
@@ -117,7 +119,7 @@ public final class BuggyMethods {
 
   /** Gives a retried append a new id. */
   public static CompletionStage<?> renamed(RequestHandler handler, Request<?> request, Call call) {
-    boolean again = SENT.put(request, true) != null;
+    boolean again = STATE.get().sent.put(request, true) != null;
     return request instanceof Append append && again
         ? handler.handle(
             new Append(

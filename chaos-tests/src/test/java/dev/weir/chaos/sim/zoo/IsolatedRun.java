@@ -2,40 +2,40 @@ package dev.weir.chaos.sim.zoo;
 
 import dev.weir.chaos.checker.evidence.InvariantBreach;
 import dev.weir.chaos.fault.Fault;
+import dev.weir.chaos.mutation.MutantSwitch;
 import dev.weir.chaos.sim.SimPlan;
-import dev.weir.chaos.sim.SimResult;
 import dev.weir.chaos.sim.Simulation;
+import dev.weir.chaos.sim.decision.DecisionRun;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
+import org.junit.jupiter.api.Assertions;
 
 /**
- * Runs a seed inside a mutant's class loader and returns only JDK types. The first string says why
- * the run is invalid, or is empty. Pairs of violated invariant and description follow.
+ * Runs a seed with the named bug inside the mutants' class loader, and returns the violated
+ * invariants.
  */
-public final class IsolatedRun implements BiFunction<Long, Duration, List<String>> {
+public final class IsolatedRun implements BiFunction<String, Long, List<String>> {
 
-  /** Reported in place of an invariant if the simulation throws. */
-  static final String CRASH = "crash";
+  private static final Duration LENGTH = Duration.ofMinutes(2);
 
   @Override
-  public List<String> apply(Long seed, Duration length) {
+  public List<String> apply(String bug, Long seed) {
     BuggyMethods.forget();
-    SimPlan plan = SimPlan.draw(seed, length, Fault.simulated());
-    List<String> came = new ArrayList<>();
     try {
-      SimResult result = Simulation.run(plan);
-      came.add(result.invalid().orElse(""));
-      for (InvariantBreach breach : result.breaches()) {
-        came.add(breach.invariant());
-        came.add(breach.description());
-      }
+      return MutantSwitch.with(bug, () -> run(bug, seed)).stream()
+          .map(InvariantBreach::invariant)
+          .distinct()
+          .toList();
     } catch (RuntimeException | AssertionError | StackOverflowError e) {
-      came.add("");
-      came.add(CRASH);
-      came.add(e.toString());
+      return List.of("crash: " + e);
     }
-    return came;
+  }
+
+  /** The decision is independent of the rest of a run, and far cheaper. */
+  private static List<InvariantBreach> run(String bug, long seed) {
+    return DecisionBugs.all().stream().map(PlantedBug::name).anyMatch(bug::equals)
+        ? DecisionRun.run(seed, Assertions::fail).breaches()
+        : Simulation.run(SimPlan.draw(seed, LENGTH, Fault.simulated())).breaches();
   }
 }

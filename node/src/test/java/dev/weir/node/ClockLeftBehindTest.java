@@ -1,7 +1,9 @@
-package dev.weir.client;
+package dev.weir.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.client.ClientConfig;
+import dev.weir.client.WeirClient;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +49,6 @@ class ClockLeftBehindTest {
   private static WeirClient client(Duration ahead) {
     VirtualTime time = new VirtualTime();
     time.advance(ahead);
-    return WeirClient.on(ClientConfig.of("nowhere:1"), new FakePlatform(time, 1));
+    return WeirClient.on(ClientConfig.of("nowhere:1"), new VirtualNetwork(time, 1));
   }
 }
