@@ -31,6 +31,12 @@ final class AvailabilityCheck {
   private static final double GOODPUT = 0.95;
   private static final int P99_GROWTH = 2;
 
+  /** A node waits this long for all regions' replicas, and then reads its own. */
+  private static final int ALL_REGIONS_MILLIS = 500;
+
+  /** Few sessions change region, so a smaller sample of their reads is judged. */
+  private static final int LEAST_MOVED_READS = 20;
+
   /** Tolerance in standard deviations. Chance exceeds it once in several hundred runs. */
   private static final double DEVIATIONS = 3;
 
@@ -43,11 +49,13 @@ final class AvailabilityCheck {
    *
    * @param before the baseline, without the reads of sessions that have used several regions
    * @param timed the storm, without those reads
+   * @param moved those reads, during the storm
    */
   private record StormWindows(
       HotChannelStorm storm,
       OperationWindow before,
       OperationWindow timed,
+      OperationWindow moved,
       OperationWindow during) {}
 
   /** Operations that a fault should not affect. */
@@ -94,6 +102,7 @@ final class AvailabilityCheck {
               storm,
               track(new OperationWindow(storm.baseline(), local)),
               track(new OperationWindow(storm.storm(), local)),
+              track(new OperationWindow(storm.storm(), others.and(moved::mayReadAllRegions))),
               track(new OperationWindow(storm.storm(), others))));
     }
     for (SingleFaultPeriod fault : observations.of(SingleFaultPeriod.class)) {
@@ -178,22 +187,30 @@ final class AvailabilityCheck {
           Invariant.STORM, "during a storm on channel " + one.storm().channel(), one.during());
     }
     if (one.before().operations() >= leastSamples) {
-      checkLatency(one, P99_GROWTH * one.before().p99Millis());
+      double mostMillis = P99_GROWTH * one.before().p99Millis();
+      findings.share(Invariant.STORM_SLOWS, one.timed().slowerThan(mostMillis));
+      checkLatency(one.storm(), "requests", one.timed(), mostMillis, leastSamples);
+      checkLatency(
+          one.storm(),
+          "reads of sessions that changed region",
+          one.moved(),
+          mostMillis + ALL_REGIONS_MILLIS,
+          LEAST_MOVED_READS);
     }
   }
 
   /** From 1,000 operations on, 1 % may be slow; in a smaller sample, 10 %. */
-  private void checkLatency(StormWindows one, double mostMillis) {
-    FailureRate slow = one.timed().slowerThan(mostMillis);
-    findings.share(Invariant.STORM_SLOWS, slow);
-    if (slow.operations() >= leastSamples) {
+  private void checkLatency(
+      HotChannelStorm storm, String what, OperationWindow window, double mostMillis, int least) {
+    FailureRate slow = window.slowerThan(mostMillis);
+    if (slow.operations() >= least) {
       findings.judged(Invariant.STORM_SLOWS);
       int most = slow.operations() >= LEAST_FOR_A_SHARE ? ONE_PERCENT : MANY_SLOW;
       if (slow.isMoreThan(most)) {
         findings.violated(
             Invariant.STORM_SLOWS,
-            "%d of %d requests exceeded %.1f ms, twice the p99, during a storm on channel %d"
-                .formatted(slow.failed(), slow.operations(), mostMillis, one.storm().channel()));
+            "%d of %d %s exceeded %.1f ms during a storm on channel %d"
+                .formatted(slow.failed(), slow.operations(), what, mostMillis, storm.channel()));
       }
     }
   }

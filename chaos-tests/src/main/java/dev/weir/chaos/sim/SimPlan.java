@@ -27,7 +27,7 @@ public record SimPlan(
     List<PlannedFault> faults) {
 
   /** Another one whenever a seed draws another plan, or runs in another way, than before. */
-  public static final int VERSION = 13;
+  public static final int VERSION = 14;
 
   /** The fault-free end of a run. */
   static final Duration CALM = Duration.ofSeconds(30);

@@ -233,7 +233,10 @@ public final class Simulation {
     breaches.addAll(logged);
     collectBreaches();
     RecordedHistory history = load.closeHistory();
-    if (isWithinPromise() && config().store().durability() == Durability.REGION) {
+    // With a short lease the format may change under F37, and slow requests then run out of time.
+    if (isWithinPromise()
+        && config().store().durability() == Durability.REGION
+        && !plan.storage().hasShortLease()) {
       new SlowRegionsObserver(faultPeriods, history, config().failover().slowCall())
           .report(plan.faults(), observations);
     }

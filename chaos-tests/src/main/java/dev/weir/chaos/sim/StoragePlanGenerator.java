@@ -57,8 +57,11 @@ final class StoragePlanGenerator {
     // An upgrade starts early, so that widths change while faults still occur.
     long latestMillis = length.toMillis() / (course == Course.UPGRADE ? 2 : 1);
     Duration changeAfter = Duration.ofMillis(random.nextLong(latestMillis));
+    boolean changesWhileSlow = random.nextBoolean();
     for (PlannedFault planned : faults) {
-      if (planned.fault() == Fault.ALL_SLOW) {
+      if (planned.fault() == Fault.ALL_SLOW && changesWhileSlow) {
+        changeAfter = planned.begins();
+      } else if (planned.fault() == Fault.ALL_SLOW) {
         // A request has time for about two round trips. A change of format needs more, and so
         // does a lease that ends during the request. The drift is also the lease.
         driftMillis = FormatGate.LEASE.toMillis();

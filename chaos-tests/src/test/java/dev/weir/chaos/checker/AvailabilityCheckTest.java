@@ -181,12 +181,12 @@ class AvailabilityCheckTest {
     ops.read(2, HistoryBuilder.span(0, 5), ReadLevel.SESSION, answeredBy(1));
     slowReadsOfASessionAndItsHeir();
     ops.assertClean(Invariant.STORM_SLOWS);
-    slowReads(4);
+    slowReads(4, 250);
     ops.assertViolates(Invariant.STORM_SLOWS);
   }
 
   @Test
-  void slowReadsDuringAStorm_doNotCount_afterTheirSessionHasMoved() {
+  void slowReadsDuringAStorm_getHalfASecondMore_afterTheirSessionHasMoved() {
     storm();
     second(0, 0, 1_000, 0, 5);
     second(1, 0, 1_000, 0, 5);
@@ -201,6 +201,8 @@ class AvailabilityCheckTest {
             answeredBy(1)));
     slowReadsOfASessionAndItsHeir();
     ops.assertClean(Invariant.STORM_SLOWS);
+    slowReads(2, 511);
+    ops.assertViolates(Invariant.STORM_SLOWS);
   }
 
   private void slowReadsOfASessionAndItsHeir() {
@@ -211,13 +213,14 @@ class AvailabilityCheckTest {
             new Action.SessionHandOver(2),
             Outcome.OK,
             HistoryBuilder.span(6, 6)));
-    slowReads(2);
-    slowReads(3);
+    slowReads(2, 510);
+    slowReads(3, 510);
   }
 
-  private void slowReads(int session) {
+  private void slowReads(int session, long millis) {
     for (int i = 0; i < 50; i++) {
-      ops.read(session, HistoryBuilder.span(1_000, 1_250), ReadLevel.SESSION, answeredBy(0));
+      ops.read(
+          session, HistoryBuilder.span(1_000, 1_000 + millis), ReadLevel.SESSION, answeredBy(0));
     }
   }
 

@@ -5,14 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.weir.chaos.checker.Invariant;
 import dev.weir.chaos.fault.Fault;
 import dev.weir.chaos.fault.PlannedFault;
+import dev.weir.chaos.sim.database.StoragePlan;
 import java.time.Duration;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A run follows from its plan, and a plan from its seed; {@link SeedsTest} runs some twice. */
+@Tag("simulator")
 class SimulationTest {
 
   private static final Duration LENGTH = Duration.ofMinutes(1);
@@ -42,6 +46,24 @@ class SimulationTest {
     SimResult result = Simulation.run(SimPlan.draw(8, LENGTH, Set.of(fault)));
     assertThat(result.fired()).containsOnlyKeys(fault);
     assertThat(result.judged().get(invariant)).isGreaterThan(100);
+    assertThat(result.breaches()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"UPGRADE", "DOWNGRADE"})
+  void formatChangeWhileAllDatabasesAreSlow_isSafe(StoragePlan.Course course) {
+    SimPlan plan =
+        LongStream.range(1, 1_000)
+            .mapToObj(seed -> SimPlan.draw(seed, LENGTH, Set.of(Fault.ALL_SLOW)))
+            .filter(each -> each.storage().course() == course)
+            .filter(each ->
+                each.faults().stream()
+                    .map(PlannedFault::begins)
+                    .anyMatch(each.storage().changeAfter()::equals))
+            .findFirst()
+            .orElseThrow();
+    SimResult result = Simulation.run(plan);
+    assertThat(result.fired()).containsOnlyKeys(Fault.ALL_SLOW);
     assertThat(result.breaches()).isEmpty();
   }
 

@@ -20,6 +20,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -335,6 +336,21 @@ class HotPartitionTest {
     database.pass(15);
 
     assertThat(crowd.refusedMillis.size()).isZero();
+  }
+
+  /** Scrollers on the native port, and searches of which the database serves 150 a second. */
+  @ParameterizedTest
+  @CsvSource({"NATIVE, 900, 4", "CQL, 1000, 13.3"})
+  void crowdOfCostlyReads_hasNoErrors_andSparesABystander(Port either, int readers, double millis) {
+    port = either;
+    database(2, millis);
+    Load bystander = bystander(10);
+    Load crowd = hot().closedLoop(readers);
+    database.pass(30);
+
+    assertThat(crowd.refusedMillis.size() + bystander.refusedMillis.size()).isZero();
+    assertThat(admission.count()).isLessThan(readers / 10);
+    assertThat(bystander.p99()).isLessThan(20 * millis);
   }
 
   @Test

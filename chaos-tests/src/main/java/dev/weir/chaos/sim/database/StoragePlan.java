@@ -30,6 +30,11 @@ public record StoragePlan(Course course, LayoutScale scale, Duration changeAfter
     return !scale.equals(LayoutScale.REAL);
   }
 
+  /** Whether the format's lease is so short that a slow request may have to renew it. */
+  public boolean hasShortLease() {
+    return lease().compareTo(FormatGate.LEASE) < 0;
+  }
+
   /** How long a node relies on a read of the keyspace's format. */
   Duration lease() {
     return isScaled() ? Duration.ofMillis(scale.driftMillis()) : FormatGate.LEASE;

@@ -3,6 +3,9 @@ package dev.weir.chaos.drill.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.chaos.checker.history.Outcome;
+import dev.weir.chaos.drill.spec.DrillSpec;
+import dev.weir.node.foundation.config.ConfigFile;
+import java.util.Map;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.Test;
 
@@ -96,6 +99,33 @@ class DrillEvaluatorTest {
   void missingWrites_deviate() {
     assertThat(missed(SampleRecordings.recoveringAfter(0).lacking("us", 2)))
         .containsExactly("acknowledged writes missing in the end");
+  }
+
+  @Test
+  void staleRead_deviates() {
+    assertThat(missed(SampleRecordings.recoveringAfter(0).readingStale()))
+        .containsExactly("stale answers that do not say so", "invariants violated, all told");
+  }
+
+  @Test
+  void retriesBeyondTheBudget_deviate() {
+    assertThat(SampleRecordings.recoveringAfter(0).retrying(290).report().reasons()).isEmpty();
+    assertThat(missed(SampleRecordings.recoveringAfter(0).retrying(291)))
+        .containsExactly("requests sent again or beside");
+  }
+
+  @Test
+  void lostDatabase_deviates_unlessABreakerOpens() {
+    DrillSpec spec =
+        DrillSpec.read(
+            new ConfigFile("loss.yaml", "mode: database-only"),
+            Map.of("scope.part", "database", "load.channels", "10"));
+    SampleRecordings run = SampleRecordings.recoveringAfter(0);
+    assertThat(run.report(spec).outcome()).isEqualTo(DrillOutcome.DEVIATED);
+    assertThat(run.report(spec).reasons()).anyMatch(reason -> reason.contains("a breaker opened"));
+
+    run.moving(0.4, "eu: closed → open: dead").moving(11, "eu: returning → closed: all are back");
+    assertThat(run.report(spec).reasons()).isEmpty();
   }
 
   @Test

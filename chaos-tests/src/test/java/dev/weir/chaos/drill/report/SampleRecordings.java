@@ -4,6 +4,7 @@ import dev.weir.chaos.checker.CheckerSettings;
 import dev.weir.chaos.checker.Checkers;
 import dev.weir.chaos.checker.evidence.FaultEvidence;
 import dev.weir.chaos.checker.history.Action;
+import dev.weir.chaos.checker.history.CoveredIdRange;
 import dev.weir.chaos.checker.history.CqlCall;
 import dev.weir.chaos.checker.history.CqlHistory;
 import dev.weir.chaos.checker.history.Operation;
@@ -62,6 +63,8 @@ public final class SampleRecordings {
   private List<FaultEvidence> evidence =
       List.of(new FaultEvidence("kill eu", true, "eu-db is dead"));
   private Map<String, Long> missing = Map.of("eu", 0L, "us", 0L);
+
+  private long retries = 30;
 
   private SampleRecordings() {
     for (int channel = 0; channel < 10; channel++) {
@@ -127,6 +130,22 @@ public final class SampleRecordings {
             span(100, 5),
             ResponseMetadata.failed(ErrorCode.OUTCOME_UNKNOWN)));
     contents.put(3, isThere ? Map.of(message, 0) : Map.of());
+    return this;
+  }
+
+  /** Adds a write, and a later read of its session that misses it. */
+  SampleRecordings readingStale() {
+    var metadata = new ResponseMetadata(US, Optional.empty(), Optional.empty());
+    var empty = new Action.Read(new CoveredIdRange(0, 100), List.of());
+    operations.add(operation(US, 3, new Action.Write(77, 0), Outcome.OK, span(120, 5), metadata));
+    operations.add(operation(US, 3, empty, Outcome.OK, span(130, 5), metadata));
+    contents.put(3, Map.of(77L, 0));
+    return this;
+  }
+
+  /** Sets the retries of a node whose budget allows 290. */
+  SampleRecordings retrying(long count) {
+    retries = count;
     return this;
   }
 
@@ -223,7 +242,7 @@ public final class SampleRecordings {
         Map.of(
             DrillRecording.DURING,
             NodeRequestCounts.asked(1_000)
-                .and(NodeRequestCounts.ofNode(250, 2_000, 30, 10, 5, 100))),
+                .and(NodeRequestCounts.ofNode(250, 2_000, retries, 10, 5, 100))),
         evidence,
         contents,
         Optional.empty(),
@@ -236,13 +255,17 @@ public final class SampleRecordings {
   }
 
   DrillReport report() {
-    return new DrillEvaluator(SPEC, recording())
+    return report(SPEC);
+  }
+
+  DrillReport report(DrillSpec spec) {
+    return new DrillEvaluator(spec, recording())
         .report(
             new Provenance(
                 "2026-01-01T00:00:00Z",
                 60,
                 Map.of("weir", "1"),
-                SPEC.hash(),
+                spec.hash(),
                 1,
                 "./weir drill run"));
   }
