@@ -11,6 +11,7 @@ import dev.weir.messages.HybridClock;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.MessageNamer;
 import dev.weir.messages.WorkerLease;
+import dev.weir.node.TestScale;
 import dev.weir.node.ids.MessageIdService;
 import java.time.Duration;
 import java.time.Instant;
@@ -121,8 +122,8 @@ class SteadyNamesTest {
   }
 
   @Test
-  @Tag("long")
-  void anHour() {
-    write(Duration.ofHours(1));
+  @Tag("simulator")
+  void manyMinutes() {
+    write(Duration.ofMinutes(TestScale.pick(2, 60)));
   }
 }

@@ -89,7 +89,7 @@ class EighthsTest {
 
   /** None of them closes, as if each were killed later. */
   @Test
-  @Tag("long")
+  @Tag("simulator")
   void twoThousandClientsStartedWithinAMinute_allNameTheirOwnMessages() {
     List<WeirClient> clients = new ArrayList<>();
     for (int i = 0; i < 2_000; i++) {

@@ -19,7 +19,7 @@ class FollowersMissNothingTest {
   private static final long MILLISECOND = 1_000_000;
 
   /** Long runs are split into parts of this many messages, each with its own store. */
-  private static final int PART = 25_000;
+  private static final int PART = TestScale.pick(5_000, 25_000);
 
   private static ToLongFunction<SplittableRandom> about(long millis) {
     return random ->
@@ -69,20 +69,9 @@ class FollowersMissNothingTest {
   }
 
   @Test
-  @Tag("long")
-  void aHundredThousandMessages() {
-    assertWholeInParts(100_000);
-  }
-
-  @Test
-  @Tag("long")
-  @Tag("longest")
-  void aMillionMessages() {
-    assertWholeInParts(1_000_000);
-  }
-
-  private static void assertWholeInParts(int all) {
-    for (int part = 0; part < all / PART; part++) {
+  @Tag("simulator")
+  void manyMessages() {
+    for (int part = 0; part < TestScale.pick(2, 40); part++) {
       assertWhole(run(part, about(part % 2 == 0 ? 20 : 700), PART, 200), PART);
     }
   }

@@ -40,7 +40,7 @@ class RegisterSearchTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("simulator")
   void zones_agreeWithSearch_forManyMoreSeeds() {
     assertAgreement(LONG_SEEDS);
   }

@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs of a correct model pass, and most fail after a single corruption. */
+@Tag("simulator")
 class WholeRunsTest {
 
   private static final int SEEDS = 250;

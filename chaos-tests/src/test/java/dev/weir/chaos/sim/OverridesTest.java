@@ -21,6 +21,7 @@ import dev.weir.messages.Durability;
 import dev.weir.messages.History;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Slice;
+import dev.weir.node.TestScale;
 import dev.weir.node.failover.overrides.RegionOverride;
 import dev.weir.node.failover.overrides.RegionOverrides;
 import dev.weir.topology.ChannelId;
@@ -42,10 +43,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Operators override the state of a simulated region while sessions read and write in all. */
-@Tag("long")
+@Tag("simulator")
 class OverridesTest {
 
-  private static final int SEEDS = 3;
+  private static final int SEEDS = TestScale.pick(1, 3);
   private static final int CHANNELS = 40;
 
   /** Covers the nodes' polling of overrides, the clients' advice and the gradual return. */

@@ -225,7 +225,7 @@ class OverloadTest {
 
   /** The gradient alone would accept overload as its baseline after some minutes. */
   @Test
-  @Tag("long")
+  @Tag("simulator")
   void longOverload_doesNotBecomeTheBaseline() {
     offer(0.7 * CAPACITY, 20);
     offer(3 * CAPACITY, 900);

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
  * <p>The leader's thread completes each waiter. Waiters block in {@code join}, so the model checker
  * reports a forgotten one as a deadlock.
  */
-@Tag("long")
+@Tag("simulator")
 class CoalescerLincheckTest {
 
   /** A message whose author field counts the writes. Each answer gets a fresh token. */

@@ -2,6 +2,7 @@ package dev.weir.node.coalesce;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.node.TestScale;
 import dev.weir.node.TestSeeds;
 import java.time.Duration;
 import java.util.Optional;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class SessionGuaranteesPropertyTest {
 
   /** Runs in a normal build. */
-  private static final int RUNS = 1_000;
+  private static final int RUNS = 200;
 
   private static final int LONG_RUNS = 4_000;
 
@@ -31,9 +32,9 @@ class SessionGuaranteesPropertyTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("simulator")
   void coalescer_keepsItsGuarantees_inManyMoreRuns(TestInfo test) {
-    assertPromisesKept(TestSeeds.of(test), LONG_RUNS);
+    assertPromisesKept(TestSeeds.of(test), TestScale.pick(1_500, LONG_RUNS));
   }
 
   private static void assertPromisesKept(long seed, int runs) {
@@ -56,10 +57,12 @@ class SessionGuaranteesPropertyTest {
   }
 
   @Test
+  @Tag("simulator")
   void referenceWithoutBugs_keepsTheGuarantees() {
-    assertThat(firstWrong(NaiveDesign.Flaw.NONE, RUNS)).isEmpty();
+    assertThat(firstWrong(NaiveDesign.Flaw.NONE, 1_000)).isEmpty();
   }
 
+  @Tag("simulator")
   @ParameterizedTest
   @EnumSource(
       value = NaiveDesign.Flaw.class,

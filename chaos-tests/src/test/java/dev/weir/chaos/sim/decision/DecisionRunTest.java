@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import dev.weir.node.TestScale;
 import dev.weir.node.failover.decision.RegionLock;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Tag;
@@ -11,13 +12,13 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** Sweeps the decision alone, which is far cheaper than whole runs. */
-@Tag("long")
+@Tag("simulator")
 class DecisionRunTest {
 
   @Test
   void seeds_keepTheInvariants() {
     long first = Long.getLong("weir.decision.first", 1);
-    int count = Integer.getInteger("weir.decision.seeds", 2_000);
+    int count = Integer.getInteger("weir.decision.seeds", TestScale.pick(300, 2_000));
     Logger log = (Logger) LoggerFactory.getLogger(RegionLock.class);
     log.setLevel(Level.ERROR);
     try {

@@ -94,7 +94,7 @@ final class EighthLeasesTest {
 
   /** A hundred start at once, every three seconds. A fifth of the responses is lost. */
   @Test
-  @Tag("long")
+  @Tag("simulator")
   void startersAtAHundredNodes_arePackedIntoFewNumbers() {
     UnreliableLeases table = new UnreliableLeases(new SplittableRandom(2));
     List<WorkerLeases> nodes = IntStream.range(0, 100).mapToObj(i -> node(table, i, LIFE)).toList();
