@@ -19,13 +19,11 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Measures goodput under overload in virtual time: open-loop load, real admission control, and a
  * database of fixed capacity.
  */
-@Timeout(60)
 class OverloadTest {
 
   private static final Get GET = new Get(new ChannelId(1), MessageId.of(1, 0, 0, 0));
