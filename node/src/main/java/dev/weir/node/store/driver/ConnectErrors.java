@@ -49,8 +49,10 @@ public final class ConnectErrors {
    */
   public WeirException of(DriverException error) {
     List<Throwable> causes = causesOf(error);
-    if (error instanceof QueryValidationException && DriverErrors.isGone(error)) {
-      // A database node that has just started may not know new tables yet.
+    if (error instanceof QueryValidationException
+        && (DriverErrors.isGone(error)
+            || String.valueOf(error.getMessage()).startsWith("Unknown type "))) {
+      // A database node that has just started may not know new tables and types yet.
       return new WeirException(
               ErrorCode.UNAVAILABLE,
               "a database node lacks the current schema of keyspace '%s': %s"

@@ -33,6 +33,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The translation of driver errors for writes and reads. */
 final class DriverErrorsTest {
@@ -95,15 +97,14 @@ final class DriverErrorsTest {
   }
 
   /** Schema propagation in a newly started cluster must not fail a node permanently. */
-  @Test
-  void tableThatOneMemberDoesNotKnowYet_isWaitedFor() {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"table schema_migrations does not exist", "Unknown type weir.message_body"})
+  void tableThatOneMemberDoesNotKnowYet_isWaitedFor(String message) {
     ConnectErrors opening =
         new ConnectErrors(
             StoreConnection.of(List.of(new NodeAddress("127.0.0.1", 9_042)), "eu", "weir"));
-    assertThat(
-            opening
-                .of(new InvalidQueryException(NODE, "table schema_migrations does not exist"))
-                .code())
+    assertThat(opening.of(new InvalidQueryException(NODE, message)).code())
         .isEqualTo(ErrorCode.UNAVAILABLE);
     assertThat(opening.of(new InvalidQueryException(NODE, "no such data centre")).code())
         .isEqualTo(ErrorCode.CONFIG_INVALID);
