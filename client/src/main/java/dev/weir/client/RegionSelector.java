@@ -47,7 +47,7 @@ final class RegionSelector {
   private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final int regions;
-  private final GradualReturn gradualReturn = new GradualReturn(HOLD_DOWN);
+  private final GradualReturn gradualReturn = new GradualReturn(HOLD_DOWN, MAX_HOLD_DOWN);
   private Reachability reachability = Reachability.REACHED;
   private long unreachedNanos;
 
@@ -63,7 +63,7 @@ final class RegionSelector {
     forgetOldAdvice(nowNanos);
     if (now == Reachability.REACHED) {
       if (wasGone(nowNanos)) {
-        startHoldDown();
+        gradualReturn.recordOutage(unreachedNanos);
         gradualReturn.begin(nowNanos);
       }
     } else if (reachability == Reachability.REACHED) {
@@ -72,15 +72,6 @@ final class RegionSelector {
     // A new connection attempt does not end the outage.
     reachability =
         now == Reachability.SOUGHT && reachability == Reachability.GONE ? Reachability.GONE : now;
-  }
-
-  private void startHoldDown() {
-    gradualReturn.recordOutage(unreachedNanos);
-    long excessNanos = gradualReturn.holdDown().minus(MAX_HOLD_DOWN).toNanos();
-    if (excessNanos > 0) {
-      // An earlier start ends the hold-down in time, and counts as no further relapse.
-      gradualReturn.recordOutage(unreachedNanos - excessNanos);
-    }
   }
 
   /** Records the percentage of channels that the home region advises to send away. */

@@ -26,6 +26,7 @@ public final class GradualReturn {
   private static final int MAX_HOLD_DOWN_FACTOR = 15;
 
   private final long firstHoldDownNanos;
+  private final long maxHoldDownNanos;
   private long holdDownNanos;
   private boolean hadOutage;
   private long outageNanos;
@@ -35,6 +36,12 @@ public final class GradualReturn {
 
   /** Starts at 100 %. Relapses raise the hold-down to 15 times {@code firstHoldDown} at most. */
   public GradualReturn(Duration firstHoldDown) {
+    this(firstHoldDown, firstHoldDown.multipliedBy(MAX_HOLD_DOWN_FACTOR));
+  }
+
+  /** Starts at 100 %. Relapses raise the hold-down to {@code maxHoldDown} at most. */
+  public GradualReturn(Duration firstHoldDown, Duration maxHoldDown) {
+    maxHoldDownNanos = maxHoldDown.toNanos();
     firstHoldDownNanos = firstHoldDown.toNanos();
     holdDownNanos = firstHoldDownNanos;
   }
@@ -43,10 +50,7 @@ public final class GradualReturn {
   public void recordOutage(long sinceNanos) {
     if (mayReturn(sinceNanos)) {
       boolean relapse = hadOutage && sinceNanos - recoveredNanos < RELAPSE_NANOS;
-      holdDownNanos =
-          relapse
-              ? Math.min(MAX_HOLD_DOWN_FACTOR * firstHoldDownNanos, 2 * holdDownNanos)
-              : firstHoldDownNanos;
+      holdDownNanos = relapse ? Math.min(maxHoldDownNanos, 2 * holdDownNanos) : firstHoldDownNanos;
     }
     hadOutage = true;
     outageNanos = sinceNanos;

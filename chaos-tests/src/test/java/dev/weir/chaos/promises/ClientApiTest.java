@@ -74,7 +74,11 @@ class ClientApiTest {
           new Seal(
               "2026-12-27",
               1124,
-              "011e7dcb6477dce081d7913b5461df2d8096fc855a5a60db2a337fc00549d23d"));
+              "011e7dcb6477dce081d7913b5461df2d8096fc855a5a60db2a337fc00549d23d"),
+          new Seal(
+              "2026-12-31",
+              1125,
+              "66222988414686cfef914509e410ce3b9d4328b35c505af1d1bc7b8dc8efb2f5"));
 
   @Test
   void releasedApi_isStillThere() throws Exception {
