@@ -61,6 +61,7 @@ class RegionDecisionTest {
   @Test
   void openBreaker_holdsNoStatement_whileTheRefugeDoesNotAnswer() {
     table.reachable = false;
+    stancesWithout();
     first.tick(true, false, true);
 
     assertThat(first.current().stance()).isEqualTo(HOME);

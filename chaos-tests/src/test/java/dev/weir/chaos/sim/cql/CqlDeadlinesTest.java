@@ -33,6 +33,9 @@ class CqlDeadlinesTest {
   private static final Duration PACE = ofMillis(20);
   private static final int KEYS = 30;
 
+  /** The breakers open after 400 ms of silence. Only an earlier increment may fail. */
+  private static final Duration NOTICED = ofMillis(440);
+
   private long seed;
   private Deployment deployment;
   private List<ScriptedDriver> drivers;
@@ -54,13 +57,16 @@ class CqlDeadlinesTest {
   void lostDatabase_failsNoRead_andIncrementsResumeWithinTwoSeconds(Outage outage) {
     start(Map.of("cql.failover", "region"));
     begin(outage, 0);
-    assertServed(reads(load(DRIVERS_TIMEOUT)), DRIVERS_TIMEOUT);
+    List<Request> unnoticed = load(NOTICED);
+    List<Request> switching = load(DRIVERS_TIMEOUT.minus(NOTICED));
+    assertServed(reads(unnoticed), DRIVERS_TIMEOUT);
+    assertServed(switching, DRIVERS_TIMEOUT);
     List<Request> later = load(ofSeconds(2));
     assertServed(later, ofMillis(500));
     assertThat(share(later, run -> run.sender().region() == 1)).isOne();
 
     heal();
-    assertServed(reads(load(ofSeconds(10))), DRIVERS_TIMEOUT);
+    assertServed(load(ofSeconds(10)), DRIVERS_TIMEOUT);
     assertThat(share(load(ofSeconds(1)), run -> run.sender().region() == 0)).isOne();
   }
 

@@ -239,8 +239,8 @@ public final class RegionLock implements RegionDecision {
     if (orders.refugeLost() || rights.stance() == Stance.AWAY) {
       return rights.stance();
     }
-    // A node keeps HOME until the refuge answers. Without that answer there is no switch to await.
-    if (isWaiting() && rights.stance() != Stance.HOME) {
+    // A node keeps HOME while it cannot reach the claims, so it has no switch to wait for.
+    if (isWaiting() && (rights.stance() != Stance.HOME || problem.isEmpty())) {
       return Stance.WAITING;
     }
     return rights.stance() == Stance.HOME && !orders.evacuated() ? Stance.HOME : Stance.BOTH;
