@@ -119,7 +119,7 @@ public final class SimCommand implements CliCommand {
     SeedSweep.Scope scope = scope();
     Map<String, Object> json = new LinkedHashMap<>();
     boolean nativeGood = onlyCql || runNative(context, scope, json);
-    boolean cqlGood = interrupted || runCql(context, json);
+    boolean cqlGood = interrupted || (!onlyCql && isNarrowed()) || runCql(context, json);
     if (interrupted) {
       context.output().note("interrupted: the report covers the completed seeds");
     }
@@ -127,6 +127,11 @@ public final class SimCommand implements CliCommand {
       context.output().json(json);
     }
     return nativeGood && cqlGood ? ExitStatus.OK : ExitStatus.FAILED;
+  }
+
+  /** Whether options select parts of the Java client's plan, which the CQL simulation lacks. */
+  private boolean isNarrowed() {
+    return faults != null || !without.isEmpty() || operations != null || shrink;
   }
 
   private boolean runCql(CommandContext context, Map<String, Object> json) {

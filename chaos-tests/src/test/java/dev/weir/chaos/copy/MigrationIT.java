@@ -77,7 +77,8 @@ class MigrationIT {
     phase("copy", () -> migration.copy(load, List.of(Fault.values())));
     phase("compare until a node dies", () -> migration.compareWithGap(load));
     migration.plant();
-    List<Fault> kills = TestScale.pick(List.of(), List.of(SOURCE_KILLED, TARGET_KILLED));
+    List<Fault> kills =
+        TestScale.pick(List.of(TARGET_KILLED), List.of(SOURCE_KILLED, TARGET_KILLED));
     phase("compare", () -> migration.compare(load, kills));
     for (int round = 0; ROWS < LARGE && round < TestScale.pick(1, 3); round++) {
       phase("find planted differences", migration::findPlantedDifferences);

@@ -42,6 +42,7 @@ final class Corpus {
   static final List<Run> RUNS =
       List.of(
           new Run(CorpusDriver.APACHE_JAVA, 0, "none"),
+          new Run(CorpusDriver.APACHE_JAVA, 0, "lz4"),
           new Run(CorpusDriver.SCYLLA_JAVA, 0, "lz4"),
           new Run(CorpusDriver.NODE_JS, 0, "none"),
           new Run(CorpusDriver.PYTHON, 0, "none"),

@@ -299,8 +299,8 @@ class CqlFailoverIT {
   void crowdThatFailsOver_sparesTheSurvivorsCallers() {
     int calls = TestScale.pick(500, 2_000);
     var own = new CqlHistory();
-    try (CqlApplication eu = FailoverRegions.connect(regions.eu);
-        CqlApplication us = FailoverRegions.connect(regions.us);
+    try (CqlApplication eu = regions.connect(regions.eu);
+        CqlApplication us = regions.connect(regions.us);
         CqlLoad callers = FailoverDrivers.newLoad(us, own);
         var crowd = new Readers(eu.session())) {
       callers.startWriters(2, FailoverDrivers.THINK);

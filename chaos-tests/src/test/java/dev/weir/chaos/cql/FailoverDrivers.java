@@ -11,7 +11,6 @@ import dev.weir.chaos.checker.history.Outcome;
 import dev.weir.chaos.checker.history.TimeSpan;
 import dev.weir.chaos.workload.cql.CqlApplication;
 import dev.weir.chaos.workload.cql.CqlLoad;
-import dev.weir.node.TestTimings;
 import dev.weir.topology.NodeAddress;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,6 +23,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /**
@@ -32,6 +32,9 @@ import java.util.function.Predicate;
  */
 final class FailoverDrivers implements AutoCloseable {
   static final Duration THINK = Duration.ofMillis(40);
+
+  /** Separates the rows of the loads, and seeds their choices. */
+  private static final AtomicLong RUNS = new AtomicLong();
 
   final CqlHistory java = new CqlHistory();
   final CqlHistory nodeJs = new CqlHistory();
@@ -46,8 +49,9 @@ final class FailoverDrivers implements AutoCloseable {
   FailoverDrivers(String name, FailoverRegions regions) throws IOException, InterruptedException {
     this.name = name;
     this.regions = regions;
-    long run = enter("start");
-    application = FailoverRegions.connect(regions.eu);
+    enter("start");
+    long run = RUNS.incrementAndGet();
+    application = regions.connect(regions.eu);
     load = newLoad(application, java);
     NodeAddress contact = regions.eu.endpoints().getFirst();
     process =
@@ -70,7 +74,11 @@ final class FailoverDrivers implements AutoCloseable {
 
   static CqlLoad newLoad(CqlApplication application, CqlHistory history) {
     return new CqlLoad(
-        application, System.nanoTime(), history::add, CqlLoad.RECORDED_CALLS, System::nanoTime);
+        application,
+        RUNS.incrementAndGet(),
+        history::add,
+        CqlLoad.RECORDED_CALLS,
+        System::nanoTime);
   }
 
   /** Starts a phase, and returns the time. */
@@ -140,15 +148,11 @@ final class FailoverDrivers implements AutoCloseable {
     return List.of(java, nodeJs);
   }
 
-  /**
-   * Returns both drivers' failed calls that ended after this time. A driver's own timeout counts
-   * only with {@code -Dweir.timings}. Call after {@link #finish}.
-   */
+  /** Returns both drivers' failed calls that ended after this time. Call after {@link #finish}. */
   List<CqlCall> failedSince(long nanos) {
     return histories().stream()
         .flatMap(history -> history.calls().stream())
         .filter(call -> !call.isOk() && call.span().endedNanos() > nanos)
-        .filter(call -> TestTimings.areEnforced() || !call.detail().contains("timed out after"))
         .toList();
   }
 

@@ -11,6 +11,9 @@ import dev.weir.chaos.workload.cql.CqlApplication;
 import dev.weir.node.TestTimings;
 import dev.weir.node.admin.DecisionView;
 import dev.weir.node.embedded.DatabaseTuning;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -55,8 +58,30 @@ final class FailoverRegions implements AutoCloseable {
     }
   }
 
-  static CqlApplication connect(RegionPlan region) {
-    return CqlApplication.connect(region.endpoints(), region.region().name());
+  /**
+   * The timeout is the Java driver's own with {@code -Dweir.timings}, and otherwise that of
+   * Node.js.
+   */
+  CqlApplication connect(RegionPlan region) {
+    String config =
+        """
+        datastax-java-driver.basic {
+          contact-points = ["%s", "%s"]
+          load-balancing-policy.local-datacenter = %s
+          request.timeout = %d seconds
+        }
+        """
+            .formatted(
+                region.endpoints().getFirst(),
+                region.endpoints().getLast(),
+                region.region(),
+                TestTimings.areEnforced() ? 2 : 12);
+    try {
+      return CqlApplication.connect(
+          Files.writeString(cluster.directory().resolve("driver.conf"), config));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   void startNodes(RegionPlan region, String failover) {

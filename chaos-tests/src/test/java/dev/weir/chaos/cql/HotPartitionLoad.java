@@ -19,6 +19,7 @@ import dev.weir.chaos.checker.history.ResponseMetadata;
 import dev.weir.chaos.checker.history.SeenMessage;
 import dev.weir.chaos.checker.history.TimeSpan;
 import dev.weir.chaos.checker.history.VersionedContent;
+import dev.weir.chaos.cluster.Eventually;
 import dev.weir.messages.Durability;
 import dev.weir.messages.ReadLevel;
 import java.time.Duration;
@@ -104,6 +105,10 @@ final class HotPartitionLoad {
 
   private void read(int session, Client client, PreparedStatement select) {
     while (readsLeft.getAndDecrement() > 0) {
+      if (session == WRITERS) {
+        // The other readers fall into step. This one arrives while their query runs.
+        Eventually.sleep(Duration.ofMillis(100), System::nanoTime);
+      }
       long started = System.nanoTime();
       List<SeenMessage> rows =
           client

@@ -272,7 +272,7 @@ class RulesUnderLoadIT {
     direct.execute(
         "INSERT INTO shop.blobs (k, v) VALUES (0, ?)", ByteBuffer.allocate(ANSWER_BYTES));
     // The first fifth of the answers must overfill the buffer.
-    startNode(List.of(), TestScale.pick(Map.of("cql.buffer", "16"), Map.of()));
+    startNode(List.of(), TestScale.pick(Map.of("cql.buffer", "4"), Map.of()));
     operator.add("--table", "shop.blobs", "--max-age", "5s");
     PreparedStatement read =
         application.prepare("SELECT (bigint) ?, v FROM shop.blobs WHERE k = 0");

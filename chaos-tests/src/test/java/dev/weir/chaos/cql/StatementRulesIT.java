@@ -386,11 +386,13 @@ class StatementRulesIT {
   @Order(10)
   void rule_endsAtAllNodes_andNotBeforeItsTime() {
     long commanded = System.nanoTime();
-    operator.add("--table", "shop.events", "--block", "--for", "3s");
+    operator.add("--table", "shop.events", "--block", "--for", "8s");
+    eventually(() -> blocking(EVENT) == 3);
 
+    eventually(() -> blocking(EVENT) < 3);
+
+    assertThat(since(commanded)).isGreaterThan(Duration.ofSeconds(8));
     eventually(() -> operator.rules().isEmpty() && blocking(EVENT) == 0);
-
-    assertThat(since(commanded)).isGreaterThan(Duration.ofSeconds(3));
   }
 
   /**

@@ -16,6 +16,7 @@ import dev.weir.client.WeirClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
@@ -97,11 +98,13 @@ class DrillIT {
         .forEach(region -> region.nodes().forEach(node -> demo.inject("kill " + node.id())));
   }
 
-  /** Repeats a drill that a busy machine has made inconclusive, unless it has seen stale data. */
+  /** Repeats a drill that a busy machine has made inconclusive, unless it has seen a violation. */
   private DrillReport conclusiveDrill(boolean cql) throws Exception {
     DrillReport told = databaseLoss(cql);
     for (int again = 1; again < TRIES && told.outcome() == DrillOutcome.INCONCLUSIVE; again++) {
-      assertThat(told.data().stale()).as(said()).isZero();
+      assertThat(List.of(told.data().violated(), told.data().missing()))
+          .as(said())
+          .containsOnly(0L);
       told = databaseLoss(cql);
     }
     return told;

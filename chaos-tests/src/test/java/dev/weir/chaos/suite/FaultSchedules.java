@@ -10,9 +10,13 @@ import java.util.List;
 /** The standard schedules: each fault alone and selected pairs, rotating through the workloads. */
 public final class FaultSchedules {
 
-  /** With F1, which runs alone, these four runs have every fault. */
+  /**
+   * With F1, which runs alone, these runs have every fault. F18 has its own, because the checkers
+   * then tolerate skewed clocks.
+   */
   static final String CHAINS =
-      "F18+F32/F33/F13+F31/F30+F34/F29/F27:0,"
+      "F18+F32:4,"
+          + "F33/F13+F31/F30+F34/F29/F27:0,"
           + "F2/F4+F10/F11+F26/F12/F3+F5/F16+F23:1,"
           + "F14+F25/F15/F19+F22/F21+F28/F20:2,"
           + "F35/F6+F9/F7+F27/F8:3";

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("store")
 @ParameterizedClass
 @EnumSource(OlderCassandra.class)
-@Order(1) // The longest class starts first.
+@Order(1) // The longest classes start first.
 final class OlderCassandraStoreIT {
 
   private static final String HOST = TestAddresses.host();

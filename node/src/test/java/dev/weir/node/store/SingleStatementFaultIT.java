@@ -14,7 +14,6 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
-import dev.weir.node.TestScale;
 import dev.weir.node.embedded.SharedCassandra;
 import dev.weir.node.store.FaultyStatements.Fault;
 import dev.weir.node.store.driver.CqlExecutor;
@@ -33,14 +32,14 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Runs each operation on a node with empty caches, with a {@link Fault} in each of its statements
- * in turn. A session on another node reads the channel during and after the fault.
+ * Runs each operation on a node with empty caches, once for each of its statements and each {@link
+ * Fault}. A session on another node reads the channel during and after the fault.
  *
  * <ul>
  *   <li>All kinds of read agree, and show each message as it was before or after the write.
@@ -50,6 +49,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * </ul>
  */
 @Tag("store")
+@Order(1) // The longest classes start first.
 final class SingleStatementFaultIT {
 
   /** The keyspace's stage, and whether the channel has hourly buckets. */
@@ -86,9 +86,6 @@ final class SingleStatementFaultIT {
 
   private static CqlSessions sessions;
 
-  /** Whether each statement meets each fault. Otherwise the faults take turns. */
-  private boolean isExhaustive = TestScale.isFull();
-
   @BeforeAll
   static void open() {
     CqlStores.open(SETTINGS, CqlStores.wall(), StoreEvents.NONE).close();
@@ -99,14 +96,6 @@ final class SingleStatementFaultIT {
   @AfterAll
   static void close() {
     first.close();
-  }
-
-  @Test
-  void firstMessageOfABucket() {
-    isExhaustive = true;
-    for (Storage storage : List.of(Storage.FORMAT_1, Storage.HOURLY)) {
-      checkWrite(storage, List.of(OLD), node -> node.append(NEW));
-    }
   }
 
   @ParameterizedTest
@@ -181,7 +170,8 @@ final class SingleStatementFaultIT {
                     .isEqualTo(find(all, id))));
   }
 
-  private void checkWrite(Storage storage, List<MessageId> stored, Consumer<StoreFixture> write) {
+  private static void checkWrite(
+      Storage storage, List<MessageId> stored, Consumer<StoreFixture> write) {
     List<Message> after = inMemory(stored, write);
     eachFault(
         storage,
@@ -224,14 +214,13 @@ final class SingleStatementFaultIT {
     return model.walkOlder(Slice.newest(), 10);
   }
 
-  /** Moves the faults through the statements, until the operation has no further one. */
-  private void eachFault(
+  /** Moves each fault through the statements, until the operation has no further one. */
+  private static void eachFault(
       Storage storage, List<MessageId> stored, List<Fault> faults, Consumer<Run> check) {
-    for (int pass = 0; pass < (isExhaustive ? faults.size() : 1); pass++) {
+    for (Fault fault : faults) {
       Run run;
       int number = 0;
       do {
-        Fault fault = faults.get((storage.ordinal() + pass + number) % faults.size());
         run = new Run(storage, stored, new FaultyStatements(sessions, number++, fault));
         try {
           check.accept(run);

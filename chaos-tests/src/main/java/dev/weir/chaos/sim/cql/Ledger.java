@@ -84,6 +84,11 @@ final class Ledger {
   }
 
   private void check(Request request) {
+
+    require(
+        Check.ONE_ANSWER,
+        request,
+        request.outcome != Outcome.CLOSED || mayBeClosed(request.driver));
     List<Execution> runs = database.executionsOf(request);
     for (Execution run : runs) {
       require(
@@ -102,6 +107,17 @@ final class Ledger {
               && run.timestamp().equals(runs.getFirst().timestamp());
       require(Check.AT_MOST_ONCE, request, runs.size() == 1 || harmless);
     }
+  }
+
+  /**
+   * The endpoint closes a connection to withhold an outcome, or after it has said that it cannot
+   * serve.
+   */
+  private boolean mayBeClosed(ScriptedDriver driver) {
+    return driver.kind.mayRepeatAnything()
+        || requests.stream()
+            .anyMatch(
+                each -> each.driver.equals(driver) && each.errorCode() == Wire.IS_BOOTSTRAPPING);
   }
 
   void require(Check check, Request request, boolean holds) {
