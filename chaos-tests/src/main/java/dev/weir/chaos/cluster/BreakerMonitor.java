@@ -29,9 +29,10 @@ public final class BreakerMonitor implements AutoCloseable {
    * @param atMicros Unix time
    * @param node the node that has the breaker
    * @param region the region that the breaker guards
+   * @param local whether that is the node's own region, so that the breaker guards its database
    * @param what the old state, the new state and the reason
    */
-  public record Transition(long atMicros, String node, String region, String what) {}
+  public record Transition(long atMicros, String node, String region, boolean local, String what) {}
 
   private final Set<Transition> transitions = new LinkedHashSet<>();
   private final ScheduledExecutorService scheduler = PeriodicTask.newThread("breaker-watch");
@@ -56,7 +57,13 @@ public final class BreakerMonitor implements AutoCloseable {
       RegionsView view = AdminJson.read(json, RegionsView.class);
       for (var change : view.failover().map(FailoverView::timeline).orElse(List.of())) {
         long micros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.parse(change.at()));
-        transitions.add(new Transition(micros, view.node(), change.region(), change.what()));
+        transitions.add(
+            new Transition(
+                micros,
+                view.node(),
+                change.region(),
+                change.region().equals(view.region()),
+                change.what()));
       }
     } catch (JacksonException _) {
       // The next poll returns the same transitions.

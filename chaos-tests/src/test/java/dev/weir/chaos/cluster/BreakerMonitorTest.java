@@ -25,8 +25,8 @@ class BreakerMonitorTest {
 
       assertThat(monitor.since(5))
           .containsExactly(
-              new Transition(5, "eu-1", "eu", "closed -> open"),
-              new Transition(1_000_000, "eu-1", "us", "open -> returning"));
+              new Transition(5, "eu-1", "eu", true, "closed -> open"),
+              new Transition(1_000_000, "eu-1", "us", false, "open -> returning"));
       assertThat(monitor.since(6)).hasSize(1);
     }
   }

@@ -146,8 +146,13 @@ public final class DrillEvaluator {
     results.add(new ObjectiveResult(what, measured, bound, met, Kind.BEHAVIOUR));
   }
 
+  /** Ignores the breakers that guard remote regions, because those open too. */
   private void transition(String what, String state) {
-    long count = run.transitionsTo(state).count();
+    long count =
+        run.transitions().stream()
+            .filter(each ->
+                each.local() && TimelineEvent.leadsTo(each.region() + ": " + each.what(), state))
+            .count();
     behaviour(what, count + " times", ">= 1", count > 0);
   }
 

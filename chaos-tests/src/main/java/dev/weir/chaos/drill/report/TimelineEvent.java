@@ -18,8 +18,12 @@ public record TimelineEvent(double seconds, String kind, String who, String what
    * @param state such as {@code open}
    */
   boolean isTransitionTo(String state) {
-    return kind.equals(BREAKER)
-        && what.toLowerCase(Locale.ROOT).matches("[^:]+:[^:]+(→|->)\\s*" + state + "\\b.*");
+    return kind.equals(BREAKER) && leadsTo(what, state);
+  }
+
+  /** Whether a text such as {@code eu: closed -> open: why} names this new state. */
+  static boolean leadsTo(String what, String state) {
+    return what.toLowerCase(Locale.ROOT).matches("[^:]+:[^:]+(→|->)\\s*" + state + "\\b.*");
   }
 
   /** A step of the drill. */

@@ -120,7 +120,8 @@ class DrillEvaluatorTest {
         DrillSpec.read(
             new ConfigFile("loss.yaml", "mode: database-only"),
             Map.of("scope.part", "database", "load.channels", "10"));
-    SampleRecordings run = SampleRecordings.recoveringAfter(0);
+    SampleRecordings run =
+        SampleRecordings.recoveringAfter(0).moving(0.2, "us: closed → open: a remote region");
     assertThat(run.report(spec).outcome()).isEqualTo(DrillOutcome.DEVIATED);
     assertThat(run.report(spec).reasons()).anyMatch(reason -> reason.contains("a breaker opened"));
 

@@ -13,6 +13,7 @@ import dev.weir.chaos.checker.history.RecordedHistory;
 import dev.weir.chaos.checker.history.RequestOptions;
 import dev.weir.chaos.checker.history.ResponseMetadata;
 import dev.weir.chaos.checker.history.TimeSpan;
+import dev.weir.chaos.cluster.BreakerMonitor;
 import dev.weir.chaos.drill.spec.DrillSpec;
 import dev.weir.messages.Durability;
 import dev.weir.messages.ErrorCode;
@@ -56,6 +57,7 @@ public final class SampleRecordings {
 
   private final List<Operation> operations = new ArrayList<>();
   private final List<TimelineEvent> events = new ArrayList<>();
+  private final List<BreakerMonitor.Transition> transitions = new ArrayList<>();
   private final List<String> inconclusive = new ArrayList<>();
   private final Map<Integer, Map<Long, Integer>> contents = new HashMap<>();
   private Optional<CqlFindings> cql = Optional.empty();
@@ -149,8 +151,13 @@ public final class SampleRecordings {
     return this;
   }
 
+  /** Adds a transition at eu-1, such as {@code eu: closed → open}. */
   public SampleRecordings moving(double seconds, String what) {
     events.add(new TimelineEvent(seconds, TimelineEvent.BREAKER, "eu-1", what));
+    String[] parts = what.split(": ", 2);
+    transitions.add(
+        new BreakerMonitor.Transition(
+            0, "eu-1", parts[0], parts[0].equals("eu"), parts[parts.length - 1]));
     return this;
   }
 
@@ -238,7 +245,7 @@ public final class SampleRecordings {
             FAULT + 20 * second),
         history,
         events,
-        List.of(),
+        transitions,
         Map.of(
             DrillRecording.DURING,
             NodeRequestCounts.asked(1_000)
