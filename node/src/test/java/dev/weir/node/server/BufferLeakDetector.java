@@ -23,9 +23,9 @@ public final class BufferLeakDetector implements BeforeAllCallback {
 
   @Override
   public void beforeAll(ExtensionContext context) {
+    // Surefire gives each class a root context of its own, and a search collects all garbage.
     context
-        .getRoot()
-        .getStore(ExtensionContext.Namespace.GLOBAL)
+        .getStore(ExtensionContext.StoreScope.LAUNCHER_SESSION, ExtensionContext.Namespace.GLOBAL)
         .computeIfAbsent(BufferLeakDetector.class, key -> new EndOfRun());
   }
 

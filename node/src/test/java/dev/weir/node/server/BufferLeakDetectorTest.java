@@ -8,19 +8,18 @@ import org.junit.jupiter.api.Test;
 /** The leak detector finds a deliberate leak. */
 class BufferLeakDetectorTest {
 
-  private static final String HINT = "lost on purpose";
-
   @Test
   void buffer_thatIsLost_isFound() {
     lose();
     await()
         .until(() -> {
           BufferLeakDetector.search();
-          return BufferLeakDetector.forget(records -> records.contains(HINT));
+          return BufferLeakDetector.forget(
+              records -> records.contains("BufferLeakDetectorTest.lose"));
         });
   }
 
   private static void lose() {
-    var unused = ByteBufAllocator.DEFAULT.directBuffer(1).touch(HINT);
+    var unused = ByteBufAllocator.DEFAULT.directBuffer(1);
   }
 }
