@@ -3,13 +3,18 @@ package dev.weir.chaos.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.weir.chaos.cluster.ClientConfigs;
 import dev.weir.chaos.monitoring.PrometheusServer;
 import dev.weir.chaos.workload.ChatLoad;
+import dev.weir.client.WeirClient;
 import dev.weir.node.operations.monitoring.Dashboard;
 import dev.weir.node.operations.monitoring.Dashboards;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -30,10 +35,18 @@ class DashboardsIT {
 
   @TempDir private static Path directory;
   @AutoClose private static PrometheusServer prometheus;
+  @AutoClose private static WeirClient client;
+  @AutoClose private static ScheduledExecutorService reader;
 
   @BeforeAll
   static void start(SharedDemo demo) throws Exception {
     demo.heal();
+    // A channel gets a metric of its own from 20 reads a second.
+    client = WeirClient.connect(ClientConfigs.of(demo.regions().getFirst()));
+    reader = Executors.newSingleThreadScheduledExecutor();
+    var _ =
+        reader.scheduleWithFixedDelay(
+            () -> client.channel(ChatLoad.HOT).latestAsync(1), 0, 10, TimeUnit.MILLISECONDS);
     prometheus = PrometheusServer.scraping(demo.regions(), directory);
   }
 
