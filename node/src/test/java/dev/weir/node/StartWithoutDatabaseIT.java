@@ -11,6 +11,7 @@ import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.ResultSet;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import com.datastax.oss.driver.api.core.servererrors.WriteFailureException;
 import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
 import dev.weir.node.embedded.CassandraMember;
@@ -105,11 +106,14 @@ class StartWithoutDatabaseIT {
     }
   }
 
+  /** Repeats a write that reaches the other region before its table does. */
   private static void everywhere(CqlSession session, String cql) {
-    session.execute(
-        SimpleStatement.newInstance(cql)
-            .setConsistencyLevel(ConsistencyLevel.ALL)
-            .setTimeout(SOON));
+    var statement =
+        SimpleStatement.newInstance(cql).setConsistencyLevel(ConsistencyLevel.ALL).setTimeout(SOON);
+    await()
+        .atMost(SOON)
+        .ignoreException(WriteFailureException.class)
+        .untilAsserted(() -> session.execute(statement));
   }
 
   private static String host(int region) {
