@@ -90,7 +90,6 @@
     <version.assertj>3.27.7</version.assertj>
     <version.awaitility>4.3.0</version.awaitility>
     <version.cassandra>5.0.9</version.cassandra>
-    <version.concurrency-limits>0.5.3</version.concurrency-limits>
     <version.axe>4.11.3</version.axe>
     <version.caffeine>3.2.3</version.caffeine>
     <version.driver-metrics>4.19.3</version.driver-metrics>
@@ -223,11 +222,6 @@
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-classic</artifactId>
         <version>${version.logback}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.netflix.concurrency-limits</groupId>
-        <artifactId>concurrency-limits-core</artifactId>
-        <version>${version.concurrency-limits}</version>
       </dependency>
       <dependency>
         <groupId>com.scylladb</groupId>

@@ -32,10 +32,6 @@
       <artifactId>caffeine</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.netflix.concurrency-limits</groupId>
-      <artifactId>concurrency-limits-core</artifactId>
-    </dependency>
-    <dependency>
       <groupId>com.scylladb</groupId>
       <artifactId>java-driver-core</artifactId>
     </dependency>

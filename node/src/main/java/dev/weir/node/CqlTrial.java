@@ -85,7 +85,6 @@ public final class CqlTrial implements AutoCloseable {
       admission =
           AdmissionControl.withoutNativePort(
               config.limits(),
-              connection.requestTimeout(),
               new AdmissionControl.Dependencies(ground.ticker(), new Random(0), (_, _) -> {}));
       started.add(
           PeriodicTask.schedule(

@@ -3,8 +3,10 @@ package dev.weir.node;
 import dev.weir.node.admin.HeldView;
 import dev.weir.node.admission.HeldPartition;
 import dev.weir.node.admission.Port;
+import dev.weir.node.admission.Work;
 import dev.weir.node.cql.statements.Shape;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
@@ -23,6 +25,9 @@ final class HeldViewMapper {
 
   /** A statement without a known key is named by its text, whose content no observer may see. */
   private static String keyOf(HeldPartition partition) {
+    if (partition.name().equals(Work.Name.MANY)) {
+      return HeldView.MANY;
+    }
     String key = partition.name().key();
     if (partition.port() != Port.CQL || key.isEmpty() || key.startsWith("(")) {
       return key;
@@ -46,6 +51,7 @@ final class HeldViewMapper {
         partition.refused(),
         partition.spared(),
         TimeUnit.MICROSECONDS.convert(partition.meanWait()),
-        HeldView.callersOf(partition.callers()));
+        HeldView.callersOf(partition.callers()),
+        Optional.of(partition.shard().toString()).filter(name -> !name.isEmpty()));
   }
 }

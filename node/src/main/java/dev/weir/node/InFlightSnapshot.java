@@ -10,7 +10,6 @@ package dev.weir.node;
  * @param requests requests sent to the database or to another node
  * @param failoverRequests requests that no region has answered yet
  * @param database requests running at the local database
- * @param databaseLimit the current limit of {@code database}
  */
 public record InFlightSnapshot(
     int connections,
@@ -19,5 +18,4 @@ public record InFlightSnapshot(
     int fullest,
     int requests,
     int failoverRequests,
-    int database,
-    int databaseLimit) {}
+    int database) {}

@@ -42,6 +42,7 @@ final class LargestHolds {
         hold.refused(),
         hold.spared(),
         hold.meanWaitMicros(),
-        hold.callers());
+        hold.callers(),
+        hold.shard());
   }
 }

@@ -11,6 +11,7 @@ import dev.weir.node.admission.AdmissionControl;
 import dev.weir.node.admission.AdmissionMetrics;
 import dev.weir.node.admission.HeldPartition;
 import dev.weir.node.admission.InFlightLimitHandler;
+import dev.weir.node.admission.NativeWork;
 import dev.weir.node.admission.RequestValidation;
 import dev.weir.node.admission.SharedStage;
 import dev.weir.node.coalesce.Coalescer;
@@ -77,7 +78,7 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
             this::catchUpRepair,
             // Both ports. Picks the region, so only requests served here queue for the database.
             this::failover,
-            // Both ports. Queues or sheds load; a cross-region read and its fallback take one slot.
+            // Both ports. Guards each shard; a cross-region read and its fallback take one permit.
             this::admissionControl,
             // Resolves tokens of remote regions, which would keep a read out of local flights.
             this::crossRegionReads,
@@ -195,9 +196,7 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
         budget,
         () -> stage(InFlightLimitHandler.class).isExceeded(),
         new HotKeys(
-            key -> stage(AdmissionControl.class).isHeld(key),
-            key -> stage(AdmissionControl.class).isAlone(key),
-            ticker));
+            (key, writes) -> stage(AdmissionControl.class).isThrottled(key, writes), ticker));
   }
 
   private RequestHandler multiRegionWrites(RequestHandler next) {
@@ -229,8 +228,8 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
   private RequestHandler admissionControl(RequestHandler next) {
     var random = new Random(platform.random().nextLong());
     var dependencies = new AdmissionControl.Dependencies(ticker, random, admissionMetrics);
-    Duration timeout = config.store().connection().requestTimeout();
-    var stage = new AdmissionControl(next, region, config.limits(), timeout, dependencies);
+    var placement = new NativeWork.Placement(region, store::shardOf);
+    var stage = new AdmissionControl(next, placement, config.limits(), dependencies);
     admissionMetrics.watch(stage);
     return stage;
   }
@@ -351,16 +350,15 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
         coalescer.fullest(),
         stage(InFlightLimitHandler.class).count(),
         stage(Failover.class).inFlight(),
-        admission.count(),
-        admission.limit());
+        admission.count());
   }
 
-  /** Requests in flight at the database or queued for a slot. */
+  /** Requests in flight at the database or queued for an overloaded shard. */
   long atDatabase() {
-    return stage(AdmissionControl.class).wantedSlots();
+    return stage(AdmissionControl.class).wantedPermits();
   }
 
-  /** The database's current concurrency limit. */
+  /** The concurrency that the database is estimated to take. */
   long databaseLimit() {
     return stage(AdmissionControl.class).limit();
   }

@@ -42,7 +42,6 @@ class ArchitectureTest {
     "io.netty.., foundation.eventloops server store.driver admin.http cql",
     "com.datastax.oss.driver.., store cql.protocol cql.routing copy",
     "net.jpountz.., cql.protocol",
-    "com.netflix.concurrency.., admission",
     "io.smallrye.., foundation.config",
     "ch.qos.logback.., operations.logging",
     "org.jgroups.., cluster ownership failover.bridge",

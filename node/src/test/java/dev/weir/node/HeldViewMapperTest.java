@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.weir.node.admission.HeldPartition;
 import dev.weir.node.admission.Port;
 import dev.weir.node.admission.Work;
+import dev.weir.node.foundation.requests.DatabaseShard;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -33,7 +34,18 @@ class HeldViewMapperTest {
     Work.Name name = new Work.Name("a.t", key);
     var held =
         new HeldPartition(
-            Port.CQL, name, !key.startsWith("SELECT"), false, ZERO, 4, 0, 1, 0, 0, ZERO, Map.of());
+            Port.CQL,
+            name,
+            !key.startsWith("SELECT"),
+            false,
+            ZERO,
+            DatabaseShard.UNKNOWN,
+            0,
+            1,
+            0,
+            0,
+            ZERO,
+            Map.of());
     return HeldViewMapper.of("eu", List.of(held)).getFirst().key();
   }
 }

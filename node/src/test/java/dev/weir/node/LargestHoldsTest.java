@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.node.admin.HeldView;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class LargestHoldsTest {
@@ -19,6 +20,20 @@ class LargestHoldsTest {
 
   private static List<HeldView> hold(long held, long agoMillis) {
     return List.of(
-        new HeldView("eu", true, "a.b", "1", false, true, agoMillis, 0, held, 0, 1, 0, List.of()));
+        new HeldView(
+            "eu",
+            true,
+            "a.b",
+            "1",
+            false,
+            true,
+            agoMillis,
+            0,
+            held,
+            0,
+            1,
+            0,
+            List.of(),
+            Optional.of("10.0.1.7 shard 3")));
   }
 }

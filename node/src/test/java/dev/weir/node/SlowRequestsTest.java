@@ -12,6 +12,7 @@ import dev.weir.messages.Append;
 import dev.weir.messages.Body;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
+import dev.weir.messages.Get;
 import dev.weir.messages.History;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
@@ -164,15 +165,15 @@ class SlowRequestsTest {
   }
 
   @Test
-  void requestsBeyondTheDatabasesLimit_tellTheirTimeInTheQueue() {
+  void readsBeyondAClientsLimit_tellTheirTimeInTheQueue() {
     SlowRequests queued = new SlowRequests(DATABASE.plusMillis(1), time);
     one.core().observers().add(queued);
-    for (int id = 2; id < one.core().inFlightSnapshot().databaseLimit() + 3; id++) {
-      client.say(id, append(owned));
+    for (int id = 2; id < 2 + 129; id++) {
+      client.say(id, Query.of(new Get(owned, new MessageId(id)), Call.by(new Deadline(0))));
     }
     time.advance(Duration.ofSeconds(2));
     assertThat(queued.recent().getLast().explanation())
-        .isEqualTo("admission queue 90.0 ms, database 90.0 ms");
+        .startsWith("admission queue 90.0 ms, database 90.0 ms");
   }
 
   @Test

@@ -31,9 +31,6 @@ final class NodeSampler {
   /** The sampling interval of a busy node. */
   private static final long CLOSE_NANOS = Duration.ofMillis(1).toNanos();
 
-  /** Tolerance for the adaptive limit, which may grow and shrink between two samples. */
-  private static final int STEPS = 4;
-
   private static final long EVERY_NANOS = Duration.ofMillis(100).toNanos();
 
   /** The peak usage of one node's limits. */
@@ -44,8 +41,7 @@ final class NodeSampler {
     private int requests;
     private int fullest;
     private final RetryAmplification amplification = new RetryAmplification();
-    private int databaseLimit;
-    private int beyondDatabaseLimit;
+
     private int connections;
     private long sampledNanos = -CLOSE_NANOS;
   }
@@ -136,19 +132,6 @@ final class NodeSampler {
     known.requests = Math.max(known.requests, now.requests());
     known.connections = Math.max(known.connections, now.connections());
     known.fullest = Math.max(known.fullest, now.fullest());
-    measureDatabase(now, known);
-  }
-
-  /**
-   * A shrinking limit cancels no running query. So the bound is the highest limit since usage was
-   * last below the limit.
-   */
-  private static void measureDatabase(InFlightSnapshot now, NodePeaks known) {
-    boolean within = now.database() < now.databaseLimit();
-    known.databaseLimit =
-        within ? now.databaseLimit() : Math.max(known.databaseLimit, now.databaseLimit());
-    known.beyondDatabaseLimit =
-        Math.max(known.beyondDatabaseLimit, now.database() - known.databaseLimit);
   }
 
   /** Stops sampling and reports the totals. */
@@ -166,9 +149,7 @@ final class NodeSampler {
       observations.add(
           new LimitUsage(
               "limits.connections", name, config.server().connections(), known.connections));
-      observations.add(
-          new LimitUsage(
-              "queries above the adaptive limit", name, STEPS, known.beyondDatabaseLimit));
+
       observations.add(
           new LimitUsage(
               "flights.waiters-per-flight",

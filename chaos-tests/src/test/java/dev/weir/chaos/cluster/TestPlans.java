@@ -26,6 +26,9 @@ public final class TestPlans {
           "warm-up",
           "0s");
 
+  /** A value of {@code cql.rules} for tests whose drivers wait longer than by default. */
+  public static final String PATIENT_DRIVERS = "--caller 127.0.0.1 --caller-timeout 1m";
+
   private TestPlans() {}
 
   public static NodePlan node(String id) {

@@ -296,7 +296,20 @@ final class SimulatedDeployment implements AutoCloseable {
     String key = cql ? text : CHANNEL.toString();
     var callers = List.of(new HeldView.Caller(text, 9_000));
     return new HeldView(
-        "eu", cql, cql ? "chat.messages" : "", key, cql, cql, 0, 5, 9_000, 0, 800, 90_000, callers);
+        "eu",
+        cql,
+        cql ? "chat.messages" : "",
+        key,
+        cql,
+        cql,
+        0,
+        5,
+        9_000,
+        0,
+        800,
+        90_000,
+        callers,
+        Optional.of("10.0.1.7 shard 3"));
   }
 
   private DeploymentSnapshot.Slow slow(long second) {

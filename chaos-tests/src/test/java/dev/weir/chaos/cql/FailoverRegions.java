@@ -7,6 +7,7 @@ import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.chaos.cluster.RegionOperator;
 import dev.weir.chaos.cluster.RegionPlan;
+import dev.weir.chaos.cluster.TestPlans;
 import dev.weir.chaos.workload.cql.CqlApplication;
 import dev.weir.node.TestTimings;
 import dev.weir.node.admin.DecisionView;
@@ -87,7 +88,16 @@ final class FailoverRegions implements AutoCloseable {
   void startNodes(RegionPlan region, String failover) {
     String wait = cluster.isDatabaseRunning(region) ? "60s" : "0s";
     cluster.startNodes(
-        region, Map.of("cql.failover", failover, "warm-up", "200ms", "database.wait", wait));
+        region,
+        Map.of(
+            "cql.failover",
+            failover,
+            "warm-up",
+            "200ms",
+            "database.wait",
+            wait,
+            "cql.rules",
+            TestTimings.areEnforced() ? "" : TestPlans.PATIENT_DRIVERS));
   }
 
   void restartEu(String failover) {

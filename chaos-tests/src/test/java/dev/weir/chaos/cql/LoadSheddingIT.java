@@ -150,7 +150,8 @@ class LoadSheddingIT {
         .atMost(Duration.ofMinutes(1))
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
-        .ignoreExceptionsMatching(e -> e.toString().contains("within cql.request-timeout"))
+        .ignoreExceptionsMatching(
+            e -> e.toString().matches("(?s).*(within cql.request-timeout|before its timeout).*"))
         .until(() -> new RawConnection(endpoint), Objects::nonNull);
   }
 

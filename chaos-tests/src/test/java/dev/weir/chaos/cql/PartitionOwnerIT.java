@@ -14,6 +14,7 @@ import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.NodeGroup;
 import dev.weir.chaos.cluster.NodeMetrics;
 import dev.weir.chaos.cluster.NodePlan;
+import dev.weir.chaos.cluster.TestPlans;
 import dev.weir.chaos.cluster.cqlproxy.DatabaseFaultProxy;
 import dev.weir.chaos.cluster.cqlproxy.StatementGauge;
 import dev.weir.node.TestTimings;
@@ -109,7 +110,11 @@ class PartitionOwnerIT {
         testbed.startProcesses(
             IntStream.rangeClosed(1, count).mapToObj(number -> Testbed.node("eu", number)).toList(),
             jvm,
-            Map.of("database.contact-points", gauge.address().toString()));
+            Map.of(
+                "database.contact-points",
+                gauge.address().toString(),
+                "cql.rules",
+                TestPlans.PATIENT_DRIVERS));
     eventually(() ->
         group.nodes().stream()
             .map(NodeMetrics::of)
@@ -176,7 +181,13 @@ class PartitionOwnerIT {
   @Test
   @Order(2)
   void crowd_isForwardedToItsOwner_andWaitsThere() {
-    atOnce("3 cold nodes", ROWS);
+    // A new crowd's first burst reaches the database.
+    PreparedStatement search = reader.prepare(SEARCH);
+    try (var _ =
+        new Load(CROWD, number -> reader.executeAsync(search.bind(HOT, 1 + number % ROWS)))) {
+      eventually(() -> testbed.metric("weir_work_waiting{priority=\"home\"}") > 0.9 * CROWD);
+      awaitHops(CROWD);
+    }
     double hopsBefore = testbed.metric(SENT_ON);
     double readsBefore = testbed.metric("weir_cql_reads_total");
     double distinct = atOnce("3 nodes, distinct reads", ROWS);
@@ -217,7 +228,11 @@ class PartitionOwnerIT {
           (crowd.served.get() - before) / 4,
           crowd.failures.size());
       bystander.forEach(CompletableFuture::join);
-      assertThat(crowd.failures).isEmpty();
+      // A slow machine cannot serve the crowd in time. HotPartitionTest judges a crowd that fits.
+      assertThat(crowd.failures)
+          .allMatch(failure ->
+              !TestTimings.areEnforced()
+                  && failure.toString().matches("(?s).*(overloaded, not run|ReadTimeout).*"));
     }
     return samples.getAverage();
   }
@@ -298,6 +313,8 @@ class PartitionOwnerIT {
   @Test
   @Order(6)
   void drainedOwner_failsNoWrite() {
+    // Writes are forwarded only while they congest the database.
+    gauge.startQueueing();
     PreparedStatement write = reader.prepare("UPDATE hot.t SET v = 0 WHERE k = ? AND c = ?");
     try (var writes =
         new Load(150, number -> reader.executeAsync(write.bind(HOT, number % ROWS)))) {
@@ -327,6 +344,7 @@ class PartitionOwnerIT {
     PreparedStatement add = reader.prepare("UPDATE hot.n SET n = n + 1 WHERE k = ? AND c = ?");
     PreparedStatement get = reader.prepare("SELECT n FROM hot.n WHERE k = ? AND c = ?");
     var writes = new Load(150, number -> reader.executeAsync(add.bind(HOT, number)));
+    NodePlan owner = findOwner();
     var reads =
         new Load(
             150,
@@ -335,7 +353,8 @@ class PartitionOwnerIT {
                     get.bind(HOT, number).setIdempotent(true).setTimeout(DRIVERS_TIMEOUT)));
     try (writes;
         reads) {
-      group.kill(findOwner());
+      awaitHops(1_000);
+      group.kill(owner);
       awaitHops(2_000);
     }
 

@@ -14,13 +14,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A channel or partition that has exceeded its share, at one node or several. {@code HeldPartition}
- * defines the counts.
+ * A channel or partition that admission control has throttled, at one node or several. {@code
+ * HeldPartition} defines the counts.
  *
  * @param region of the node that has held the most
  * @param cql false for the native port
  * @param measured whether its requests only would have waited
  * @param callers the busiest first
+ * @param shard the database node and shard of its first replica; empty if unknown, as from an older
+ *     node
  */
 public record HeldView(
     String region,
@@ -35,10 +37,14 @@ public record HeldView(
     long refused,
     long spared,
     long meanWaitMicros,
-    List<Caller> callers) {
+    List<Caller> callers,
+    Optional<String> shard) {
 
   /** The most entries of a list. */
   public static final int MAX_LISTED = 20;
+
+  /** The key of an overloaded shard's entry. */
+  public static final String MANY = "(many partitions)";
 
   private static final int MAX_CALLERS = 5;
   private static final int MAX_TEXT = 200;
@@ -58,6 +64,7 @@ public record HeldView(
     region = ControlCharacters.escape(region, MAX_TEXT);
     table = ControlCharacters.escape(table, MAX_TEXT);
     key = ControlCharacters.escape(key, MAX_TEXT);
+    shard = shard.map(name -> ControlCharacters.escape(name, MAX_TEXT));
     callers =
         List.copyOf(callers).stream()
             .sorted(comparingLong(Caller::held).reversed().thenComparing(Caller::name))
@@ -98,7 +105,8 @@ public record HeldView(
         callersOf(
             same.stream()
                 .flatMap(it -> it.callers.stream())
-                .collect(groupingBy(Caller::name, summingLong(Caller::held)))));
+                .collect(groupingBy(Caller::name, summingLong(Caller::held)))),
+        first.shard);
   }
 
   /** Lists the held requests by caller name. */
@@ -108,7 +116,17 @@ public record HeldView(
 
   /** Equal for the entries that describe the same hold. */
   public List<Object> identity() {
-    return List.of(cql, table, key, writes, measured);
+    return List.of(cql, table, key, writes, measured, meansOverload() ? where() : "");
+  }
+
+  /** Whether it stands for all requests of an overloaded shard. */
+  public boolean meansOverload() {
+    return table.isEmpty() && key.equals(MANY);
+  }
+
+  /** Such as {@code database node 10.0.0.5 shard 3}. */
+  public String where() {
+    return shard.map("database node "::concat).orElse("the database");
   }
 
   /** Empty for a CQL partition, and for a native operation without a channel. */

@@ -9,20 +9,20 @@ public interface AdmissionEvents {
 
   /** Why a request would have waited too long. */
   enum Reason {
-    /** The concurrency limit is reached. */
+    /** The shard is overloaded. */
     LIMIT,
-    /** The remaining slots are reserved for higher priorities. */
+    /** The remaining permits are reserved for higher priorities. */
     PART,
     /** Traffic from remote regions grew faster than the ramp allows. */
     RAMP,
-    /** The client has used its fair share. */
+    /** The client awaits too many results. */
     CLIENT,
-    /** The partition has used its share. */
+    /** The partition's crowd congests its shard. */
     PARTITION
   }
 
   void refused(Priority priority, Reason reason);
 
-  /** A request has found no place in its partition's share. */
+  /** A request has found no permit at its gate. */
   default void held() {}
 }

@@ -19,11 +19,13 @@ public record AdmissionLimits(
   private static final ConfigKey<Boolean> ADAPTIVE =
       KEYS.flag("limits.adaptive", true)
           .help(
-              "Adapts the concurrency at the database to its latency, between"
-                  + " limits.least-in-flight and limits.in-flight.");
+              "Limits all requests to a shard whose callers are timing out. With false, only"
+                  + " the requests of hot partitions wait.");
   private static final ConfigKey<Integer> LEAST_IN_FLIGHT =
       KEYS.number("limits.least-in-flight", 32, 1, 1_000_000, "requests")
-          .help("The lowest adaptive limit. The default equals Cassandra's concurrent_reads.");
+          .help(
+              "The requests in flight that the node admits even in an overload."
+                  + " The default equals Cassandra's concurrent_reads.");
   private static final ConfigKey<Integer> CONTENT_BYTES =
       KEYS.number("limits.content-bytes", 65_536, 1, Body.MAX_BYTES, "bytes")
           .help(

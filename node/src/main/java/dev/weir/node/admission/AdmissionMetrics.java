@@ -21,7 +21,9 @@ public final class AdmissionMetrics implements AdmissionEvents {
           .gauge("weir.requests.in.flight")
           .help("Unanswered requests to the database or to another node.");
   public static final Metric LIMIT =
-      METRICS.gauge("weir.work.limit").help("The current concurrency limit at the database.");
+      METRICS
+          .gauge("weir.work.limit")
+          .help("The concurrency that the database is estimated to take.");
   public static final Metric IN_FLIGHT =
       METRICS
           .gauge("weir.work.in.flight")
@@ -38,14 +40,13 @@ public final class AdmissionMetrics implements AdmissionEvents {
           .label("priority", Priority.class)
           .label("reason", Reason.class)
           .help(
-              "Requests shed by the concurrency limit, the priority's part of it, the ramp"
-                  + " for remote regions, the client's share, or the partition's.");
+              "Requests shed by an overloaded shard's limit, the priority's part of it, the ramp"
+                  + " for remote regions, the client's pending results, or a hot partition's"
+                  + " limit.");
   private static final Metric HELD =
       METRICS
           .counter("weir.work.held")
-          .help(
-              "Requests that found their partition's share in use, also with cql.protect:"
-                  + " measure.");
+          .help("Requests that found no permit, also with cql.protect: measure.");
   private static final Metric PRESSURE =
       METRICS
           .gauge("weir.work.pressure")
@@ -53,7 +54,7 @@ public final class AdmissionMetrics implements AdmissionEvents {
   private static final Metric RAMP =
       METRICS
           .gauge("weir.work.ramp")
-          .help("The share of the limit that remote regions may use, 0 to 1.");
+          .help("The part of an overloaded shard's limit open to remote regions, 0 to 1.");
 
   private final MeterRegistry registry;
   private final Counter held;
@@ -74,12 +75,13 @@ public final class AdmissionMetrics implements AdmissionEvents {
 
   /** Registers the gauges of admission control. */
   public void watch(AdmissionControl admission) {
+    NodeTotals node = admission.node;
     LIMIT.observe(registry, admission::limit);
-    PRESSURE.observe(registry, admission::pressure);
-    RAMP.observe(registry, admission::ramp);
+    PRESSURE.observe(registry, admission.retryAfterHint::pressure);
+    RAMP.observe(registry, node.ramp::share);
     for (Priority priority : Priority.values()) {
-      WAITING.observe(registry, () -> admission.waiting(priority), Metric.labelValue(priority));
-      IN_FLIGHT.observe(registry, () -> admission.count(priority), Metric.labelValue(priority));
+      WAITING.observe(registry, () -> node.waiting(priority), Metric.labelValue(priority));
+      IN_FLIGHT.observe(registry, node.running(priority)::intValue, Metric.labelValue(priority));
     }
   }
 

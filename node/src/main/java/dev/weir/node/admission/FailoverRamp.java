@@ -18,9 +18,6 @@ final class FailoverRamp {
 
   private final double lastShare;
 
-  /** Guards the fields below. */
-  private final Object lock = new Object();
-
   private double share = FIRST_SHARE;
   private boolean begun;
   private long latestNanos;
@@ -38,23 +35,19 @@ final class FailoverRamp {
    * Whether another request from a remote region may start.
    *
    * @param inFlight such requests already in flight
-   * @param limit the overall concurrency limit
+   * @param limit the overloaded shard's window
    */
-  boolean admits(long nowNanos, int inFlight, int limit) {
-    synchronized (lock) {
-      advance(nowNanos);
-      double wanted = (inFlight + 1) / (double) limit;
-      stepPeak = Math.max(stepPeak, wanted);
-      calmPeak = Math.max(calmPeak, wanted);
-      return inFlight < Math.max(1, (int) (share * limit));
-    }
+  synchronized boolean admits(long nowNanos, int inFlight, int limit) {
+    advance(nowNanos);
+    double wanted = (inFlight + 1) / (double) limit;
+    stepPeak = Math.max(stepPeak, wanted);
+    calmPeak = Math.max(calmPeak, wanted);
+    return inFlight < Math.max(1, (int) (share * limit));
   }
 
   /** The currently allowed share of the limit. */
-  double share() {
-    synchronized (lock) {
-      return share;
-    }
+  synchronized double share() {
+    return share;
   }
 
   private void advance(long nowNanos) {

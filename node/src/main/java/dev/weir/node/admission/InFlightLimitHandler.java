@@ -56,7 +56,7 @@ public final class InFlightLimitHandler implements RequestHandler, SharedStage {
   public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
     return Reply.future(reply ->
         run(
-            new NativeWork<>(request, call),
+            new NativeWork<>(request, call, NativeWork.Placement.UNKNOWN),
             later -> later.await(() -> next.handle(request, call)),
             reply));
   }

@@ -7,17 +7,29 @@ import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
 import dev.weir.messages.Served;
 import dev.weir.node.foundation.requests.CallerIdentity;
+import dev.weir.node.foundation.requests.DatabaseShard;
 import dev.weir.node.foundation.requests.QueuedCaller;
 import dev.weir.topology.ChannelId;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * A request of the native port.
  *
  * @param <A> the answer type
  */
-public record NativeWork<A extends Answer>(Request<A> request, Call call)
+public record NativeWork<A extends Answer>(Request<A> request, Call call, Placement placement)
     implements Work<Served<A>> {
+
+  /**
+   * Where the node's requests run.
+   *
+   * @param region the local region's number
+   */
+  public record Placement(int region, Function<ChannelId, DatabaseShard> shards) {
+    static final Placement UNKNOWN = new Placement(0, _ -> DatabaseShard.UNKNOWN);
+  }
 
   @Override
   public Port port() {
@@ -42,12 +54,6 @@ public record NativeWork<A extends Answer>(Request<A> request, Call call)
   @Override
   public boolean isWrite() {
     return request.isWrite();
-  }
-
-  /** A write carries its id and its time. */
-  @Override
-  public boolean isRepeatable() {
-    return true;
   }
 
   @Override
@@ -81,11 +87,30 @@ public record NativeWork<A extends Answer>(Request<A> request, Call call)
   }
 
   @Override
-  public boolean isMeasured(int region) {
-    return !request.isBulk()
-        && call.level() != ReadLevel.STRONG
-        && (call.level() == ReadLevel.EVENTUAL || call.tokens().outside(region).isEmpty())
-        && call.durability().filter(Durability.EVERY_REGION::equals).isEmpty();
+  public GateKey gate() {
+    return new GateKey(
+        request.routingKey().map(placement.shards()).orElse(DatabaseShard.UNKNOWN),
+        "",
+        isWrite(),
+        spansRegions());
+  }
+
+  private boolean spansRegions() {
+    return isWrite()
+        ? call.durability().filter(Durability.EVERY_REGION::equals).isPresent()
+        : call.level() == ReadLevel.STRONG
+            || (call.level() == ReadLevel.SESSION
+                && !call.tokens().outside(placement.region()).isEmpty());
+  }
+
+  @Override
+  public long fingerprint() {
+    return Objects.hash(operation(), call.level().name(), spansRegions());
+  }
+
+  @Override
+  public boolean hasPartition() {
+    return request.routingKey().isPresent();
   }
 
   @Override
@@ -94,7 +119,7 @@ public record NativeWork<A extends Answer>(Request<A> request, Call call)
   }
 
   @Override
-  public void onStarted(long nowNanos) {
+  public void onStarted(long nowNanos, long baselineNanos, boolean congested) {
     QueuedCaller.onStarted(call.caller(), nowNanos);
   }
 }

@@ -1,64 +1,82 @@
 package dev.weir.node.admission;
 
 import dev.weir.node.admission.AdmissionEvents.Reason;
-import dev.weir.node.foundation.requests.Chain;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request in admission control. Its fields change under the lock of {@link AdmissionControl}.
+ * A request in admission control. Its fields change under the lock of the queue that has it.
  *
  * @param <T> its answer
  */
-final class QueuedRequest<T> extends Chain.Member<QueuedRequest<?>> {
+final class QueuedRequest<T> {
+
+  /**
+   * A request is refused with this fraction of its time left, so that the refusal reaches its
+   * caller.
+   */
+  private static final double MARGIN = 0.125;
 
   final Work<T> work;
   final Consumer<Reply<T>> rest;
   final Reply<T> reply;
+  final Gate gate;
+  final Baseline baseline;
   final long key;
-  final Port port;
   final Priority priority;
-  final Object client;
-  final long bytes;
-  final int roundTrips;
+  final long arrivedNanos;
+
+  /** The time that its caller had left at its arrival. */
+  final long timeoutNanos;
+
+  /** Set on the native port. */
+  @Nullable PendingResults client;
+
+  /** Null while few requests of its partition are present. */
+  Crowds.@Nullable Crowd crowd;
 
   /** Set once it is to be refused. */
   @Nullable Reason refusal;
 
-  /** The share in which it has a place. */
-  @Nullable PartitionShare share;
+  /** Set once it has found no permit. */
+  @Nullable ThrottledPartition throttled;
 
-  /** The queue that has held it back. */
-  @Nullable PartitionQueue heldBy;
+  /** See {@link Sample#position}; 0 if no limit has counted it. */
+  int position;
 
-  /** Whether it has left its priority's queue for a slot. */
-  boolean tookTurn;
+  /** The stalls of its gate before it took its permit. */
+  int stalls;
 
-  /** When it entered its latest queue. */
-  long queuedNanos;
-
-  long startedNanos;
-
-  /** Requests in flight when this one started, itself included; 0 while it has no slot. */
-  int inFlight;
-
-  /** The places of its share that were taken when it got one, its own included. */
-  int places;
-
-  QueuedRequest(Work<T> work, Consumer<Reply<T>> rest, Reply<T> reply) {
+  QueuedRequest(
+      Work<T> work,
+      Consumer<Reply<T>> rest,
+      Reply<T> reply,
+      Gate gate,
+      Baseline baseline,
+      long nowNanos) {
     this.work = work;
     this.rest = rest;
     this.reply = reply;
+    this.gate = gate;
+    this.baseline = baseline;
     this.key = work.key();
-    this.port = work.port();
     this.priority = work.priority();
-    this.client = work.caller();
-    this.bytes = work.bytes();
-    this.roundTrips = work.roundTrips();
+    this.arrivedNanos = nowNanos;
+    this.timeoutNanos = work.leftNanos(nowNanos);
   }
 
-  /** The time until the last caller stops waiting. */
-  long leftNanos(long nowNanos) {
-    return work.leftNanos(nowNanos);
+  /** Whether its answer would come too late, if the database took {@code latencyNanos}. */
+  boolean isExpired(long nowNanos, long latencyNanos) {
+    double neededNanos =
+        MARGIN * timeoutNanos + Math.min(latencyNanos, (1 - 2 * MARGIN) * timeoutNanos);
+    return work.leftNanos(nowNanos) <= Math.max(0, neededNanos);
+  }
+
+  /**
+   * The delay beyond which an answer counts as late. A few hasty callers must not start an
+   * overload. Nor must a patient job's scans, whose cost has no bound.
+   */
+  long tolerableDelayNanos() {
+    return work.hasPartition() ? Math.max(timeoutNanos, Gate.CALM_NANOS) : Long.MAX_VALUE;
   }
 }

@@ -2,54 +2,51 @@ package dev.weir.node.admission;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.random.RandomGenerator;
 
 /**
  * Computes the retry-after time of refused requests, between {@link #MIN} and {@link #MAX}. The
  * time grows with the recent refusal rate. Jitter keeps clients from retrying together.
  *
- * <p>{@link #record} is guarded by the lock of {@link AdmissionControl}.
+ * <p>Thread-safe; one thread calls {@link #tick}.
  */
 final class RetryAfterHint {
 
   static final Duration MIN = Duration.ofMillis(50);
   static final Duration MAX = Duration.ofSeconds(2);
 
-  private static final double RANGE = MAX.toNanos() / (double) MIN.toNanos();
-  private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
-  /** The fraction of the pressure that remains after one step. */
-  private static final double DECAY = 0.8;
+  /** The time in which the past loses most of its weight. */
+  private static final double DECAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final RandomGenerator random;
 
+  private final LongAdder requests = new LongAdder();
+  private final LongAdder refused = new LongAdder();
   private volatile double pressure;
-  private boolean begun;
-  private long stepNanos;
-  private int requests;
-  private int refused;
+  private long tickNanos;
+  private double recentRequests;
+  private double recentRefused;
 
-  RetryAfterHint(RandomGenerator random) {
+  RetryAfterHint(RandomGenerator random, long nowNanos) {
     this.random = random;
+    this.tickNanos = nowNanos;
   }
 
   /** Records that a request was admitted or refused. */
-  void record(long nowNanos, boolean taken) {
-    if (!begun) {
-      begun = true;
-      stepNanos = nowNanos;
+  void record(boolean admitted) {
+    requests.increment();
+    if (!admitted) {
+      refused.increment();
     }
-    long steps = (nowNanos - stepNanos) / STEP_NANOS;
-    if (steps > 0) {
-      double kept = Math.pow(DECAY, steps);
-      double latest = requests == 0 ? 0 : refused / (double) requests;
-      pressure = kept * pressure + (1 - DECAY) * kept / DECAY * latest;
-      stepNanos += steps * STEP_NANOS;
-      requests = 0;
-      refused = 0;
-    }
-    requests++;
-    refused += taken ? 0 : 1;
+  }
+
+  void tick(long nowNanos) {
+    double kept = Math.exp((tickNanos - nowNanos) / DECAY_NANOS);
+    tickNanos = nowNanos;
+    recentRequests = kept * recentRequests + requests.sumThenReset();
+    recentRefused = kept * recentRefused + refused.sumThenReset();
+    pressure = Math.min(1, recentRefused / Math.max(1, recentRequests));
   }
 
   /** The fraction of requests refused over about the last half second. */
@@ -58,7 +55,7 @@ final class RetryAfterHint {
   }
 
   Duration hint() {
-    double middle = MIN.toNanos() * Math.pow(RANGE, pressure());
+    double middle = MIN.toNanos() * Math.pow(MAX.dividedBy(MIN), pressure());
     long nanos = (long) (middle * random.nextDouble(0.5, 1.5));
     return Duration.ofNanos(Math.clamp(nanos, MIN.toNanos(), MAX.toNanos()));
   }

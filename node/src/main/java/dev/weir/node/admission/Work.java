@@ -24,6 +24,10 @@ public interface Work<T> {
    * @param key the partition key or the channel; the statement if the key cannot be told
    */
   record Name(String table, String key) {
+
+    /** Stands for the requests outside crowds, in an overload. */
+    public static final Name MANY = new Name("", "*");
+
     @Override
     public String toString() {
       return (table + " " + key).strip();
@@ -40,9 +44,6 @@ public interface Work<T> {
 
   boolean isWrite();
 
-  /** Whether it may be sent again after an unknown outcome. */
-  boolean isRepeatable();
-
   Priority priority();
 
   /** The connection that it came over. Connections take turns. */
@@ -53,13 +54,21 @@ public interface Work<T> {
   /** Its estimated size. */
   long bytes();
 
-  long bytesOf(T answer);
+  /** Only the native port's answers are asked for. */
+  default long bytesOf(T answer) {
+    return 0;
+  }
 
   /** The time until its last caller stops waiting. */
   long leftNanos(long nowNanos);
 
-  /** Whether its latency reflects the load of this region's database. */
-  boolean isMeasured(int region);
+  GateKey gate();
+
+  /** Equal for the requests that take about equally long on an idle database. */
+  long fingerprint();
+
+  /** False if it may reach many partitions, as a scan does. */
+  boolean hasPartition();
 
   /**
    * The time between {@code startedNanos} and the start of the answering attempt. A silent database
@@ -69,26 +78,29 @@ public interface Work<T> {
     return 0;
   }
 
-  /** The database's round trips for it. The concurrency limit judges the latency of one. */
-  default int roundTrips() {
-    return 1;
-  }
-
   /** Whether it is a CQL statement that another node has sent to its partition's owner. */
   default boolean isForwarded() {
     return false;
   }
 
-  /** Whether it comes from a node that serves other partitions, which this node does not see. */
-  default boolean hasBystanders() {
+  /**
+   * Whether the node that has forwarded it throttles its partition, and so is about to send a whole
+   * queue.
+   */
+  default boolean isThrottledAtSender() {
     return false;
   }
 
-  /** Called when it reaches admission control, unless it skips the queues. */
+  /** Called before it may have to wait, possibly twice. */
   void onQueued();
 
-  /** Called when it leaves admission control for the database. */
-  default void onStarted(long nowNanos) {}
+  /**
+   * Called when it leaves admission control for the database.
+   *
+   * @param baselineNanos its latency on an idle database; 0 if that is unknown
+   * @param congested whether its shard answers with a long delay
+   */
+  default void onStarted(long nowNanos, long baselineNanos, boolean congested) {}
 
   /** Whether it only counts as held back, and neither waits nor is refused. */
   default boolean isDryRun() {

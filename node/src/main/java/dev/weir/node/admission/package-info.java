@@ -1,8 +1,8 @@
 /**
  * Request validation, concurrency limits and load shedding.
  *
- * <p>Start at {@link dev.weir.node.admission.AdmissionControl}. Only this package uses Netflix's
- * concurrency-limits. It has no threads or I/O; any thread may call.
+ * <p>Start at {@link dev.weir.node.admission.AdmissionControl}. It has no threads or I/O; any
+ * thread may call.
  */
 @NullMarked
 package dev.weir.node.admission;

@@ -1,6 +1,7 @@
 package dev.weir.node.cql;
 
-import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -24,8 +25,8 @@ final class BufferBudget {
   private final LongAdder answerBytes = new LongAdder();
   private final LongAdder writerBytes = new LongAdder();
 
-  /** The number of holders of each large answer. Guarded by this. */
-  private final IdentityHashMap<byte[], Integer> holders = new IdentityHashMap<>();
+  /** The number of holders of each large answer. An array is equal only to itself. */
+  private final Map<Object, Integer> holders = new ConcurrentHashMap<>();
 
   BufferBudget(long limit) {
     this.limit = limit;
@@ -74,14 +75,10 @@ final class BufferBudget {
     }
   }
 
-  private synchronized boolean isFirstOrLastHolder(byte[] body, int change) {
-    int before = holders.getOrDefault(body, 0);
-    if (before + change == 0) {
-      holders.remove(body);
-    } else {
-      holders.put(body, before + change);
-    }
-    return before == 0 || before + change == 0;
+  private boolean isFirstOrLastHolder(byte[] body, int change) {
+    Integer after =
+        holders.merge(body, change, (before, _) -> before + change == 0 ? null : before + change);
+    return after == null || after == change;
   }
 
   /** Counts a change of the memory that a writer needs beside its answers. */
@@ -90,7 +87,7 @@ final class BufferBudget {
   }
 
   /** Whether an answer is in memory for a connection already, and so costs nothing more. */
-  synchronized boolean holds(byte[] answer) {
+  boolean holds(byte[] answer) {
     return holders.containsKey(answer);
   }
 

@@ -72,8 +72,8 @@ public record CqlConfig(
   private static final ConfigKey<Protect> PROTECT =
       KEYS.oneOf("cql.protect", Protect.ON)
           .help(
-              "Whether statements pass admission control, which keeps each partition to its share."
-                  + " With measure, none waits, and the node counts those beyond their share.");
+              "Whether statements pass admission control, which throttles hot partitions."
+                  + " With measure, none waits, and the node counts those that would.");
   public static final ConfigKey<Failover> FAILOVER =
       KEYS.oneOf("cql.failover", Failover.SAFE)
           .help(

@@ -1,7 +1,9 @@
 package dev.weir.node.cql;
 
+import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.admission.GateKey;
 import dev.weir.node.admission.Port;
 import dev.weir.node.admission.Priority;
 import dev.weir.node.admission.Reply;
@@ -9,6 +11,7 @@ import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.protocol.RequestKind;
+import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.routing.PartitionKey;
 import dev.weir.node.cql.statements.CqlHandler;
 import dev.weir.node.cql.statements.CqlRequest;
@@ -19,6 +22,7 @@ import dev.weir.node.ownership.route.RoutedWork;
 import dev.weir.topology.NodeId;
 import io.netty.channel.EventLoop;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -35,7 +39,14 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
 
   private static final Logger log = LoggerFactory.getLogger(CqlWork.class);
 
-  private static final int PAXOS_ROUND_TRIPS = 4;
+  /** The consistency levels that need no answer from another region. */
+  private static final Set<Integer> LOCAL_LEVELS =
+      Set.of(
+          ConsistencyLevel.ANY,
+          ConsistencyLevel.ONE,
+          ConsistencyLevel.LOCAL_ONE,
+          ConsistencyLevel.LOCAL_QUORUM,
+          ConsistencyLevel.LOCAL_SERIAL);
 
   /** The connection that a statement came over. */
   record Origin(EndpointContext context, Upstream upstream, EventLoop loop, WriteClock clock) {}
@@ -56,9 +67,11 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
   final HopFrames.Caller caller;
   private final boolean forwarded;
   private final long key;
-  private final long fromNanos;
+  private final int level;
+  private final GateKey gate;
   private final CqlConfig.Protect protect;
   private volatile boolean reachedAdmission;
+  private volatile boolean throttledAtOwner;
 
   /** Whether it has been sent or answered. */
   private boolean left;
@@ -79,11 +92,18 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
     this.origin = origin;
     this.request = request;
     this.key = origin.context().pools().partitions().hashOf(request);
-    // A read may have waited for its own driver to take earlier answers.
-    this.fromNanos =
-        isWrite() || request.progress() instanceof SharedQuery
-            ? request.progress().arrivedNanos()
-            : origin.context().ticker().nanos();
+    var statements = new RequestStatements(request.frame(), request.parameters());
+    boolean globalPaxos =
+        isWrite()
+            && request.partition().filter(Partition::conditional).isPresent()
+            && statements.serialConsistency() != ConsistencyLevel.LOCAL_SERIAL;
+    this.level = globalPaxos ? ConsistencyLevel.SERIAL : statements.consistency();
+    this.gate =
+        new GateKey(
+            origin.upstream().shardOf(request),
+            origin.upstream().loginKey(),
+            isWrite(),
+            !LOCAL_LEVELS.contains(level));
     this.protect = origin.context().config().protect();
   }
 
@@ -174,8 +194,10 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
       @Nullable Frame answer, @Nullable Throwable failure, Consumer<Frame> respond) {
     left = true;
     try {
+      Frame frame =
+          failure == null ? Objects.requireNonNull(answer) : frameOf(WeirException.of(failure));
       respond.accept(
-          failure == null ? Objects.requireNonNull(answer) : frameOf(WeirException.of(failure)));
+          forwarded && throttledAtOwner && failure == null ? HopFrames.throttled(frame) : frame);
     } catch (RuntimeException e) {
       log.error("cannot answer a CQL request", e);
     }
@@ -221,8 +243,18 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
   }
 
   @Override
-  public boolean hasBystanders() {
-    return caller.bystanders();
+  public boolean isThrottledAtSender() {
+    return caller.throttled();
+  }
+
+  @Override
+  public void markThrottledAtOwner() {
+    throttledAtOwner = isWrite() && DriverRequest.of(request).isTimedByPeer();
+  }
+
+  @Override
+  public boolean isThrottledAtOwner() {
+    return throttledAtOwner;
   }
 
   @Override
@@ -231,8 +263,8 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
   }
 
   @Override
-  public CompletionStage<Frame> sendTo(NodeId peer, boolean bystanders) {
-    HopFrames.Caller sender = caller.withBystanders(bystanders);
+  public CompletionStage<Frame> sendTo(NodeId peer, boolean throttled) {
+    HopFrames.Caller sender = caller.withThrottled(throttled);
     var answer = new CompletableFuture<Frame>();
     EventLoops.runOn(
         origin.loop(),
@@ -252,6 +284,7 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
         });
     return answer.thenApply(frame -> {
       request.progress().onSentToPeer(peer);
+      throttledAtOwner = HopFrames.isThrottled(frame);
       if (HopFrames.isJoined(frame) && request.progress() instanceof SharedQuery query) {
         query.onJoinedAtOwner();
       }
@@ -301,8 +334,8 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
 
   @Override
   public Object caller() {
-    // A connection keeps its turn when bystanders come or go.
-    return caller.withBystanders(false);
+    // A connection keeps its turn when its sender starts or stops throttling.
+    return caller.withThrottled(false);
   }
 
   @Override
@@ -316,31 +349,34 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
   }
 
   @Override
-  public long bytesOf(Frame answer) {
-    return answer.body().length;
-  }
-
-  @Override
   public long leftNanos(long nowNanos) {
-    long deadlineNanos = fromNanos + origin.context().config().requestTimeout().toNanos();
-    return request.progress().isGone() ? 0 : deadlineNanos - nowNanos;
+    return request.progress().isGone() ? 0 : request.progress().leftNanos(nowNanos);
   }
 
-  /** Without samples, a load of conditions or scans would keep the limit at its first value. */
   @Override
-  public boolean isMeasured(int region) {
-    return true;
+  public GateKey gate() {
+    return gate;
+  }
+
+  /** A statement's id has 48 bits, which leaves 16 for the consistency level. */
+  @Override
+  public long fingerprint() {
+    return request.statement().shape().id() << Short.SIZE | level;
+  }
+
+  @Override
+  public boolean hasPartition() {
+    return request.partition().isPresent();
+  }
+
+  @Override
+  public void onStarted(long nowNanos, long baselineNanos, boolean congested) {
+    request.progress().onAdmitted(baselineNanos, congested);
   }
 
   @Override
   public long wastedNanos(long startedNanos) {
     return request.progress().wastedNanos(startedNanos);
-  }
-
-  /** A scan counts like a condition. */
-  @Override
-  public int roundTrips() {
-    return request.partition().map(Partition::conditional).orElse(true) ? PAXOS_ROUND_TRIPS : 1;
   }
 
   @Override

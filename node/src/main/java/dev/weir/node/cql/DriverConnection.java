@@ -224,7 +224,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   private boolean refuse(Frame header, Refusal reason, WeirException failure, Frame error) {
     if (admitted && channel.isOpen()) {
       long now = context.ticker().nanos();
-      new DriverRequest(DecodedRequest.of(header), session, channel, now)
+      new DriverRequest(DecodedRequest.of(header), session, channel, context.config(), now)
           .end(failure, now, context.observers());
     }
     context.metrics().refused(reason);
@@ -243,7 +243,8 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     if (admitted && !closing) {
       stalledTicks = 0;
     }
-    var arrived = new DriverRequest(decoded, session, channel, context.ticker().nanos());
+    var arrived =
+        new DriverRequest(decoded, session, channel, context.config(), context.ticker().nanos());
     if (admitted && request.hasStatements()) {
       arrived.startSpan(context.observers());
     }

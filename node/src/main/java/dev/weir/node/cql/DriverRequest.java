@@ -9,6 +9,7 @@ import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.rules.Ruling;
 import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.statements.PreparedStatements;
+import dev.weir.node.cql.statements.StatementProgress;
 import dev.weir.node.cql.statistics.Source;
 import dev.weir.node.cql.statistics.StatementStatistics;
 import dev.weir.node.foundation.requests.AnsweredRequest;
@@ -19,15 +20,23 @@ import dev.weir.node.foundation.requests.RequestProgress;
 import dev.weir.node.foundation.requests.RequestSpan;
 import dev.weir.topology.ChannelId;
 import io.netty.channel.Channel;
+import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A driver's request from arrival to answer, as the node's observers see it. Event loop only. */
-final class DriverRequest extends RequestProgress implements AnsweredRequest {
+final class DriverRequest extends StatementProgress implements AnsweredRequest {
   private final DecodedRequest decoded;
   private final CallerIdentity caller;
   private final DriverSession session;
   private final Channel connection;
+  private final long maxTimeoutNanos;
+  private volatile long timeoutNanos;
+
+  /** Whether the peer that has forwarded it has told its time. */
+  private boolean timedByPeer;
+
+  private long unreadNanos;
 
   /** Null until the request's turn, which comes at {@link #startedNanos}. */
   private @Nullable CqlRequest inspected;
@@ -51,8 +60,19 @@ final class DriverRequest extends RequestProgress implements AnsweredRequest {
   private Ruling ruling = Ruling.NONE;
   private Source source = Source.OWN_QUERY;
 
-  DriverRequest(DecodedRequest decoded, DriverSession session, Channel connection, long nowNanos) {
+  DriverRequest(
+      DecodedRequest decoded,
+      DriverSession session,
+      Channel connection,
+      CqlConfig config,
+      long nowNanos) {
     super(nowNanos);
+    this.maxTimeoutNanos = config.requestTimeout().toNanos();
+    // An endpoint without protection acts on this guess only at a rule's limit.
+    this.timeoutNanos =
+        config.protect() == CqlConfig.Protect.ON
+            ? session.driver().timeout().toNanos()
+            : maxTimeoutNanos;
     this.decoded = decoded;
     this.caller = session.identity();
     this.session = session;
@@ -73,6 +93,33 @@ final class DriverRequest extends RequestProgress implements AnsweredRequest {
 
   void onJudged(Ruling found) {
     ruling = found;
+    if (!timedByPeer && found.timeoutNanos() > 0) {
+      timeoutNanos = found.timeoutNanos();
+    } else if (!timedByPeer && !found.limits().isEmpty()) {
+      timeoutNanos = session.driver().timeout().toNanos();
+    }
+  }
+
+  void onForwarded(Duration left) {
+    timedByPeer = true;
+    timeoutNanos = left.toNanos();
+  }
+
+  /**
+   * Shortens a write's time. If none is left, the peer hears that the write has not run, and
+   * decides by its own clock.
+   */
+  void onUnreadFor(long nanos) {
+    unreadNanos = nanos;
+  }
+
+  boolean isTimedByPeer() {
+    return timedByPeer;
+  }
+
+  @Override
+  public long timeoutNanos() {
+    return Math.min(timeoutNanos, maxTimeoutNanos) - (isWrite() ? unreadNanos : 0);
   }
 
   void onServedFrom(Source served) {

@@ -125,10 +125,7 @@ final class DriverSession {
     return driver == DriverKind.PEER;
   }
 
-  /**
-   * This connection as admission control knows it, here and at an owner. A peer may have
-   * bystanders.
-   */
+  /** This connection as admission control knows it, here and at an owner. */
   HopFrames.Caller asCaller() {
     return caller;
   }
@@ -183,7 +180,7 @@ final class DriverSession {
         name.isEmpty()
             ? host
             : "%s (%s)".formatted(host, name.substring(0, Math.min(name.length(), MAX_NAME)));
-    caller = new HopFrames.Caller(caller.connection(), described, isPeer(), regional);
+    caller = new HopFrames.Caller(caller.connection(), described, false, regional);
     return MessageCodec.encode(request.version(), new Startup(options));
   }
 

@@ -17,13 +17,33 @@ final class PeerLink {
   /** By stream. */
   private final Map<Integer, DriverRequest> unanswered = new HashMap<>();
 
+  /** When the event loop was last seen running, and its latest pause. */
+  private long awakeNanos;
+
+  private long pauseNanos;
+  private long pauseEndNanos;
+
   PeerLink(EndpointContext context, DriverCodec codec) {
+    this.awakeNanos = context.ticker().nanos();
     this.context = context;
     this.codec = codec;
   }
 
   void onRequest(DriverRequest request) {
     unanswered.put(request.frame().stream(), request);
+    notePause(request.arrivedNanos());
+    if (request.arrivedNanos() - pauseEndNanos < DriverConnection.TICK.toNanos()) {
+      request.onUnreadFor(pauseNanos);
+    }
+  }
+
+  /** The requests that are read just after a pause may have waited in the socket for all of it. */
+  private void notePause(long nowNanos) {
+    if (nowNanos - awakeNanos > 2 * DriverConnection.TICK.toNanos()) {
+      pauseNanos = nowNanos - awakeNanos;
+      pauseEndNanos = nowNanos;
+    }
+    awakeNanos = nowNanos;
   }
 
   void onAnswer(DriverRequest request) {
@@ -40,6 +60,7 @@ final class PeerLink {
 
   /** The peer closes the connection, because a close from here could cross a write. */
   void tick() {
+    notePause(context.ticker().nanos());
     if (context.pools().isCutOff()) {
       codec.send(
           Frame.EVENT_STREAM,

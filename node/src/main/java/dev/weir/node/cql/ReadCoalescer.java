@@ -28,6 +28,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>A query that takes more than twice the usual time gets a successor beside it. A successor's
  * answer also serves the reads of the earlier queries, since they all arrived before it started.
  *
+ * <p>A statement that is slow on an idle database, such as a read across regions, gets its
+ * successor after a quarter of that time. It does so only while its queries take no longer than on
+ * the idle database.
+ *
  * <p>A query that waits in admission control has not started. It gets no successor, and takes all
  * waiting reads along when it starts.
  *
@@ -50,6 +54,11 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
 
   private static final long MIN_USUAL_NANOS = Duration.ofMillis(1).toNanos();
   private static final long FIRST_USUAL_NANOS = Duration.ofMillis(10).toNanos();
+
+  /** On a calm shard, a read waits for this part of its baseline latency. */
+  private static final int CALM_PARTS = 4;
+
+  private static final long MIN_CALM_NANOS = Duration.ofMillis(5).toNanos();
 
   /** A new duration makes up an eighth of the moving average. */
   private static final int SMOOTHING = 8;
@@ -130,6 +139,11 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
       return false;
     }
 
+    /** Takes the statement's latency on an idle database; 0 if that is unknown. */
+    void expect(long baselineNanos) {
+      group.baselineNanos = baselineNanos;
+    }
+
     /** Reports that the query is unsent. A successor's answer would be too old for later reads. */
     void onQueued() {
       synchronized (group) {
@@ -158,6 +172,10 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
     private long usualNanos;
     private OptionalLong timerNanos = OptionalLong.empty();
     private boolean removed;
+    private volatile long baselineNanos;
+
+    /** The duration of the latest query; 0 before the first. */
+    private long latestNanos;
 
     Group(Object key, long usualNanos) {
       this.key = key;
@@ -253,6 +271,7 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
           earlier.lateReads.clear();
         }
         long took = ticker.nanos() - flight.startedNanos;
+        group.latestNanos = took;
         group.usualNanos = average(group.usualNanos, took);
         usualNanos.setOpaque(average(usualNanos.get(), took));
       }
@@ -279,8 +298,7 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
         return;
       }
       long now = ticker.nanos();
-      boolean crowded = group.running.size() >= USUAL_FLIGHTS;
-      long patience = Math.max(2 * group.usualNanos, crowded ? DROPPED_NANOS : 0);
+      long patience = patienceNanos(group, now);
       long age = group.running.isEmpty() ? patience : now - group.running.getLast().startedNanos;
       if (age < patience && !group.running.getLast().reads.isEmpty()) {
         setTimer(group, now, patience - age);
@@ -291,6 +309,19 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
       group.running.add(flight);
     }
     flight.leader.lead(flight);
+  }
+
+  /** The age at which the latest query gets a successor. */
+  private long patienceNanos(Group<R> group, long nowNanos) {
+    long partNanos = group.baselineNanos / CALM_PARTS;
+    long oldestNanos =
+        group.running.isEmpty() ? 0 : nowNanos - group.running.getFirst().startedNanos;
+    if (partNanos >= MIN_CALM_NANOS
+        && Math.max(oldestNanos, group.latestNanos) < group.baselineNanos + partNanos) {
+      return partNanos;
+    }
+    return Math.max(
+        2 * group.usualNanos, group.running.size() >= USUAL_FLIGHTS ? DROPPED_NANOS : 0);
   }
 
   private void setTimer(Group<R> group, long nowNanos, long delayNanos) {

@@ -27,6 +27,7 @@ final class RegionalStatement extends CqlWork implements RegionalWork<Frame> {
   private final OtherRegions regions;
   private final Effects effects;
   private final Reach reach;
+  private final long createdNanos;
 
   /** What the local database gets next; null once that is sent or withdrawn. */
   private final AtomicReference<@Nullable CqlRequest> forHome;
@@ -42,6 +43,7 @@ final class RegionalStatement extends CqlWork implements RegionalWork<Frame> {
     this.regions = origin.context().regions();
     this.effects = effects;
     this.reach = reach;
+    this.createdNanos = origin.context().ticker().nanos();
     this.forHome = new AtomicReference<>(request);
   }
 
@@ -115,6 +117,15 @@ final class RegionalStatement extends CqlWork implements RegionalWork<Frame> {
   @Override
   public boolean isIdempotent() {
     return !isWrite() || effects.idempotent();
+  }
+
+  /** A late read does no harm, and its driver may be more patient than by default. */
+  @Override
+  public boolean isOverdue(long nowNanos) {
+    return isWrite()
+        ? leftNanos(nowNanos) <= 0
+        : request.progress().isGone()
+            || nowNanos - createdNanos > origin.context().config().requestTimeout().toNanos();
   }
 
   @Override

@@ -180,7 +180,10 @@ final class RuleSteps {
         if (!rule.places().tryTake()) {
           waited = true;
           request.progress().onQueued();
-          rule.places().await(placed -> loop.execute(() -> onTurn(rule, placed)));
+          // A limited statement is mostly a slow one, so half of its time is kept for the database.
+          long untilNanos =
+              request.progress().arrivedNanos() + request.progress().timeoutNanos() / 2;
+          rule.places().await(placed -> loop.execute(() -> onTurn(rule, placed)), untilNanos);
           return;
         }
         held.add(rule);

@@ -2,6 +2,7 @@ package dev.weir.node.cql;
 
 import dev.weir.messages.Explanation;
 import dev.weir.node.cql.protocol.RequestKind;
+import dev.weir.node.cql.statements.StatementProgress;
 import dev.weir.node.foundation.requests.FlightWaiter;
 import dev.weir.node.foundation.requests.RequestProgress;
 import dev.weir.node.foundation.requests.RequestSpan;
@@ -9,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The times and the span of a query that reads share. Other threads read it only after its end. */
-final class SharedQuery extends RequestProgress {
+final class SharedQuery extends StatementProgress {
   private final ReadCoalescer.Flight<?> flight;
   private final DriverRequest leader;
   private int waiters;
@@ -57,6 +58,17 @@ final class SharedQuery extends RequestProgress {
   public void onStarted(long nowNanos) {
     super.onStarted(nowNanos);
     flight.onStarted(nowNanos);
+  }
+
+  @Override
+  public long timeoutNanos() {
+    return leader.timeoutNanos();
+  }
+
+  @Override
+  public void onAdmitted(long baselineNanos, boolean shardCongested) {
+    super.onAdmitted(baselineNanos, shardCongested);
+    flight.expect(baselineNanos);
   }
 
   void end(int errorCode, int served, long nowNanos) {

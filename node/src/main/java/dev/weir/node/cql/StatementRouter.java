@@ -71,9 +71,9 @@ final class StatementRouter {
             rules::limit,
             // Repeats a write on a copy's target, once the source has given its last answer.
             mirror::write,
-            // Finds the partition once, for its share and for the choice of a replica.
+            // Finds the partition once, for its gate and for the choice of a replica.
             this::findPartition,
-            // Takes the stages of RequestPipeline. Last, so a place is held only at the source.
+            // Takes the stages of RequestPipeline. Last, so a permit is held only at the source.
             protect(session::asCaller, false)));
   }
 
@@ -191,6 +191,7 @@ final class StatementRouter {
 
   private Route inspectForwarded(DriverRequest request, Frame frame) {
     HopFrames.Unwrapped plain = HopFrames.unwrap(frame, session.asCaller());
+    plain.left().ifPresent(request::onForwarded);
     Route route = inspect(request, plain.frame());
     boolean runsOnData = route.handler().equals(steps) && route.request().isOnData();
     return runsOnData ? new Route(route.request(), stepsOfPeer(plain.caller())) : route;

@@ -62,7 +62,7 @@ final class UnknownOutcomes {
       return Optional.of(answer);
     }
     return switch (session.driver()) {
-      case PEER, JAVA_OR_RUST, NODE_JS -> Optional.of(answer);
+      case PEER, JAVA, RUST, NODE_JS -> Optional.of(answer);
       case CPP_OR_JAVA_3 ->
           Optional.of(
               isIdempotent(request) ? asRetriable(request, answer) : asTimeout(request, answer));

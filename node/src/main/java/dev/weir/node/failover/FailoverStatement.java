@@ -211,8 +211,8 @@ final class FailoverStatement<T> {
 
   private Runnable next() {
     long now = context.ticker().nanos();
-    if ((mayHaveRun && !work.isIdempotent()) || work.leftNanos(now) <= 0) {
-      return giveUp("no region served the statement within cql.request-timeout");
+    if ((mayHaveRun && !work.isIdempotent()) || work.isOverdue(now)) {
+      return giveUp("no region served the statement before its timeout");
     }
     return StatementRoutes.followsDecision(work) ? nextByDecision(now) : nextAnywhere(now);
   }

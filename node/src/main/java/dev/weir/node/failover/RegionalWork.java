@@ -71,4 +71,9 @@ public interface RegionalWork<T> extends Work<T> {
 
   /** Declares that an answer of this region may lack another region's last writes. */
   T markIncomplete(T answer, Region servedBy);
+
+  /** Whether it has waited too long for a region. */
+  default boolean isOverdue(long nowNanos) {
+    return leftNanos(nowNanos) <= 0;
+  }
 }

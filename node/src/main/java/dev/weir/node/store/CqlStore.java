@@ -33,6 +33,7 @@ import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.node.failover.overrides.OverrideStore;
+import dev.weir.node.foundation.requests.DatabaseShard;
 import dev.weir.node.ids.lease.LeaseTable;
 import dev.weir.node.store.driver.ConnectErrors;
 import dev.weir.node.store.driver.CoordinatorLatency;
@@ -43,11 +44,14 @@ import dev.weir.node.store.driver.DriverErrors;
 import dev.weir.node.store.driver.DriverOptions;
 import dev.weir.node.store.driver.DriverResources;
 import dev.weir.node.store.driver.LwtSupportCheck;
+import dev.weir.node.store.driver.Shards;
 import dev.weir.node.store.driver.StoreConnection;
 import dev.weir.node.store.format.FormatGate;
 import dev.weir.node.store.format.FormatKeyspace;
 import dev.weir.node.store.format.FormatRow;
+import dev.weir.node.store.layout.Bucket;
 import dev.weir.node.store.layout.StorageFormat;
+import dev.weir.topology.ChannelId;
 import dev.weir.topology.Region;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -350,6 +354,15 @@ public final class CqlStore implements Store, AutoCloseable {
   @Override
   public long connectedNodes() {
     return database.connectedNodes();
+  }
+
+  @Override
+  public DatabaseShard shardOf(ChannelId channel) {
+    Bucket bucket = tables.layouts.guessNewest(gate.format(), channel);
+    return Shards.ofFirstReplica(
+        database.metadata(),
+        connection().localDatacenter(),
+        tables.messages.routingOf(channel, bucket));
   }
 
   /** Returns the settings of the connection, with the data centre that the store uses. */

@@ -237,6 +237,11 @@ final class MessageTable {
     return Math.min(id, HeadRow.ID - 1);
   }
 
+  /** Returns a statement that has only the partition key bound. */
+  BoundStatement routingOf(ChannelId channel, Bucket bucket) {
+    return of(bucket).selectRow.bind(channel.value(), bucket.number());
+  }
+
   TombstoneScans tombstones() {
     return tombstones;
   }

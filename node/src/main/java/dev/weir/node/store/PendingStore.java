@@ -33,11 +33,13 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.failover.overrides.OverrideSet;
 import dev.weir.node.failover.overrides.OverrideStore;
 import dev.weir.node.failover.overrides.RegionOverride;
+import dev.weir.node.foundation.requests.DatabaseShard;
 import dev.weir.node.ids.lease.LeaseOutcome;
 import dev.weir.node.ids.lease.LeaseRow;
 import dev.weir.node.ids.lease.LeaseTable;
 import dev.weir.node.store.driver.ConnectErrors;
 import dev.weir.node.store.driver.StoreConnection;
+import dev.weir.topology.ChannelId;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -216,6 +218,11 @@ public final class PendingStore implements Store {
   @Override
   public long connectedNodes() {
     return opened().map(CqlStore::connectedNodes).orElse(0L);
+  }
+
+  @Override
+  public DatabaseShard shardOf(ChannelId channel) {
+    return opened().map(store -> store.shardOf(channel)).orElse(DatabaseShard.UNKNOWN);
   }
 
   public LeaseTable leases() {

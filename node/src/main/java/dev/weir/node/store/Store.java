@@ -3,6 +3,8 @@ package dev.weir.node.store;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.Messages;
 import dev.weir.messages.ReadLevel;
+import dev.weir.node.foundation.requests.DatabaseShard;
+import dev.weir.topology.ChannelId;
 import java.util.concurrent.CompletionStage;
 
 /** A region's message database, with its health. */
@@ -30,4 +32,12 @@ public interface Store extends Messages {
 
   /** The number of connected database nodes in the region. */
   long connectedNodes();
+
+  /**
+   * The shard of the first replica of a channel's newest messages. It may be a guess. Does not
+   * block.
+   */
+  default DatabaseShard shardOf(ChannelId channel) {
+    return DatabaseShard.UNKNOWN;
+  }
 }

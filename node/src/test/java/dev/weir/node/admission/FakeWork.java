@@ -3,15 +3,16 @@ package dev.weir.node.admission;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 
-/** A small read, as admission control sees it. */
+/** A small request, as admission control sees it. */
 record FakeWork(
     Port port,
     long key,
+    GateKey gate,
+    Priority priority,
     String caller,
     LongUnaryOperator left,
     boolean isDryRun,
-    int roundTrips,
-    boolean isForwarded,
+    boolean isThrottledAtSender,
     LongSupplier wasted)
     implements Work<Object> {
   @Override
@@ -21,17 +22,7 @@ record FakeWork(
 
   @Override
   public boolean isWrite() {
-    return false;
-  }
-
-  @Override
-  public boolean isRepeatable() {
-    return true;
-  }
-
-  @Override
-  public Priority priority() {
-    return Priority.HOME;
+    return gate.writes();
   }
 
   @Override
@@ -55,7 +46,12 @@ record FakeWork(
   }
 
   @Override
-  public boolean isMeasured(int region) {
+  public long fingerprint() {
+    return 0;
+  }
+
+  @Override
+  public boolean hasPartition() {
     return true;
   }
 

@@ -97,7 +97,7 @@ class InFlightLimitHandlerTest {
             outcome -> {},
             new RetryBudget(0),
             () -> false,
-            new HotKeys(_ -> false, _ -> false, () -> 0));
+            new HotKeys((_, _) -> false, () -> 0));
     InFlightLimitHandler limit = new InFlightLimitHandler(ownerRouting, 10);
     back.set(limit.reentryAt(limit));
     List<CompletableFuture<?>> taken = new ArrayList<>();

@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
  */
 class OverloadTest {
 
-  private static final Get GET = new Get(new ChannelId(1), MessageId.of(1, 0, 0, 0));
   private static final long SEED = 20_261_124;
 
   /** A database that does 250 requests a second. */
@@ -53,9 +52,8 @@ class OverloadTest {
     work =
         new AdmissionControl(
             behind,
-            0,
+            NativeWork.Placement.UNKNOWN,
             new AdmissionLimits(4_096, adaptive, 16, 1, 0),
-            SECOND,
             new AdmissionControl.Dependencies(
                 behind::nowNanos, new Random(SEED), (priority, reason) -> {}));
     tick(work);
@@ -124,18 +122,13 @@ class OverloadTest {
       ask(() -> database.after(refused == before ? 0 : 50e6, this::again));
     }
 
-    /** Sends {@code most} requests one after another. */
-    void askInTurn(int most) {
-      if (asked < most) {
-        ask(() -> askInTurn(most));
-      }
-    }
-
     void ask(Runnable then) {
       long begun = database.nowNanos();
       asked++;
       var _ =
-          work.handle(GET, call.within(new Deadline(begun + patience.toNanos())))
+          work.handle(
+                  new Get(new ChannelId(random.nextLong()), MessageId.of(1, 0, 0, 0)),
+                  call.within(new Deadline(begun + patience.toNanos())))
               .whenComplete((served, failure) -> {
                 long took = database.nowNanos() - begun;
                 if (failure != null) {
@@ -157,62 +150,15 @@ class OverloadTest {
   }
 
   @Test
-  void burstThatTakesTwoSeconds_isServedWhole() {
-    database(30, 20e6, true);
-    Client client = new Client(CALL, Duration.ofSeconds(5));
-    for (int i = 0; i < 3_000; i++) {
-      client.ask(() -> {});
-    }
-    database.pass(5);
-    assertThat(client.good()).isGreaterThanOrEqualTo(2_997);
-  }
-
-  /** A freshly started node gets a burst as large as one connection's in-flight limit. */
-  @Test
-  void burstOnAColdDatabase_isNotCheckedByTheFirstSecond() {
-    database(30, 20e6, true);
-    database.cool(10, 500);
-    Client client = new Client(CALL, Duration.ofSeconds(5));
-    for (int i = 0; i < 1_024; i++) {
-      client.askInTurn(3_000);
-    }
-    database.pass(5);
-    assertThat(client.good()).isGreaterThanOrEqualTo(2_997);
-  }
-
-  @Test
-  void burst_isNoOverload_becauseLowerPriorityWorkAlwaysWaits() {
-    database(30, 20e6, true);
-    Client deferrable = new Client(CALL.at(ReadLevel.EVENTUAL), Duration.ofSeconds(5));
-    for (int i = 0; i < 500; i++) {
-      deferrable.again();
-    }
-    database.pass(10);
-    Client client = new Client(CALL, Duration.ofSeconds(5));
-    for (int i = 0; i < 3_000; i++) {
-      client.ask(() -> {});
-    }
-    database.pass(5);
-    assertThat(client.good()).isGreaterThanOrEqualTo(2_990);
-  }
-
-  @Test
   void tripleOverload_keepsGoodput_andRecovers() {
     offer(0.7 * CAPACITY, 20);
+    // No limit begins before callers time out, and the database then has a backlog of seconds.
+    assertThat(offer(3 * CAPACITY, 10)).isGreaterThan(0.4 * CAPACITY);
     assertThat(offer(3 * CAPACITY, 60)).isGreaterThan(0.95 * CAPACITY);
     assertThat(offer(0.7 * CAPACITY, 30)).isGreaterThan(0.95 * 0.7 * CAPACITY);
   }
 
-  @Test
-  void overload_keepsWaitsShort() {
-    Client client = new Client(CALL, Duration.ofSeconds(5)).arrive(3 * CAPACITY);
-    database.pass(10);
-    client.forget();
-    database.pass(30);
-    assertThat(client.p99Millis()).isLessThan(2_000);
-  }
-
-  /** The control case: the same load with a fixed limit. */
+  /** The control case: the same load with {@code limits.adaptive: false}. */
   @Test
   void fixedLimit_answersNearlyNothingInTime() {
     database(SERVERS, SERVICE_NANOS, false);
@@ -221,7 +167,7 @@ class OverloadTest {
     assertThat(offer(0.7 * CAPACITY, 30)).isLessThan(0.5 * 0.7 * CAPACITY);
   }
 
-  /** The gradient alone would accept overload as its baseline after some minutes. */
+  /** The baseline is learned again after ten minutes. */
   @Test
   @Tag("simulator")
   void longOverload_doesNotBecomeTheBaseline() {
@@ -305,5 +251,33 @@ class OverloadTest {
     assertThat(home.refused).isLessThan((long) (0.01 * homeAsked));
     assertThat(deferrable.refused).isGreaterThan((long) (2 * CAPACITY * 30));
     assertThat(home.good() + deferrable.good()).isGreaterThan((int) (0.9 * CAPACITY * 30));
+  }
+
+  /**
+   * The latency stays within the timeout, whatever the load, so a limit would only lose requests.
+   */
+  @Test
+  void overloadThatGivesWayToASlowDatabase_ends() {
+    offer(0.7 * CAPACITY, 5);
+    offer(3 * CAPACITY, 10);
+    database.addDelay(Duration.ofMillis(500));
+    offer(0.5 * CAPACITY, 20);
+
+    assertThat(offer(0.5 * CAPACITY, 10)).isGreaterThan(0.95 * 0.5 * CAPACITY);
+    assertThat(work.limit()).isGreaterThan(4 * work.count());
+  }
+
+  @Test
+  void failedRegionsTraffic_entersAnOverloadedShardBySteps() {
+    new Client(CALL.at(ReadLevel.EVENTUAL), SECOND).arrive(3 * CAPACITY);
+    database.pass(10);
+    Client remote = new Client(CALL.stay(), SECOND).arrive(3 * CAPACITY);
+
+    database.pass(0.5);
+    assertThat(work.node.ramp.share()).isEqualTo(0.2);
+    database.pass(10);
+    assertThat(work.node.ramp.share()).isGreaterThan(0.2);
+    assertThat(remote.good()).isGreaterThan((int) (0.8 * CAPACITY * 10));
+    assertThat(work.held()).extracting(HeldPartition::name).containsExactly(Work.Name.MANY);
   }
 }

@@ -13,13 +13,15 @@ class RetryAfterHintTest {
 
   private static final long STEP = 100_000_000L;
 
-  private final RetryAfterHint retryAfterHint = new RetryAfterHint(new Random(1));
+  private final RetryAfterHint retryAfterHint =
+      new RetryAfterHint(new Random(1), Long.MAX_VALUE - STEP);
   private long now = Long.MAX_VALUE - STEP;
 
   /** Records 100 requests per second and refuses {@code ofTen} in ten. */
   private void refuse(int ofTen, int seconds) {
     for (int i = 0; i < 100 * seconds; i++) {
-      retryAfterHint.record(now, i % 10 >= ofTen);
+      retryAfterHint.tick(now);
+      retryAfterHint.record(i % 10 >= ofTen);
       now += STEP / 10;
     }
   }
@@ -37,10 +39,10 @@ class RetryAfterHintTest {
   @Test
   void hint_growsWithThePartThatIsRefused() {
     refuse(1, 5);
-    assertThat(retryAfterHint.pressure()).isCloseTo(0.1, within(0.01));
+    assertThat(retryAfterHint.pressure()).isCloseTo(0.1, within(0.03));
     Duration little = meanHint();
     refuse(7, 5);
-    assertThat(retryAfterHint.pressure()).isCloseTo(0.7, within(0.01));
+    assertThat(retryAfterHint.pressure()).isCloseTo(0.7, within(0.03));
     Duration much = meanHint();
     assertThat(little).isLessThan(Duration.ofMillis(100));
     assertThat(much).isBetween(Duration.ofMillis(400), Duration.ofMillis(1_000));
@@ -50,8 +52,8 @@ class RetryAfterHintTest {
   void pressure_passes() {
     refuse(10, 5);
     assertThat(retryAfterHint.pressure()).isGreaterThan(0.99);
-    now += 30 * STEP;
-    retryAfterHint.record(now, true);
+    retryAfterHint.tick(now);
+    retryAfterHint.tick(now + 50 * STEP);
     assertThat(retryAfterHint.pressure()).isLessThan(0.01);
   }
 

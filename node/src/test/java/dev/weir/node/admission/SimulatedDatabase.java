@@ -40,16 +40,12 @@ final class SimulatedDatabase implements RequestHandler {
   private long nowNanos;
   private long order;
   private int busy;
+  private long delayNanos;
 
   /** The frozen part of each period. */
   private double frozenNanos;
 
   private double periodNanos = 1;
-
-  /** The initial slowdown factor, which fades with each request served. */
-  private double coldness;
-
-  private int warmAfter = 1;
 
   /** Service times have a long tail around the given mean. */
   SimulatedDatabase(int servers, double serviceNanos, RandomGenerator random) {
@@ -68,10 +64,9 @@ final class SimulatedDatabase implements RequestHandler {
     periodNanos = period.toNanos();
   }
 
-  /** Starts cold: slower by {@code times}, and warm after {@code requests}. */
-  void cool(double times, int requests) {
-    coldness = times;
-    warmAfter = requests;
+  /** Delays each answer from now on, without occupying a worker. */
+  void addDelay(Duration delay) {
+    delayNanos = delay.toNanos();
   }
 
   /** The elapsed time for this much work, including freezes. */
@@ -119,8 +114,8 @@ final class SimulatedDatabase implements RequestHandler {
   }
 
   private void serve(CompletableFuture<Found> work) {
-    double nanos = serviceNanos * (1 + coldness) * Math.exp(random.nextGaussian() - 0.5);
-    coldness *= 1 - 3.0 / warmAfter;
+    double nanos = serviceNanos * Math.exp(random.nextGaussian() - 0.5);
+
     after(
         withPauses(nanos),
         () -> {
@@ -130,7 +125,7 @@ final class SimulatedDatabase implements RequestHandler {
           } else {
             serve(following);
           }
-          work.complete(new Found(Optional.empty()));
+          after(delayNanos, () -> work.complete(new Found(Optional.empty())));
         });
   }
 }

@@ -57,7 +57,7 @@ final class ThreeNodeFixture {
               outcome -> {},
               new RetryBudget(0),
               () -> false,
-              new HotKeys(_ -> false, _ -> false, () -> 0));
+              new HotKeys((_, _) -> false, () -> 0));
       OwnershipView ownership = new OwnershipView(self, () -> Optional.of(tables.get(self)));
       nodes.put(self, design.sharing(ownerRouting, TwoRegionFixture.HOME, ownership));
     }

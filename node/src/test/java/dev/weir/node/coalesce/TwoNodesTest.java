@@ -55,7 +55,7 @@ class TwoNodesTest {
               outcome -> {},
               new RetryBudget(0),
               () -> false,
-              new HotKeys(_ -> false, _ -> false, () -> 0));
+              new HotKeys((_, _) -> false, () -> 0));
       nodes.put(
           self,
           new Coalescer(

@@ -84,7 +84,7 @@ final class TwoRegionFixture {
             outcome -> {},
             new RetryBudget(0),
             () -> false,
-            new HotKeys(_ -> false, _ -> false, () -> 0));
+            new HotKeys((_, _) -> false, () -> 0));
     nodes.put(self, design.sharing(ownerRouting, region, ownership));
   }
 

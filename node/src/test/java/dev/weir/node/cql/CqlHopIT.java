@@ -196,7 +196,7 @@ class CqlHopIT {
         return owner.metric("requests") > before;
       });
     }
-    owner.pass(Duration.ofMillis(9_990));
+    owner.pass(Duration.ofMillis(1_990));
     assertThat(driver.receive()).matches(ErrorFrames::isShed);
     owner.relay.release();
     driver.receive(20);
@@ -224,14 +224,15 @@ class CqlHopIT {
   void readThatMoves_takesWaitingReadsAlong_andNoLaterOne() throws IOException {
     startUnlinked();
     direct("INSERT INTO hop.t (k, v) VALUES (71, 'old') USING TIMESTAMP 1");
+    int last = TestEndpoint.PERMITS + 1;
     List<Execute> reads = new ArrayList<>();
-    for (int limit = 1; limit <= 5; limit++) {
+    for (int limit = 1; limit <= last; limit++) {
       reads.add(driver.prepare(READ + " LIMIT " + limit, key(71)));
       driver.call(reads.getLast());
     }
-    owner.connect().prepare(READ + " LIMIT 5", key(71));
+    owner.connect().prepare(READ + " LIMIT " + last, key(71));
     queueAtTheEntry(reads);
-    driver.send(6, reads.getLast());
+    driver.send(last + 1, reads.getLast());
     int probes = logInAtTheOwner();
     owner.relay.hold();
     entry.relay.release();
@@ -239,15 +240,15 @@ class CqlHopIT {
 
     direct("INSERT INTO hop.t (k, v) VALUES (71, 'new') USING TIMESTAMP 2");
     long before = entry.metric("requests");
-    driver.send(7, reads.getLast());
-    driver.send(8, Options.INSTANCE);
+    driver.send(last + 2, reads.getLast());
+    driver.send(last + 3, Options.INSTANCE);
     eventually(() -> entry.metric("requests") == before + 2);
     owner.relay.release();
 
-    Map<Integer, Frame> answers = driver.receive(8 + probes);
-    assertThat(cell(answers.get(5))).isEqualTo("old");
-    assertThat(cell(answers.get(6))).isEqualTo("old");
-    assertThat(cell(answers.get(7))).isEqualTo("new");
+    Map<Integer, Frame> answers = driver.receive(last + 3 + probes);
+    assertThat(cell(answers.get(last))).isEqualTo("old");
+    assertThat(cell(answers.get(last + 1))).isEqualTo("old");
+    assertThat(cell(answers.get(last + 2))).isEqualTo("new");
   }
 
   private void startUnlinked() throws IOException {
@@ -257,6 +258,7 @@ class CqlHopIT {
   }
 
   private void queueAtTheEntry(List<Execute> requests) throws IOException {
+    entry.throttlesCrowds = true;
     entry.relay.hold();
     for (int i = 0; i < requests.size(); i++) {
       driver.send(1 + i, requests.get(i));
@@ -279,26 +281,25 @@ class CqlHopIT {
     return probes.get();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void bulkLoad_isHeldAtItsOwner_onlyIfItsOwnNodeHasABystander(boolean bystander)
-      throws IOException {
+  @Test
+  void forwardedWrite_bringsItsDriversTimeout() throws IOException {
+    startLinked(Map.of());
+
+    driver.call(driver.prepare("UPDATE hop.t SET v = 'hop' WHERE k = ?", key(1)));
+
+    assertThat(Duration.ofNanos(owner.latest.leftNanos(owner.nanos.get()))).hasSeconds(2);
+  }
+
+  @Test
+  void writeThatMayHaveLainInAPausedOwnersSocket_runsAtItsOwnNode() throws IOException {
     startLinked(Map.of());
     Execute write = driver.prepare("UPDATE hop.t SET v = 'hop' WHERE k = ?", key(1));
     driver.call(write);
-    if (bystander) {
-      driver.query("SELECT v FROM hop.t LIMIT 1");
-    }
-    entry.admission.tick();
-    owner.relay.hold();
-    for (int stream = 1; stream <= 40; stream++) {
-      driver.send(stream, write);
-    }
 
-    eventually(() -> owner.admission.count() + owner.admission.waiting() == 40);
-    assertThat(owner.admission.waiting() > 0).isEqualTo(bystander);
-    owner.relay.release();
-    driver.receive(40);
+    owner.pass(Duration.ofSeconds(3));
+
+    assertThat(driver.call(write).opcode()).isEqualTo(Opcode.RESULT);
+    assertThat(entry.routes.getLast()).isEqualTo(RouteOutcome.FALLEN_BACK);
   }
 
   @Test

@@ -337,7 +337,7 @@ class CqlPoolsIT {
   @Test
   void writeWithoutATimestamp_isDatedByItsArrival() throws IOException {
     try (var weir = new TestEndpoint(Map.of("cql.failover", "off"))) {
-      RawDriver driver = weir.connect();
+      RawDriver driver = weir.connectAs("Python Driver");
       weir.relay.hold();
       long before = System.currentTimeMillis();
       driver.send(1, new Query("USE pool_a"));
@@ -349,6 +349,22 @@ class CqlPoolsIT {
 
       assertThat(number("SELECT writetime(v) FROM pool_a.t WHERE k = 5") / 1_000 + 4_000)
           .isBetween(before, System.currentTimeMillis());
+    }
+  }
+
+  @Test
+  void writeThatOutwaitsItsDriver_isNotSent() throws IOException {
+    try (var weir = new TestEndpoint(Map.of("cql.failover", "off"))) {
+      RawDriver driver = weir.connectAs("Java Driver");
+      weir.relay.hold();
+      driver.send(1, new Query("USE pool_a"));
+      driver.send(2, new Query("UPDATE t SET v = 'late' WHERE k = 55"));
+      driver.sync();
+      weir.pass(Duration.ofSeconds(2));
+      weir.relay.release();
+
+      assertThat(driver.receive(2).get(2).errorText()).contains("before its timeout");
+      assertThat(number("SELECT count(*) FROM pool_a.t WHERE k = 55")).isZero();
     }
   }
 

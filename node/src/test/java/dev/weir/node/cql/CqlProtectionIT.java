@@ -1,6 +1,7 @@
 package dev.weir.node.cql;
 
 import static dev.weir.node.cql.RawDriver.cell;
+import static dev.weir.node.cql.TestEndpoint.PERMITS;
 import static dev.weir.node.cql.TestEndpoint.direct;
 import static dev.weir.node.cql.TestEndpoint.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,6 +11,8 @@ import com.datastax.oss.protocol.internal.request.Execute;
 import com.datastax.oss.protocol.internal.request.Query;
 import dev.weir.node.admission.HeldPartition;
 import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.rules.Action;
+import dev.weir.node.cql.rules.Target;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -22,10 +25,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a driver sees of a partition's share. The relay holds the answers, so places stay taken. */
+/**
+ * What a driver sees of a throttled partition. The relay holds the answers, so permits stay taken.
+ */
 class CqlProtectionIT {
 
-  private static final int PLACES = 4;
   private static final ByteBuffer KEY = ByteBuffer.allocate(4).putInt(0, 1);
 
   @BeforeAll
@@ -35,16 +39,17 @@ class CqlProtectionIT {
     direct("CREATE TABLE guard.likes (k int PRIMARY KEY, n counter)");
   }
 
-  /** Sends one statement more than the share holds, on the streams from 0. */
+  /** Sends one statement more than the gate admits, on the streams from 0. */
   private static void crowd(TestEndpoint weir, RawDriver driver, IntFunction<String> text)
       throws IOException {
     List<Execute> crowd = new ArrayList<>();
-    for (int i = 0; i <= PLACES; i++) {
+    for (int i = 0; i <= PERMITS; i++) {
       crowd.add(driver.prepare(text.apply(i), KEY));
     }
     driver.query("SELECT v FROM guard.t WHERE k = 2");
+    weir.throttlesCrowds = true;
     weir.relay.hold();
-    for (int i = 0; i <= PLACES; i++) {
+    for (int i = 0; i <= PERMITS; i++) {
       driver.send(i, crowd.get(i));
     }
     driver.sync();
@@ -55,7 +60,7 @@ class CqlProtectionIT {
   }
 
   private static String write(int number) {
-    return "UPDATE guard.likes SET n = n + %d WHERE k = ?".formatted(number < PLACES ? 1 : 100);
+    return "UPDATE guard.likes SET n = n + %d WHERE k = ?".formatted(number < PERMITS ? 1 : 100);
   }
 
   private static long likes() throws IOException {
@@ -63,22 +68,22 @@ class CqlProtectionIT {
   }
 
   @Test
-  void identicalReadsThatWait_takeOnePlace_andSeeEarlierWrites() throws IOException {
+  void identicalReadsThatWait_takeOnePermit_andSeeEarlierWrites() throws IOException {
     try (var weir = new TestEndpoint(Map.of())) {
       RawDriver driver = weir.connect();
-      Execute same = driver.prepare(read(PLACES), KEY);
+      Execute same = driver.prepare(read(PERMITS), KEY);
       crowd(weir, driver, CqlProtectionIT::read);
       direct("UPDATE guard.t SET v = 'late' WHERE k = 1");
       weir.pass(Duration.ofMillis(100));
-      driver.send(5, same);
-      driver.send(6, same);
-      driver.send(7, new Query("SELECT v FROM guard.t WHERE k = 2"));
+      driver.send(20, same);
+      driver.send(21, same);
+      driver.send(22, new Query("SELECT v FROM guard.t WHERE k = 2"));
       driver.sync();
 
       assertThat(weir.admission.waiting()).isEqualTo(1);
-      assertThat(weir.admission.count()).as("the bystander runs").isEqualTo(PLACES + 1);
+      assertThat(weir.admission.count()).as("the bystander runs").isEqualTo(PERMITS + 1);
       weir.relay.release();
-      assertThat(cell(driver.receive(8).get(6))).isEqualTo("late");
+      assertThat(cell(driver.receive(PERMITS + 4).get(21))).isEqualTo("late");
       assertThat(weir.metric("reads.joined")).isEqualTo(2);
     }
   }
@@ -93,27 +98,48 @@ class CqlProtectionIT {
 
       Frame refusal = driver.receive();
       weir.relay.release();
-      driver.receive(PLACES);
+      driver.receive(PERMITS);
 
       assertThat(refusal.errorCode()).isEqualTo(ErrorCode.CONFIG_ERROR);
       assertThat(refusal.errorText())
           .startsWith("Weir: overloaded, not run: guard.likes (0x00000001)");
-      assertThat(likes()).isEqualTo(before + PLACES);
+      assertThat(likes()).isEqualTo(before + PERMITS);
     }
   }
 
-  /** Joined lines would put the rest of the statement into the comment. */
   @Test
-  void heldScan_isNamedWithItsLineBreaks_andRefusedInOneLine() throws IOException {
-    String scan = "SELECT v -- all rows\nFROM guard.t LIMIT ?";
-    try (var weir =
-        new TestEndpoint(Map.of("cql.tables", "guard.likes", "cql.request-timeout", "1s"))) {
-      RawDriver driver = weir.connect();
-      crowd(weir, driver, _ -> scan);
+  void scans_formNoCrowd() throws IOException {
+    try (var weir = new TestEndpoint(Map.of("cql.share", "off"))) {
+      crowd(weir, weir.connect(), _ -> "SELECT v FROM guard.t LIMIT ?");
 
-      assertThat(weir.admission.held().getFirst().name().key()).isEqualTo(scan);
-      weir.pass(Duration.ofMillis(990));
-      assertThat(driver.receive().errorText()).contains("-- all rows FROM guard.t LIMIT ?: ");
+      assertThat(weir.admission.count()).isEqualTo(PERMITS + 1);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Apache Cassandra Java Driver, 0, 2",
+    "unknown, 0, 2",
+    "ScyllaDB Rust Driver, 0, 10",
+    "unknown, 5, 5",
+    "ScyllaDB Rust Driver, 1, 1"
+  })
+  void wait_isBoundedByTheDriversTimeout_orARules(String driver, int ruleSeconds, int seconds)
+      throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      if (ruleSeconds > 0) {
+        weir.endpoint
+            .rules()
+            .set(
+                List.of(
+                    CqlRulesIT.rule(
+                        new Target("", "", "", "127.0.0.1"),
+                        new Action.Timeout(Duration.ofSeconds(ruleSeconds)))));
+      }
+
+      weir.connectAs(driver).query("UPDATE guard.t SET v = 'x' WHERE k = 3");
+
+      assertThat(Duration.ofNanos(weir.latest.leftNanos(weir.nanos.get()))).hasSeconds(seconds);
     }
   }
 
@@ -137,7 +163,7 @@ class CqlProtectionIT {
     try (var weir = new TestEndpoint(Map.of("cql.protect", protect))) {
       crowd(weir, weir.connect(), CqlProtectionIT::write);
 
-      eventually(() -> likes() == before + PLACES + 100);
+      eventually(() -> likes() == before + PERMITS + 100);
       assertThat(weir.admission.held()).hasSize(reported).allMatch(HeldPartition::dryRun);
     }
   }

@@ -33,6 +33,7 @@ import dev.weir.topology.Region;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
@@ -62,6 +63,9 @@ final class TestEndpoint implements AutoCloseable {
   static final NodeId OWNER = new NodeId("owner");
   static final Region FAR = new Region("far");
 
+  /** Seven statements come before a crowd, which gets four permits. */
+  static final int PERMITS = 11;
+
   final DatabaseRelay relay;
 
   /** Unknown to the endpoint until {@link #listSpare}. */
@@ -87,6 +91,12 @@ final class TestEndpoint implements AutoCloseable {
 
   /** Sends each statement that may leave to {@link #FAR}. */
   volatile boolean away;
+
+  /**
+   * Lets a gate start at its smallest limit, which admits {@link #PERMITS} statements of a
+   * partition.
+   */
+  volatile boolean throttlesCrowds;
 
   /** The latest statement that has passed the routing. */
   volatile Work<?> latest;
@@ -116,7 +126,6 @@ final class TestEndpoint implements AutoCloseable {
     admission =
         AdmissionControl.withoutNativePort(
             config.limits(),
-            config.store().connection().requestTimeout(),
             new AdmissionControl.Dependencies(nanos::get, new Random(0), (_, _) -> {}));
     PeriodicTask.schedule(
         loops.group().next(), Duration.ZERO, Duration.ofMillis(20), admission::tick);
@@ -173,8 +182,20 @@ final class TestEndpoint implements AutoCloseable {
           (answer, failure) ->
               reply.accept(answer == null ? null : regional.markIncomplete(answer, FAR), failure));
     } else {
-      admission.run(work, rest, reply);
+      admission.run(throttlesCrowds ? throttled(work) : work, rest, reply);
     }
+  }
+
+  @SuppressWarnings("unchecked") // The proxy passes all other calls on.
+  private static <T> Work<T> throttled(Work<T> work) {
+    return (Work<T>)
+        Proxy.newProxyInstance(
+            Work.class.getClassLoader(),
+            new Class<?>[] {Work.class},
+            (_, method, arguments) ->
+                method.getName().equals("isThrottledAtSender")
+                    ? true
+                    : method.invoke(work, arguments));
   }
 
   /** Every partition is hot, and belongs to the first of the {@link #peers}. */
@@ -194,7 +215,7 @@ final class TestEndpoint implements AutoCloseable {
         routes::add,
         retries,
         () -> false,
-        new HotKeys(_ -> true, admission::isAlone, nanos::get));
+        new HotKeys((_, _) -> true, nanos::get));
   }
 
   /** Runs statements on the shared database, past any endpoint, and returns the last answer. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.admission.GateKey;
 import dev.weir.node.admission.Port;
 import dev.weir.node.admission.Priority;
 import dev.weir.node.admission.Reply;
@@ -13,6 +14,7 @@ import dev.weir.node.failover.RegionalWork.Reach;
 import dev.weir.node.failover.decision.Conditions;
 import dev.weir.node.failover.decision.Stance;
 import dev.weir.node.failover.decision.Term;
+import dev.weir.node.foundation.requests.DatabaseShard;
 import dev.weir.topology.Region;
 import java.util.ArrayList;
 import java.util.List;
@@ -138,11 +140,6 @@ class FailoverStatementTest {
     }
 
     @Override
-    public boolean isRepeatable() {
-      return !isWrite();
-    }
-
-    @Override
     public Priority priority() {
       return Priority.HOME;
     }
@@ -173,8 +170,18 @@ class FailoverStatementTest {
     }
 
     @Override
-    public boolean isMeasured(int region) {
-      return false;
+    public GateKey gate() {
+      return new GateKey(DatabaseShard.UNKNOWN, "", isWrite(), false);
+    }
+
+    @Override
+    public long fingerprint() {
+      return 0;
+    }
+
+    @Override
+    public boolean hasPartition() {
+      return true;
     }
 
     @Override

@@ -27,8 +27,8 @@ public final class CqlRun {
   private static final int BURSTS = 12;
   private static final int MAX_BURST = 20;
 
-  /** Lets a node log in at the owner of a hot partition. */
-  private static final Duration WARM_UP = Duration.ofMillis(100);
+  /** Lets a node throttle a hot partition, and log in at its owner. */
+  private static final Duration WARM_UP = ScriptedNode.TIMEOUT.multipliedBy(3).plusMillis(100);
 
   /** Enough simultaneous statements to make their partition hot. */
   private static final int CROWD = 34;
@@ -138,14 +138,26 @@ public final class CqlRun {
     Operation operation =
         random.nextBoolean() ? Operation.INCREMENT : Plan.pick(random, OPERATIONS);
     int level = Plan.pick(random, LEVELS);
+    long firstNanos = atNanos - WARM_UP.toNanos();
+    if (!operation.isRead()) {
+      // Writes are forwarded only while they are throttled, which timeouts bring about.
+      events.after(firstNanos, () -> script(Behaviour.TIMES_OUT));
+      events.after(atNanos - ScriptedNode.TIMEOUT.toNanos(), () -> script(Behaviour.SERVES));
+    }
     for (ScriptedDriver driver : deployment.drivers) {
       if (driver.login.equals("alice")) {
+        Runnable crowd = () -> driver.sendMany(CROWD, operation, 0, level);
+        events.after(firstNanos, crowd);
         events.after(
-            atNanos - WARM_UP.toNanos(), () -> driver.sendMany(CROWD, operation, 0, level));
+            firstNanos + ScriptedNode.TIMEOUT.plus(BURST.multipliedBy(3)).toNanos(), crowd);
         events.after(
             atNanos - BURST.toNanos() / 5, () -> driver.sendMany(CROWD / 5, operation, 0, level));
       }
     }
+  }
+
+  private void script(Behaviour behaviour) {
+    deployment.database.nodes(0).forEach(node -> node.script = () -> behaviour);
   }
 
   private long scheduleOutage(List<Outage> choices, int region) {

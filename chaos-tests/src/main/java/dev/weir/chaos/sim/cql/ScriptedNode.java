@@ -35,6 +35,7 @@ final class ScriptedNode {
   private static final int PORT = 9_042;
   private static final Duration SERVICE = Duration.ofMillis(2);
   private static final Duration DELAY = Duration.ofMillis(200);
+  static final Duration TIMEOUT = Duration.ofMillis(300);
   private static final Duration LONGEST_STALL = Duration.ofSeconds(4);
   private static final List<Integer> REFUSALS =
       List.of(Wire.UNAVAILABLE, Wire.OVERLOADED, Wire.IS_BOOTSTRAPPING);
@@ -285,7 +286,7 @@ final class ScriptedNode {
           answer(
               stream,
               Wire.error(operation.isRead() ? Wire.READ_TIMEOUT : Wire.WRITE_TIMEOUT),
-              DELAY.toNanos());
+              TIMEOUT.toNanos());
         }
         case DROPS -> {}
         case LOSES_ANSWER -> {

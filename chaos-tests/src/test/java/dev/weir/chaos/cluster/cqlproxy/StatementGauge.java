@@ -6,13 +6,19 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 
 /** A proxy that counts the prepared statements with a given value while the database has them. */
 public final class StatementGauge implements AutoCloseable {
   private final CqlProxy proxy;
   private final String value;
   private final AtomicInteger running = new AtomicInteger();
+  private final ExecutorService shard = Executors.newSingleThreadExecutor();
+  private volatile boolean queueing;
 
   public StatementGauge(InetSocketAddress database, String value) {
     this.value = value;
@@ -23,12 +29,27 @@ public final class StatementGauge implements AutoCloseable {
     return proxy.address();
   }
 
+  /** Lets the statements pass one by one, 500 a second, as a saturated shard would. */
+  public void startQueueing() {
+    queueing = true;
+  }
+
+  private static void serve(CqlFrame request, ProxiedCqlConnection line) {
+    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
+    try {
+      line.sendToDatabase(request);
+    } catch (IOException _) {
+      // The node is gone, and its connection's end is counted.
+    }
+  }
+
   public int running() {
     return running.get();
   }
 
   @Override
   public void close() {
+    shard.shutdownNow();
     proxy.close();
   }
 
@@ -41,6 +62,10 @@ public final class StatementGauge implements AutoCloseable {
           && new String(request.body(), StandardCharsets.ISO_8859_1).contains(value)) {
         streams.add(request.stream());
         running.incrementAndGet();
+        if (queueing) {
+          shard.execute(() -> serve(request, line));
+          return;
+        }
       }
       line.sendToDatabase(request);
     }

@@ -70,8 +70,12 @@ class CqlDeadlinesTest {
     assertThat(share(load(ofSeconds(1)), run -> run.sender().region() == 0)).isOne();
   }
 
+  /**
+   * A freeze is noticed within 1.5 s. A read can then still wait a second behind identical ones
+   * that hang.
+   */
   @ParameterizedTest
-  @CsvSource({"DATABASE_KILLED, 200", "DATABASE_FROZEN, 2000"})
+  @CsvSource({"DATABASE_KILLED, 200", "DATABASE_FROZEN, 2500"})
   void safeFailover_servesLevelOne_andRefusesLocalLevelsAtOnce(Outage outage, int noticedMillis) {
     start(Map.of());
     begin(outage, 0);
@@ -138,7 +142,7 @@ class CqlDeadlinesTest {
   @CsvSource({"ENDPOINT_KILLED, 100", "ENDPOINT_FROZEN, 1000"})
   void lostOwner_failsNoReadAtTheOtherNode(Outage outage, int slowestMillis) {
     start(Map.of());
-    repeat(ofMillis(200), () -> drivers.forEach(driver -> crowd(driver, Operation.WRITE)));
+    repeat(ofMillis(200), () -> drivers.forEach(driver -> crowd(driver, Operation.READ)));
     List<Request> hot =
         repeat(PACE, () -> drivers.forEach(driver -> crowd(driver, Operation.READ)));
     double atSecond = share(hot, run -> run.sender() == drivers.getLast().endpoint.node);
@@ -159,6 +163,16 @@ class CqlDeadlinesTest {
     Request request = drivers.getFirst().send(operation, 0, Wire.LOCAL_QUORUM);
     assertEnded(List.of(request), Outcome.UNKNOWN, ofMillis(deadlineMillis + 150));
     assertThat(request.latency).isGreaterThan(ofMillis(deadlineMillis));
+  }
+
+  @Test
+  void distantRead_waitsAQuarterOfItsLatency_forAnIdenticalOne() {
+    start(Map.of());
+    Runnable read = () -> drivers.getFirst().send(Operation.READ, 0, Wire.QUORUM);
+    script(deployment.database.nodes, Behaviour.DELAYS);
+    repeat(ofSeconds(5), read);
+
+    assertServed(repeat(ofSeconds(1), read), ofMillis(275));
   }
 
   @Test

@@ -31,12 +31,6 @@ final class LimitBugs {
                 "joinOrLead",
                 callGives("FlightSettings.waiters", ReplacementValue.of(Integer.MAX_VALUE)),
                 2),
-        PlantedBug.of(
-                "work-without-limit", "The limit on database queries is ignored.", "I11", "I12")
-            .in(
-                NODE + "admission.AdmissionControl",
-                "hasFreeSlot",
-                returns(ReplacementValue.of(true))),
         PlantedBug.of("in-flight-without-limit", "The node's in-flight limit is ignored.", "I11")
             .in(
                 NODE + "admission.InFlightLimitHandler",

@@ -1,5 +1,6 @@
 package dev.weir.node.cql.discovery;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -11,7 +12,11 @@ public enum DriverKind {
   /** Closes a removed node's connections at once, and repeats their running writes elsewhere. */
   PYTHON,
   /** Repeats a request after SERVER_ERROR only if the application has marked it as idempotent. */
-  JAVA_OR_RUST,
+  JAVA,
+
+  /** Like {@link #JAVA}, with a longer timeout. */
+  RUST,
+
   /** Closes its connection after SERVER_ERROR. */
   CPP_OR_JAVA_3,
   /** The C# driver and Apache's Go driver, whose default policies pass a write timeout on. */
@@ -33,8 +38,8 @@ public enum DriverKind {
       List.of(
           Map.entry("node.js driver", NODE_JS),
           Map.entry("python driver", PYTHON),
-          Map.entry("java driver", JAVA_OR_RUST),
-          Map.entry("rust driver", JAVA_OR_RUST),
+          Map.entry("java driver", JAVA),
+          Map.entry("rust driver", RUST),
           Map.entry("c/c++ driver", CPP_OR_JAVA_3),
           Map.entry("c# driver", CSHARP_OR_GO),
           Map.entry("scylladb gocql", SCYLLA_GO),
@@ -51,5 +56,20 @@ public enum DriverKind {
         .map(Map.Entry::getValue)
         .findFirst()
         .orElse(name.isEmpty() ? UNNAMED : OTHER);
+  }
+
+  /**
+   * The time after which the driver gives up on a request by default. An unknown driver gets the
+   * Java driver's.
+   */
+  public Duration timeout() {
+    return Duration.ofSeconds(
+        switch (this) {
+          case JAVA, UNNAMED, OTHER -> 2;
+          case PYTHON -> 10;
+          case CSHARP_OR_GO, SCYLLA_GO -> 11;
+          case NODE_JS, CPP_OR_JAVA_3 -> 12;
+          case RUST, PEER -> 30;
+        });
   }
 }

@@ -8,6 +8,8 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.StatusChangeType;
 import com.datastax.oss.protocol.internal.response.event.StatusChangeEvent;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Optional;
 
 /**
  * What two Weir nodes add to CQL on the hop to a partition's owner, or to another region. The
@@ -33,29 +35,36 @@ public final class HopFrames {
   /** An answer's flag that CQL leaves unused: the read has shared another read's query. */
   private static final int JOINED = 0x80;
 
+  /** Another such flag: the owner throttles the partition. */
+  private static final int THROTTLED = 0x40;
+
   /**
    * A driver's connection, with its name in the report.
    *
-   * @param bystanders whether it is at another node that serves other partitions too
+   * @param throttled whether it is at another node that throttles the request's partition
    * @param regional whether it is in another region, so that its statements stay in this one
    */
-  public record Caller(int connection, String name, boolean bystanders, boolean regional) {
+  public record Caller(int connection, String name, boolean throttled, boolean regional) {
 
     /** Another region's node, for its own statements. A driver's name starts with its address. */
     public static final Caller NODE = new Caller(0, "weir", false, true);
 
-    public Caller withBystanders(boolean present) {
-      return present == bystanders ? this : new Caller(connection, name, present, regional);
+    public Caller withThrottled(boolean present) {
+      return present == throttled ? this : new Caller(connection, name, present, regional);
     }
   }
 
-  /** A request as the entry node would have sent it to the database, and its driver. */
-  public record Unwrapped(Frame frame, Caller caller) {}
+  /**
+   * A request as the entry node would have sent it to the database, and its driver.
+   *
+   * @param left the time until that driver gives up; empty from an older node, and with version 3
+   */
+  public record Unwrapped(Frame frame, Caller caller, Optional<Duration> left) {}
 
   private HopFrames() {}
 
   /** Names the caller in the first entry of the custom payload. Version 3 has no such payload. */
-  public static Frame wrap(Frame request, Caller caller) {
+  public static Frame wrap(Frame request, Caller caller, Duration left) {
     if (request.version() == Frame.LOWEST_VERSION) {
       return request;
     }
@@ -65,7 +74,7 @@ public final class HopFrames {
       return request;
     }
     byte[] name = caller.name().getBytes(UTF_8);
-    int valueBytes = Integer.BYTES + Short.BYTES + name.length + 2 * Byte.BYTES;
+    int valueBytes = 2 * Integer.BYTES + Short.BYTES + name.length + 3 * Byte.BYTES;
     ByteBuffer body =
         ByteBuffer.allocate(
             2 * Short.BYTES + CALLER.length() + Integer.BYTES + valueBytes + rest.remaining());
@@ -73,7 +82,10 @@ public final class HopFrames {
         .putShort((short) CALLER.length())
         .put(CALLER.getBytes(UTF_8));
     body.putInt(valueBytes).putInt(caller.connection()).putShort((short) name.length).put(name);
-    body.put((byte) (caller.bystanders() ? 1 : 0)).put((byte) (caller.regional() ? 1 : 0));
+    // An older owner limits a partition only if the next byte is set.
+    body.put((byte) 1).put((byte) (caller.regional() ? 1 : 0));
+    body.putInt(Math.clamp(left.toMillis(), 0, Integer.MAX_VALUE));
+    body.put((byte) (caller.throttled() ? 1 : 0));
     return with(request, request.flags() | Frame.CUSTOM_PAYLOAD, body.put(rest).array());
   }
 
@@ -87,19 +99,22 @@ public final class HopFrames {
     var reader = new BodyReader(request.body());
     int entries = hasPayload(request) ? reader.readShort() : 0;
     if (entries == 0 || !reader.readString().equals(CALLER)) {
-      return new Unwrapped(request, link);
+      return new Unwrapped(request, link, Optional.empty());
     }
     var value = new BodyReader(BodyReader.bytesOf(reader.readValue()));
     int connection = value.readInt();
     String name = value.readString();
+    var _ = value.readByte();
+    // An older node sends fewer of the next fields.
+    boolean regional = (value.hasMore() && value.readByte() != 0) || link.regional();
+    Optional<Duration> left =
+        value.hasMore() ? Optional.of(Duration.ofMillis(value.readInt())) : Optional.empty();
+    boolean throttled = value.hasMore() && value.readByte() != 0;
     var caller =
         new Caller(
-            connection,
-            name.substring(0, Math.min(name.length(), MAX_NAME)),
-            value.readByte() != 0,
-            // An older node sends no such byte.
-            link.regional() || (value.hasMore() && value.readByte() != 0));
-    return new Unwrapped(request.withoutPayloadEntry(0, Short.BYTES, reader.position()), caller);
+            connection, name.substring(0, Math.min(name.length(), MAX_NAME)), throttled, regional);
+    return new Unwrapped(
+        request.withoutPayloadEntry(0, Short.BYTES, reader.position()), caller, left);
   }
 
   /** Asks the owner to leave the write on the same stream unsent. Only the write gets an answer. */
@@ -131,9 +146,22 @@ public final class HopFrames {
     return (answer.flags() & JOINED) != 0;
   }
 
+  /**
+   * Tells the entry node to keep forwarding. An older one, which sends no {@link Unwrapped#left},
+   * would pass the flag on.
+   */
+  public static Frame throttled(Frame answer) {
+    return with(answer, answer.flags() | THROTTLED, answer.body());
+  }
+
+  public static boolean isThrottled(Frame answer) {
+    return (answer.flags() & THROTTLED) != 0;
+  }
+
   /** Returns the owner's answer as the entry node's own. */
   public static Frame forDriver(Frame answer) {
-    return ErrorFrames.received(with(answer, answer.flags() & ~JOINED, answer.body()));
+    return ErrorFrames.received(
+        with(answer, answer.flags() & ~(JOINED | THROTTLED), answer.body()));
   }
 
   private static boolean hasPayload(Frame request) {

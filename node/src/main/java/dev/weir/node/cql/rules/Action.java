@@ -17,6 +17,7 @@ public sealed interface Action {
       case Limit _ -> "limit";
       case Sharing _ -> "share";
       case MaxAge _ -> "max-age";
+      case Timeout _ -> "caller-timeout";
     };
   }
 
@@ -27,6 +28,7 @@ public sealed interface Action {
       case Limit(int statements) -> Integer.toString(statements);
       case Sharing(Share share) -> share.name().toLowerCase(Locale.ROOT);
       case MaxAge(Duration age) -> age.toMillis() + "ms";
+      case Timeout(Duration time) -> time.toMillis() + "ms";
     };
   }
 
@@ -57,6 +59,18 @@ public sealed interface Action {
       if (age.toMillis() < 1 || age.compareTo(MOST) > 0) {
         throw WeirException.invalid(
             "max-age must be 1ms to %ds; got %dms".formatted(MOST.toSeconds(), age.toMillis()));
+      }
+    }
+  }
+
+  /** Tells how long their callers wait for an answer, in place of the driver's default. */
+  record Timeout(Duration time) implements Action {
+    private static final Duration MOST = Duration.ofHours(1);
+
+    public Timeout {
+      if (time.toMillis() < 1 || time.compareTo(MOST) > 0) {
+        throw WeirException.invalid(
+            "caller-timeout must be 1ms to 1h; got %dms".formatted(time.toMillis()));
       }
     }
   }

@@ -2,16 +2,13 @@ package dev.weir.node.cql.rules;
 
 import dev.weir.messages.Ticker;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.TimeUnit;
 
 /** A node's part of a rule's limit. Statements get its places in order of arrival. Thread-safe. */
 public final class Places {
 
   static final int MAX_WAITING = 1_024;
-
-  /** A driver gives up after about twice this, and closes a connection with many such requests. */
-  private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** A statement that waits. Any thread may call, and the call must not block. */
   @FunctionalInterface
@@ -20,7 +17,11 @@ public final class Places {
     void onTurn(boolean placed);
   }
 
-  private record Waiting(Waiter waiter, long sinceNanos) {}
+  private record Waiting(Waiter waiter, long untilNanos) {
+    boolean isLate(long nowNanos) {
+      return nowNanos - untilNanos > 0;
+    }
+  }
 
   private final Ticker ticker;
 
@@ -38,17 +39,19 @@ public final class Places {
     return free;
   }
 
-  /** Tells the waiter exactly once, possibly before it returns. */
-  public void await(Waiter waiter) {
-    if (tryQueue(waiter)) {
+  /**
+   * Tells the waiter exactly once, possibly before it returns. The wait ends at {@code untilNanos}.
+   */
+  public void await(Waiter waiter, long untilNanos) {
+    if (tryQueue(waiter, untilNanos)) {
       advance();
     } else {
       waiter.onTurn(false);
     }
   }
 
-  private synchronized boolean tryQueue(Waiter waiter) {
-    return queue.size() < MAX_WAITING && queue.add(new Waiting(waiter, ticker.nanos()));
+  private synchronized boolean tryQueue(Waiter waiter, long untilNanos) {
+    return queue.size() < MAX_WAITING && queue.add(new Waiting(waiter, untilNanos));
   }
 
   public void release() {
@@ -63,9 +66,14 @@ public final class Places {
 
   /** Call this regularly, because it also refuses the statements that have waited too long. */
   void resize(int places) {
+    List<Waiting> late;
     synchronized (this) {
       size = places;
+      long now = ticker.nanos();
+      late = queue.stream().filter(each -> each.isLate(now)).toList();
+      queue.removeIf(each -> each.isLate(now));
     }
+    late.forEach(each -> each.waiter().onTurn(false));
     advance();
   }
 
@@ -78,7 +86,7 @@ public final class Places {
         if (first == null) {
           return;
         }
-        late = ticker.nanos() - first.sinceNanos() > MAX_WAIT_NANOS;
+        late = first.isLate(ticker.nanos());
         if (!late && taken >= size) {
           return;
         }

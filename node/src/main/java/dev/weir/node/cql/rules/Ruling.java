@@ -15,6 +15,7 @@ import java.util.stream.Stream;
  *     one
  * @param share empty if the settings decide
  * @param maxAgeNanos 0 without that rule
+ * @param timeoutNanos 0 without that rule
  * @param basis set only with limits, because only they make a statement wait
  */
 public record Ruling(
@@ -23,6 +24,7 @@ public record Ruling(
     List<ActiveRule> limits,
     Optional<Share> share,
     long maxAgeNanos,
+    long timeoutNanos,
     Basis basis) {
 
   /** The version of the rules and the caller that a ruling was made for. */
@@ -31,7 +33,7 @@ public record Ruling(
   }
 
   public static final Ruling NONE =
-      new Ruling(List.of(), Optional.empty(), List.of(), Optional.empty(), 0, Basis.NONE);
+      new Ruling(List.of(), Optional.empty(), List.of(), Optional.empty(), 0, 0, Basis.NONE);
 
   static Ruling of(Stream<ActiveRule> fitting) {
     List<ActiveRule> rules =
@@ -46,6 +48,7 @@ public record Ruling(
     List<ActiveRule> limits = new ArrayList<>(0);
     Share share = null;
     long ageNanos = 0;
+    long timeoutNanos = 0;
     for (ActiveRule each : rules) {
       switch (each.rule.action()) {
         case Action.Block _ -> block = each;
@@ -54,6 +57,9 @@ public record Ruling(
             share = share == null || asked.compareTo(share) < 0 ? asked : share;
         case Action.MaxAge(Duration age) ->
             ageNanos = ageNanos == 0 ? age.toNanos() : Math.min(ageNanos, age.toNanos());
+        case Action.Timeout(Duration time) ->
+            timeoutNanos =
+                timeoutNanos == 0 ? time.toNanos() : Math.min(timeoutNanos, time.toNanos());
       }
     }
     limits.sort(Comparator.comparingInt(each -> ((Action.Limit) each.rule.action()).statements()));
@@ -66,27 +72,30 @@ public record Ruling(
         limits,
         Optional.ofNullable(share),
         share == Share.ON ? ageNanos : 0,
+        timeoutNanos,
         Basis.NONE);
   }
 
   Ruling withBasis(Basis given) {
-    return new Ruling(rules, block, limits, share, maxAgeNanos, given);
+    return new Ruling(rules, block, limits, share, maxAgeNanos, timeoutNanos, given);
   }
 
   /** For another node's read, whose own bound on the age would add to this one. */
   public Ruling withoutMaxAge() {
-    return maxAgeNanos == 0 ? this : new Ruling(rules, block, limits, share, 0, basis);
+    return maxAgeNanos == 0
+        ? this
+        : new Ruling(rules, block, limits, share, 0, timeoutNanos, basis);
   }
 
   /** For a statement that has passed the same rules at a node of this region. */
   public Ruling onlySharing() {
     return share.isEmpty()
         ? NONE
-        : new Ruling(List.of(), Optional.empty(), List.of(), share, 0, Basis.NONE);
+        : new Ruling(List.of(), Optional.empty(), List.of(), share, 0, 0, Basis.NONE);
   }
 
   /** The rules that two reads must have in common to share a query. */
   public List<ActiveRule> scope() {
-    return maxAgeNanos > 0 ? rules : limits;
+    return maxAgeNanos > 0 || timeoutNanos > 0 ? rules : limits;
   }
 }

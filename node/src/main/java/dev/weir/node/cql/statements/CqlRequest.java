@@ -5,7 +5,6 @@ import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.protocol.StatementFrame;
-import dev.weir.node.foundation.requests.RequestProgress;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -28,7 +27,7 @@ public record CqlRequest(
     String keyspace,
     Optional<StatementFrame> parameters,
     Optional<PreparedStatements.Entry> prepared,
-    RequestProgress progress,
+    StatementProgress progress,
     Optional<Partition> partition) {
   private static final Set<String> VERBS =
       Set.of(
@@ -53,19 +52,19 @@ public record CqlRequest(
       String keyspace,
       Optional<StatementFrame> parameters,
       Optional<PreparedStatements.Entry> prepared,
-      RequestProgress progress) {
+      StatementProgress progress) {
     this(frame, statement, keyspace, parameters, prepared, progress, Optional.empty());
   }
 
   /** Returns a request that is neither a QUERY nor an EXECUTE. */
   public static CqlRequest other(
-      Frame frame, RequestKind kind, String keyspace, RequestProgress progress) {
+      Frame frame, RequestKind kind, String keyspace, StatementProgress progress) {
     return other(frame, kind, Shape.NONE, keyspace, progress);
   }
 
   /** Like the other method, for a BATCH. */
   public static CqlRequest other(
-      Frame frame, RequestKind kind, Shape shape, String keyspace, RequestProgress progress) {
+      Frame frame, RequestKind kind, Shape shape, String keyspace, StatementProgress progress) {
     var statement = new Statement("", kind, "", false, false, shape, 0);
     return new CqlRequest(frame, statement, keyspace, Optional.empty(), Optional.empty(), progress);
   }
@@ -94,7 +93,7 @@ public record CqlRequest(
   }
 
   /** Returns the same request as the leader of a shared query. */
-  public CqlRequest leading(RequestProgress flight) {
+  public CqlRequest leading(StatementProgress flight) {
     return new CqlRequest(frame, statement, keyspace, parameters, prepared, flight, partition);
   }
 

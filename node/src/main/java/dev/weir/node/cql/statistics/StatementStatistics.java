@@ -32,7 +32,7 @@ public final class StatementStatistics {
   /** How a driver's request has ended. */
   public record Outcome(Frame answer, long nanos, Source source, String caller, Ruling ruling) {}
 
-  private record Slice(long startNanos, Map<Long, Tally> statements, Tally others) {
+  private record Slice(long startNanos, Map<Long, StripedTally> statements, Tally others) {
     Slice(long startNanos) {
       this(startNanos, new ConcurrentHashMap<>(), new Tally());
     }
@@ -74,18 +74,18 @@ public final class StatementStatistics {
   private Tally tallyOf(CqlRequest request) {
     Slice slice = current;
     Long id = request.statement().shape().id();
-    Tally known = slice.statements().get(id);
-    return known == null ? add(id, slice) : known;
+    StripedTally known = slice.statements().get(id);
+    return (known == null ? add(id, slice) : known).own();
   }
 
-  private Tally add(Long id, Slice slice) {
+  private StripedTally add(Long id, Slice slice) {
     slice.trim(MAX_STATEMENTS, MAX_STATEMENTS / 2);
-    Tally fresh =
+    StripedTally fresh =
         slices.stream()
             .flatMap(each -> Stream.ofNullable(each.statements().get(id)))
             .findFirst()
-            .map(Tally::successor)
-            .orElseGet(Tally::new);
+            .map(StripedTally::successor)
+            .orElseGet(StripedTally::new);
     return slice.statements().computeIfAbsent(id, _ -> fresh);
   }
 
@@ -106,12 +106,12 @@ public final class StatementStatistics {
       slice.others().addTo(sum.others());
       slice
           .statements()
-          .forEach(
-              (id, tally) -> tally.addTo(sum.statements().computeIfAbsent(id, _ -> new Tally())));
+          .forEach((id, tally) ->
+              tally.addTo(sum.statements().computeIfAbsent(id, _ -> new StripedTally()).own()));
     }
     sum.trim(limit, limit);
     List<StatementCounts> listed = new ArrayList<>();
-    sum.statements().forEach((id, tally) -> listed.add(tally.report(Shape.format(id))));
+    sum.statements().forEach((id, tally) -> listed.add(tally.own().report(Shape.format(id))));
     listed.sort(Comparator.comparingLong(StatementCounts::databaseNanos).reversed());
     if (sum.others().weight() > 0) {
       listed.add(sum.others().report(""));

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Call extends DatabasePools.Running {
 
-  static final String NOT_TAKEN = "no database node took the request within cql.request-timeout";
+  static final String NOT_TAKEN = "no database node took the request before its timeout";
 
   private static final String NONE_ANSWERS = "none answers";
   private static final int MAX_ATTEMPTS = 5;
@@ -309,7 +309,7 @@ public final class Call extends DatabasePools.Running {
     boolean stillSlow = request.isTimed() && attempt.node().isStillSlow(tookNanos);
     attempt.judge(stillSlow ? Coordinator::onFailure : Coordinator::onSuccess);
     if (request.isTimed()) {
-      attempt.node().time(tookNanos);
+      attempt.node().time(tookNanos, candidates);
     } else if (request.home()) {
       pool.offerHome(attempt.node());
     }
@@ -430,7 +430,10 @@ public final class Call extends DatabasePools.Running {
   /** A scan takes long on any node, and a node without the data would wait for the same replica. */
   private void onLate(Attempt late) {
     boolean failing = !late.node().isHealthy();
-    Coordinator other = (failing || request.isTimed()) && !pool.isSealed() ? another() : null;
+    Coordinator other =
+        (failing || (request.isTimed() && request.sender().mayHedge())) && !pool.isSealed()
+            ? another()
+            : null;
     if (other == null || (late.node().isReachable() && !candidates.contains(other))) {
       return;
     }

@@ -4,6 +4,7 @@ import dev.weir.messages.Ticker;
 import dev.weir.node.cql.routing.Sharding;
 import dev.weir.node.foundation.breaker.ProbingBreaker;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -63,6 +64,7 @@ final class Coordinator {
   private volatile long averageNanos;
   private volatile long closedNanos;
   private volatile long slowNanos = Long.MAX_VALUE;
+  private volatile List<Coordinator> alternatives = List.of();
   private int slowSeconds;
 
   Coordinator(Database.Node node, String noun, Ticker ticker) {
@@ -181,7 +183,15 @@ final class Coordinator {
     }
   }
 
-  void time(long nanos) {
+  /** The nodes that could have served its latest slow request. */
+  List<Coordinator> alternatives() {
+    return alternatives;
+  }
+
+  void time(long nanos, List<Coordinator> candidates) {
+    if (nanos > SLOW.toNanos()) {
+      alternatives = candidates;
+    }
     timedNanos.add(nanos);
     timedCalls.increment();
   }

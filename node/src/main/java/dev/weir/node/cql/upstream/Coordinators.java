@@ -5,6 +5,7 @@ import dev.weir.node.cql.routing.Replica;
 import dev.weir.node.cql.routing.Sharding;
 import dev.weir.node.cql.routing.Tablets;
 import dev.weir.node.cql.statements.Partition;
+import dev.weir.node.foundation.requests.DatabaseShard;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -81,9 +82,10 @@ final class Coordinators {
     }
   }
 
-  private long medianBesides(Coordinator node) {
+  /** A statement that is slow on all its replicas says nothing against one of them. */
+  private static long medianBesides(Coordinator node) {
     long[] others =
-        all.stream()
+        node.alternatives().stream()
             .filter(other -> !other.equals(node) && other.isHealthy())
             .mapToLong(Coordinator::averageNanos)
             .filter(nanos -> nanos > 0)
@@ -98,6 +100,22 @@ final class Coordinators {
     if (partition == null) {
       return all;
     }
+    List<Coordinator> replicas = replicasOf(partition);
+    return replicas.isEmpty() ? allFor(request) : replicas;
+  }
+
+  DatabaseShard firstShardOf(Partition partition) {
+    List<Coordinator> replicas = replicasOf(partition);
+    if (replicas.isEmpty()) {
+      return DatabaseShard.UNKNOWN;
+    }
+    Coordinator first = replicas.getFirst();
+    return new DatabaseShard(
+        first.node().address().getHostString(),
+        first.sharding().map(sharding -> shardOf(partition, first, sharding)).orElse(-1));
+  }
+
+  private List<Coordinator> replicasOf(Partition partition) {
     List<Replica> tablet = tablets.replicas(partition);
     List<UUID> ids =
         tablet.isEmpty()
@@ -113,7 +131,7 @@ final class Coordinators {
         replicas.add(replica);
       }
     }
-    return replicas.isEmpty() ? allFor(request) : replicas;
+    return replicas;
   }
 
   /** A lightweight transaction takes the first node, so its token decides on the order. */

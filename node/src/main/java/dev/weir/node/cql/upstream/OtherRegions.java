@@ -6,6 +6,7 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.Version;
 import com.datastax.oss.protocol.internal.request.Query;
 import com.datastax.oss.protocol.internal.request.query.QueryOptions;
 import com.datastax.oss.protocol.internal.response.result.Rows;
+import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.cql.protocol.BodyReader;
@@ -277,7 +278,9 @@ public final class OtherRegions implements AutoCloseable {
             QueryOptions.NO_NOW_IN_SECONDS);
     Frame frame =
         HopFrames.wrap(
-            MessageCodec.encode(Version.V4, new Query(cql, options)), HopFrames.Caller.NODE);
+            MessageCodec.encode(Version.V4, new Query(cql, options)),
+            HopFrames.Caller.NODE,
+            Deadline.MAX);
     var request =
         new UpstreamRequest(
             frame, Statement.of(cql, "").kind(), "", Optional.empty(), false, () -> false);

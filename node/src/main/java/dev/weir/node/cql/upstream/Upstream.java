@@ -12,9 +12,11 @@ import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.foundation.eventloops.EventLoops;
+import dev.weir.node.foundation.requests.DatabaseShard;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;
 import io.netty.channel.EventLoop;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -173,7 +175,8 @@ public final class Upstream {
   private UpstreamRequest wrap(
       CqlRequest request, HopFrames.Caller caller, CompletableFuture<Frame> answer) {
     return new UpstreamRequest(
-        HopFrames.wrap(request.frame(), caller),
+        HopFrames.wrap(
+            request.frame(), caller, Duration.ofNanos(request.progress().leftNanos(pools.nanos()))),
         request.kind(),
         request.keyspace(),
         request.partition(),
@@ -202,8 +205,12 @@ public final class Upstream {
       @Override
       public boolean isOverdue() {
         return request.kind() == RequestKind.WRITE
-            && pools.nanos() - request.progress().arrivedNanos()
-                > pools.limits().requestTimeout().toNanos();
+            && request.progress().leftNanos(pools.nanos()) <= 0;
+      }
+
+      @Override
+      public boolean mayHedge() {
+        return !request.progress().isShardCongested();
       }
     };
   }
@@ -514,6 +521,14 @@ public final class Upstream {
 
   private LoginPool joined() {
     return Objects.requireNonNull(pool, "the login comes first");
+  }
+
+  /** The shard of the first replica of a request's partition. */
+  public DatabaseShard shardOf(CqlRequest request) {
+    return request
+        .partition()
+        .map(pools.coordinators()::firstShardOf)
+        .orElse(DatabaseShard.UNKNOWN);
   }
 
   /** Equal for two drivers exactly if they use one pool. */

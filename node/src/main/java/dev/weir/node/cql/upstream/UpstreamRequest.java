@@ -34,6 +34,11 @@ public record UpstreamRequest(
     default boolean isOverdue() {
       return false;
     }
+
+    /** False if a second attempt would only add to the queue of a congested shard. */
+    default boolean mayHedge() {
+      return true;
+    }
   }
 
   /** Returns a request that concerns no user's data. */

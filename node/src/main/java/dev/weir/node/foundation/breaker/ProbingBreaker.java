@@ -8,6 +8,7 @@ import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig.SlidingWindowT
 import io.github.resilience4j.core.IntervalFunction;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Opens after too many failures. It then admits one call after each rest, until one succeeds. Each
@@ -18,6 +19,10 @@ public final class ProbingBreaker {
   private static final BreakerSignal FAILURE = new BreakerSignal("the call failed");
 
   private final CircuitBreaker breaker;
+  private final int window;
+
+  /** The successes in a row that the breaker has been told. */
+  private final AtomicInteger successes = new AtomicInteger();
 
   /**
    * Opens at {@code percent} of failures in the latest {@code window} calls, of at least {@code
@@ -30,6 +35,7 @@ public final class ProbingBreaker {
   }
 
   public ProbingBreaker(Ticker ticker, Threshold threshold, Duration firstRest, Duration maxRest) {
+    this.window = threshold.window();
     var clock = new TickerClock(ticker, 1);
     this.breaker =
         CircuitBreaker.of(
@@ -48,12 +54,20 @@ public final class ProbingBreaker {
     return breaker.tryAcquirePermission();
   }
 
+  /**
+   * A window full of successes needs no further one, so a healthy callee's calls skip the breaker's
+   * lock.
+   */
   public void onSuccess() {
-    breaker.onSuccess(0, TimeUnit.NANOSECONDS);
+    if (successes.get() <= window || !isClosed()) {
+      successes.incrementAndGet();
+      breaker.onSuccess(0, TimeUnit.NANOSECONDS);
+    }
   }
 
   public void onFailure() {
     breaker.onError(0, TimeUnit.NANOSECONDS, FAILURE);
+    successes.set(0);
   }
 
   /** Ends a call that says nothing about the callee. */
@@ -64,6 +78,7 @@ public final class ProbingBreaker {
   /** Starts a rest without further failures. */
   public void open() {
     breaker.transitionToOpenState();
+    successes.set(0);
   }
 
   public boolean isClosed() {

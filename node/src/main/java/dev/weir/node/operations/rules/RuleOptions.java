@@ -38,10 +38,12 @@ public final class RuleOptions {
           "limit",
           "share",
           "max-age",
+          "caller-timeout",
           "dry-run",
           "reason");
 
-  private static final List<String> ACTIONS = List.of("block", "limit", "share", "max-age");
+  private static final List<String> ACTIONS =
+      List.of("block", "limit", "share", "max-age", "caller-timeout");
   private static final Pattern TABLE_NAME = Pattern.compile("(\\w+|\"\\w+\")\\.(\\w+|\"\\w+\")");
 
   private RuleOptions() {}
@@ -100,7 +102,7 @@ public final class RuleOptions {
     List<String> given = ACTIONS.stream().filter(name -> isSet(options, name)).toList();
     if (given.size() != 1) {
       throw WeirException.invalid(
-          "a rule needs exactly one of --block, --limit, --share and --max-age");
+          "a rule needs exactly one of --block, --limit, --share, --max-age and --caller-timeout");
     }
     String name = given.getFirst();
     String value = options.getOrDefault(name, "");
@@ -109,6 +111,7 @@ public final class RuleOptions {
         case "limit" -> new Action.Limit(Integer.parseInt(value));
         case "share" -> new Action.Sharing(Share.valueOf(value.toUpperCase(Locale.ROOT)));
         case "max-age" -> new Action.MaxAge(duration(name, value));
+        case "caller-timeout" -> new Action.Timeout(duration(name, value));
         default -> new Action.Block();
       };
     } catch (IllegalArgumentException _) {

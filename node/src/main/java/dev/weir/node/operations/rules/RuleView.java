@@ -7,7 +7,8 @@ import java.util.Optional;
 /**
  * A rule in the admin API.
  *
- * @param action {@code block}, {@code limit}, {@code share} or {@code max-age}
+ * @param action {@code block}, {@code limit}, {@code share}, {@code max-age} or {@code
+ *     caller-timeout}
  * @param value that of the action's option; empty for a block
  * @param configured whether it comes from {@code cql.rules}; then it has no {@code by}, and
  *     revision 0

@@ -4,13 +4,18 @@ import dev.weir.messages.Ticker;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongPredicate;
 
 /**
- * Decides which keys are worth a hop to their owner. A crowd on an expensive partition has a low
- * rate, so unanswered requests count too. Thread-safe; one thread calls {@link #tick}.
+ * Decides which keys are worth forwarding to their owner. Frequent or concurrent reads are, because
+ * they coalesce there. A write would only depend on one more node, so it is forwarded only while
+ * its partition is throttled. Thread-safe; one thread calls {@link #tick}.
  */
 public final class HotKeys {
+
+  /** Tells whether this node's admission control throttles a key's reads, or its writes. */
+  public interface Throttling {
+    boolean test(long key, boolean writes);
+  }
 
   static final int HOT_PER_SECOND = 500;
   static final int HOT_UNANSWERED = 32;
@@ -21,8 +26,7 @@ public final class HotKeys {
   static final Duration COOLING = Duration.ofSeconds(2);
   static final int MAX_KEYS = 1_024;
 
-  private final LongPredicate held;
-  private final LongPredicate alone;
+  private final Throttling held;
   private final Ticker ticker;
   private final TopChannels rates;
 
@@ -32,20 +36,21 @@ public final class HotKeys {
   /** When each hot key was last seen busy. */
   private final Map<Long, Long> hot = new ConcurrentHashMap<>();
 
+  /** When each key was last seen throttled, here or at its owner. */
+  private final Map<Long, Long> throttled = new ConcurrentHashMap<>();
+
   /**
    * Creates an empty set.
    *
-   * @param held whether admission control holds a key back, which makes it hot
-   * @param alone whether admission control sees no other key
+   * @param held whether admission control throttles a key, which makes it hot
    */
-  public HotKeys(LongPredicate held, LongPredicate alone, Ticker ticker) {
-    this.alone = alone;
+  public HotKeys(Throttling held, Ticker ticker) {
     this.held = held;
     this.ticker = ticker;
     this.rates = new TopChannels(ticker);
   }
 
-  /** Counts requests until {@link #end}, and returns whether their key is hot. */
+  /** Counts reads until {@link #end}, and returns whether their key is hot. */
   boolean start(long key, int requests) {
     rates.add(key);
     int count = unanswered.merge(key, requests, Integer::sum);
@@ -53,7 +58,8 @@ public final class HotKeys {
       return true;
     }
     boolean heats =
-        (count >= HOT_UNANSWERED || isFrequent(key) || held.test(key)) && hot.size() < MAX_KEYS;
+        (count >= HOT_UNANSWERED || isFrequent(key) || held.test(key, false))
+            && hot.size() < MAX_KEYS;
     if (heats) {
       hot.put(key, ticker.nanos());
     }
@@ -68,9 +74,22 @@ public final class HotKeys {
     unanswered.computeIfPresent(key, (_, count) -> count == requests ? null : count - requests);
   }
 
-  /** Whether this node has requests beside a hot key's, for its database or for an owner. */
-  boolean hasBystanders(long key) {
-    return hot.size() > 1 || !alone.test(key);
+  boolean isThrottledHere(long key, boolean writes) {
+    return held.test(key, writes);
+  }
+
+  /** Whether the key's writes go to its owner. */
+  boolean isThrottled(long key) {
+    if (isThrottledHere(key, true)) {
+      onThrottled(key);
+    }
+    return throttled.containsKey(key);
+  }
+
+  void onThrottled(long key) {
+    if (throttled.replace(key, ticker.nanos()) == null && throttled.size() < MAX_KEYS) {
+      throttled.put(key, ticker.nanos());
+    }
   }
 
   private boolean isFrequent(long key) {
@@ -80,6 +99,7 @@ public final class HotKeys {
   /** Lets calm keys cool. */
   public void tick() {
     rates.tick();
+    throttled.values().removeIf(seenNanos -> ticker.nanos() - seenNanos > COOLING.toNanos());
     hot.forEach((key, busyNanos) -> {
       if (unanswered.getOrDefault(key, 0) >= STILL_UNANSWERED || isFrequent(key)) {
         hot.put(key, ticker.nanos());

@@ -133,6 +133,9 @@ public final class OwnerRouting implements RequestHandler, SharedStage {
     int range = now.rangeOf(new ChannelId(work.key()));
     if (routed.isForwarded()) {
       outcomes.accept(roleIn(now, range));
+      if (hotKeys.isThrottledHere(work.key(), work.isWrite())) {
+        routed.markThrottledAtOwner();
+      }
       rest.accept(reply);
       return;
     }
@@ -143,10 +146,15 @@ public final class OwnerRouting implements RequestHandler, SharedStage {
     int requests = routed.requests();
     Reply<T> counted =
         (answer, failure) -> {
-          hotKeys.end(work.key(), requests);
+          if (!work.isWrite()) {
+            hotKeys.end(work.key(), requests);
+          } else if (routed.isThrottledAtOwner()) {
+            hotKeys.onThrottled(work.key());
+          }
           reply.accept(answer, failure);
         };
-    routed.moveWhenDequeued(now.ownerOf(range).node(), hotKeys::isHot);
+    routed.moveWhenDequeued(
+        now.ownerOf(range).node(), work.isWrite() ? hotKeys::isThrottled : hotKeys::isHot);
     Reply<T> movable =
         (answer, failure) -> {
           if (failure != null && Work.MOVES.equals(WeirException.of(failure))) {
@@ -155,7 +163,7 @@ public final class OwnerRouting implements RequestHandler, SharedStage {
             counted.accept(answer, failure);
           }
         };
-    if (hotKeys.start(work.key(), requests)) {
+    if (work.isWrite() ? hotKeys.isThrottled(work.key()) : hotKeys.start(work.key(), requests)) {
       movable.await(() -> tryOwner(now, range, tripOf(routed, rest)));
     } else {
       rest.accept(movable);
@@ -166,7 +174,7 @@ public final class OwnerRouting implements RequestHandler, SharedStage {
     return new Trip<>(
         work.isWrite(),
         work.isRepeatable(),
-        peer -> work.sendTo(peer, hotKeys.hasBystanders(work.key())),
+        peer -> work.sendTo(peer, hotKeys.isThrottledHere(work.key(), work.isWrite())),
         () -> Reply.future(rest));
   }
 

@@ -11,6 +11,9 @@ public interface RoutedWork<T> extends Work<T> {
   /** Whether another node may serve it. */
   boolean mayHop();
 
+  /** Whether it may be sent again after an unknown outcome. */
+  boolean isRepeatable();
+
   /** The number of requests that wait for its answer. */
   int requests();
 
@@ -18,9 +21,15 @@ public interface RoutedWork<T> extends Work<T> {
    * Lets a peer serve it. Fails with {@code NOT_CONNECTED} if it has not run there, and with {@code
    * CONNECTION_LOST} if it may have.
    *
-   * @param bystanders becomes its {@link #hasBystanders} there
+   * @param throttled becomes its {@link #isThrottledAtSender} there
    */
-  CompletionStage<T> sendTo(NodeId peer, boolean bystanders);
+  CompletionStage<T> sendTo(NodeId peer, boolean throttled);
+
+  /** Lets the answer to a forwarded request say that this node throttles its partition. */
+  void markThrottledAtOwner();
+
+  /** Whether the owner's answer has said so. */
+  boolean isThrottledAtOwner();
 
   /**
    * Lets it leave a local queue for the owner. If its key is hot and the owner takes hops when its

@@ -110,6 +110,11 @@ public final class FormatGate<M> {
     return lease.row.revision();
   }
 
+  /** The highest format by which requests run. */
+  public StorageFormat format() {
+    return lease.row.format();
+  }
+
   /** The stage by which requests run. */
   public FormatStage stage() {
     return lease.row.stage();

@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.weir.messages.Call;
 import dev.weir.messages.ErrorCode;
+import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
@@ -91,6 +92,14 @@ public final class Layouts {
     this.growth =
         new GrowthMonitor(
             tables, new WidthPolicy(scale, wall), agreement, background, this::reload, events);
+  }
+
+  /** Guesses the bucket of a new message from the cache, however old its entry is. */
+  public Bucket guessNewest(StorageFormat format, ChannelId channel) {
+    Known entry = known.policy().getIfPresentQuietly(channel);
+    ChannelLayout layout =
+        entry == null ? new ChannelLayout(format, List.of(), scale) : entry.layout();
+    return layout.bucketOf(MessageId.floor(wall.millis()).value());
   }
 
   /** The layout, if it needs no statement. Renews an entry in the background before it expires. */

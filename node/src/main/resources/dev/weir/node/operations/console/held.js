@@ -1,4 +1,4 @@
-// The channels and CQL partitions that have exceeded their share. The block shows only if there is one.
+// The channels and CQL partitions that admission control has throttled. The block shows only if there is one.
 
 import { adminCommand, showCommands } from './commands.js';
 import { Pager, byId, el, part, quiet, show, table } from './dom.js';
@@ -18,6 +18,7 @@ export function render(data) {
   const allMeasured = held.every(row => row.measured);
   const columns = [
     { title: 'channel or partition', style: 'name', cell: row => partitionName(data, row) },
+    { title: 'database node', cell: row => plain(row.shard ?? '–') },
     { title: 'requests', style: 'number', cell: row => `${count(row.held)} ${row.writes ? 'writes' : 'reads'}` },
     { title: 'last', cell: row => row.ago_millis <= CURRENT_MILLIS ? 'now' : `${span(row.ago_millis)} ago` },
     { title: 'wait', style: 'number', cell: row => row.measured ? quiet('would wait') : micros(row.mean_wait_micros) },

@@ -58,7 +58,7 @@ const reads = hot => [
 
 const hold = row => [
   el('div', {},
-    el('h3', {}, row.measured ? 'Would be held back ' : 'Held back ', quiet(`in ${row.region}, last ${span(row.ago_millis)} ago`)),
+    el('h3', {}, row.measured ? 'Would be held back ' : 'Held back ', quiet(`in ${row.region}${row.shard ? ` on ${plain(row.shard)}` : ''}, last ${span(row.ago_millis)} ago`)),
     figures(
       [row.writes ? 'writes' : 'reads', count(row.held)],
       !row.measured && ['wait', micros(row.mean_wait_micros)],

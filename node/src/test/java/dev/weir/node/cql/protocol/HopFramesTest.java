@@ -3,22 +3,26 @@ package dev.weir.node.cql.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.protocol.internal.request.Query;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class HopFramesTest {
+
+  private static final Duration LEFT = Duration.ofMillis(1_234);
   private static final HopFrames.Caller LINK = new HopFrames.Caller(1, "link", true, false);
   private static final HopFrames.Caller DRIVER =
-      new HopFrames.Caller(-2, "10.0.0.5 (café)", false, true);
+      new HopFrames.Caller(-2, "10.0.0.5 (café)", true, true);
 
   @Test
   void unwrap_restoresTheRequest_withItsOwnPayload() {
     Frame plain = MessageCodec.encode(4, new Query("SELECT"));
-    for (Frame request : List.of(plain, HopFrames.wrap(plain, LINK))) {
-      assertThat(HopFrames.unwrap(HopFrames.wrap(request, DRIVER), LINK))
+    for (Frame request : List.of(plain, HopFrames.wrap(plain, LINK, LEFT))) {
+      assertThat(HopFrames.unwrap(HopFrames.wrap(request, DRIVER, LEFT), LINK))
           .usingRecursiveComparison()
-          .isEqualTo(new HopFrames.Unwrapped(request, DRIVER));
+          .isEqualTo(new HopFrames.Unwrapped(request, DRIVER, Optional.of(LEFT)));
     }
   }
 
@@ -34,8 +38,8 @@ class HopFramesTest {
   @Test
   void version3_namesNoCaller() {
     Frame request = MessageCodec.encode(3, new Query("SELECT"));
-    assertThat(HopFrames.unwrap(HopFrames.wrap(request, DRIVER), LINK))
-        .isEqualTo(new HopFrames.Unwrapped(request, LINK));
+    assertThat(HopFrames.unwrap(HopFrames.wrap(request, DRIVER, LEFT), LINK))
+        .isEqualTo(new HopFrames.Unwrapped(request, LINK, Optional.empty()));
   }
 
   @Test
@@ -45,6 +49,6 @@ class HopFramesTest {
     var request = new Frame(4, Frame.CUSTOM_PAYLOAD, 0, 7, body);
 
     assertThat(HopFrames.unwrap(request, LINK).caller())
-        .isEqualTo(new HopFrames.Caller(7, "a", true, false));
+        .isEqualTo(new HopFrames.Caller(7, "a", false, false));
   }
 }

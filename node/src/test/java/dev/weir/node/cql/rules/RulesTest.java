@@ -117,8 +117,8 @@ class RulesTest {
 
   @Test
   void changedLimit_countsRunningStatements_andRemovalFreesTheWaiting() {
-    limit(2).await(turns::add);
-    limit(1).await(turns::add);
+    limit(2).await(turns::add, TICKER_START + nanos + 1_000_000_000);
+    limit(1).await(turns::add, TICKER_START + nanos + 1_000_000_000);
     assertThat(turns).containsExactly(true);
 
     rules.set(List.of());
@@ -128,10 +128,10 @@ class RulesTest {
   @Test
   void wait_endsAfterASecond() {
     Places places = limit(1);
-    places.await(turns::add);
-    places.await(turns::add);
+    places.await(turns::add, TICKER_START + nanos + 1_000_000_000);
+    places.await(turns::add, TICKER_START + nanos + 1_000_000_000);
     pass(1_000);
-    places.await(turns::add);
+    places.await(turns::add, TICKER_START + nanos + 1_000_000_000);
     assertThat(turns).containsExactly(true);
 
     pass(1);
@@ -172,7 +172,7 @@ class RulesTest {
   void fullQueue_refusesAtOnce() {
     Places places = limit(1);
     for (int i = 0; i < Places.MAX_WAITING + 2; i++) {
-      places.await(turns::add);
+      places.await(turns::add, TICKER_START + nanos + 1_000_000_000);
     }
 
     assertThat(turns).containsExactly(true, false);

@@ -123,9 +123,7 @@ class StatementFuzzTest {
     }
     Frame frame = MessageCodec.encode(4, new Query(text));
     TimeoutParser.termsOf(frame, prepared);
-    var request =
-        new CqlRequest(
-            frame, statement, "ks", Optional.empty(), Optional.empty(), new FakeProgress());
+    var request = new CqlRequest(frame, statement, "ks", Optional.empty(), Optional.empty(), null);
     request.summary();
     partitions.of(request);
     List<RowAccess> rows = RowAccess.of(text, "ks").orElse(List.of());

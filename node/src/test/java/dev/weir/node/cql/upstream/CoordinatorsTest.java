@@ -108,10 +108,25 @@ class CoordinatorsTest {
   private void runSeconds(int ownMillis, int otherMillis) {
     for (int second = 0; second < 5 && !node(1).isLeft(); second++) {
       choices(false)
-          .forEach(
-              i -> node(i).time(Duration.ofMillis(i == 1 ? ownMillis : otherMillis).toNanos()));
+          .forEach(i ->
+              node(i)
+                  .time(
+                      Duration.ofMillis(i == 1 ? ownMillis : otherMillis).toNanos(),
+                      List.of(node(0), node(1), node(2))));
       passSecond();
     }
+  }
+
+  @Test
+  void statementThatIsSlowOnAllItsReplicas_ejectsNoneOfThem() {
+    for (int second = 0; second < 5; second++) {
+      for (int i = 0; i < 4; i++) {
+        node(i).time(Duration.ofMillis(i < 2 ? 70 : 1).toNanos(), List.of(node(0), node(1)));
+      }
+      passSecond();
+    }
+
+    assertThat(List.of(node(0), node(1))).noneMatch(Coordinator::isLeft);
   }
 
   @Test

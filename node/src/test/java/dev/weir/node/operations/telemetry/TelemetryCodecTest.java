@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.node.admin.HeldView;
 import dev.weir.node.failover.overrides.OverrideSet;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,6 +21,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.zip.DeflaterOutputStream;
+import java.util.zip.InflaterInputStream;
 import org.junit.jupiter.api.Test;
 
 class TelemetryCodecTest {
@@ -55,7 +57,22 @@ class TelemetryCodecTest {
 
   @Test
   void holdsOfSeveralNodes_reachTheSnapshotAsOne() {
-    HeldView one = new HeldView("eu", true, "a.b", "7", true, false, 0, 1, 10, 2, 5, 9, List.of());
+    HeldView one =
+        new HeldView(
+            "eu",
+            true,
+            "a.b",
+            "7",
+            true,
+            false,
+            0,
+            1,
+            10,
+            2,
+            5,
+            9,
+            List.of(),
+            Optional.of("10.0.1.7 shard 3"));
     RegionSummary summary =
         Samples.summary(
             List.of(
@@ -64,7 +81,21 @@ class TelemetryCodecTest {
                 Samples.of("eu-3", HEALTHY, 1, 1, one)));
     assertThat(snapshot(TelemetryCodec.decode(TelemetryCodec.encode(summary)).orElseThrow()).held())
         .containsExactly(
-            new HeldView("eu", true, "a.b", "7", true, false, 0, 2, 20, 4, 10, 9, List.of()));
+            new HeldView(
+                "eu",
+                true,
+                "a.b",
+                "7",
+                true,
+                false,
+                0,
+                2,
+                20,
+                4,
+                10,
+                9,
+                List.of(),
+                Optional.of("10.0.1.7 shard 3")));
   }
 
   /** Fails when a record's component is renamed, or added without being optional. */
@@ -80,6 +111,21 @@ class TelemetryCodecTest {
     String json = released().getFirst();
     assertThat(decode(1, json.replace("{", "{\"later\":[1],"))).contains(SAMPLE);
     assertThat(decode(1, json.replace("\"channel\":", "\"other\":"))).isPresent();
+  }
+
+  @Test
+  void olderNodesThrottledPartition_hasNoShard() throws IOException {
+    var held =
+        new HeldView(
+            "eu", true, "a.b", "7", true, false, 0, 1, 1, 0, 0, 0, List.of(), Optional.empty());
+    NodeSample sample = Samples.of("eu-2", HEALTHY, 1, 1, held);
+    byte[] bytes = TelemetryCodec.encode(sample);
+    try (var in = new InflaterInputStream(new ByteArrayInputStream(bytes, 1, bytes.length - 1))) {
+      String json = new String(in.readAllBytes(), UTF_8);
+
+      assertThat(json).contains("\"shard\":");
+      assertThat(decode(1, json.replace("\"shard\":", "\"other\":"))).contains(sample);
+    }
   }
 
   @Test

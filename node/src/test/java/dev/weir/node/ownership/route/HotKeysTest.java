@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class HotKeysTest {
   private long nanos;
-  private final HotKeys keys = new HotKeys(key -> key < 0, _ -> true, () -> nanos);
+  private final HotKeys keys = new HotKeys((key, _) -> key < 0, () -> nanos);
 
   private boolean ask(long key) {
     boolean hot = keys.start(key, 1);
@@ -53,11 +53,15 @@ class HotKeysTest {
   }
 
   @Test
-  void secondHotKey_isABystander_thoughAdmissionControlSeesNeither() {
-    ask(-1);
-    assertThat(keys.hasBystanders(-1)).isFalse();
+  void writes_areForwardedOnlyWhileANodeThrottlesThem() {
+    assertThat(keys.start(1, HotKeys.HOT_UNANSWERED)).isTrue();
+    assertThat(keys.isThrottled(1)).isFalse();
+    assertThat(keys.isThrottled(-1)).isTrue();
 
-    ask(-2);
-    assertThat(keys.hasBystanders(-1)).isTrue();
+    keys.onThrottled(1);
+    pass(2);
+    assertThat(keys.isThrottled(1)).isTrue();
+    pass(1);
+    assertThat(keys.isThrottled(1)).isFalse();
   }
 }

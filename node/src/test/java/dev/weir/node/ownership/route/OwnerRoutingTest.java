@@ -177,7 +177,7 @@ class OwnerRoutingTest {
             outcome -> {},
             new RetryBudget(0),
             () -> false,
-            new HotKeys(_ -> false, _ -> false, () -> 0));
+            new HotKeys((_, _) -> false, () -> 0));
     Delete delete = new Delete(new ChannelId(42), MessageId.MIN, 1);
     return ownerRouting
         .handle(delete, CALL)
@@ -199,7 +199,7 @@ class OwnerRoutingTest {
             outcomes::add,
             budget,
             () -> false,
-            new HotKeys(_ -> false, _ -> false, () -> 0));
+            new HotKeys((_, _) -> false, () -> 0));
     ownerRouting.get(GET, CALL).toCompletableFuture().join();
     OwnerRouting routed = route(A, table(B, C), this::refuse);
     routed.channels(new Channels(Optional.empty(), 1), CALL).toCompletableFuture().join();
@@ -220,7 +220,7 @@ class OwnerRoutingTest {
         outcomes::add,
         budget,
         () -> aboveLimit,
-        new HotKeys(_ -> false, _ -> false, () -> 0));
+        new HotKeys((_, _) -> false, () -> 0));
   }
 
   /** Allows a lambda, which cannot implement a generic method. */

@@ -36,7 +36,7 @@ public final class CqlCommand extends CommandGroup {
           "Sums the CQL reads of all members since each one started, and says whether sharing pays"
               + " on this load. SAVED counts reads without their own query. With cql.share set to"
               + " measure, only rules share and WOULD SAVE is an estimate. HELD BACK lists"
-              + " the partitions that exceeded their share in the last minute.",
+              + " the partitions that were throttled in the last minute.",
       exitCodeList = {
         " 0:done, whatever Weir saves",
         " 1:failed, no member has an endpoint, or the reads of a member are missing",

@@ -34,12 +34,24 @@ final class HeldTable {
               each.callers().stream()
                   .map(it -> new CqlView.Caller(it.name(), it.held()))
                   .toList()));
-      table.detail(MaxAgeRule.marks(rules, each));
+      String where = each.shard().map(_ -> "on " + each.where()).orElse("");
+      table.detail((where + "  " + MaxAgeRule.marks(rules, each)).strip());
     }
     table.print(output);
     output.line(
         "SPARED counts the requests of other partitions that %s that queue."
             .formatted(allMeasured ? "would have passed" : "passed"));
+  }
+
+  /** Names the shard, the partition that fills it, and who waits, in one line. */
+  static String warning(HeldView held) {
+    return "CONGESTED: %s, by the %s of %s; %s: %s"
+        .formatted(
+            held.where(),
+            held.writes() ? "writes" : "reads",
+            held.meansOverload() ? "many partitions" : held.subject(),
+            held.measured() ? "would wait" : "%,d waiting".formatted(held.waiting()),
+            String.join(", ", held.callers().stream().map(HeldView.Caller::name).toList()));
   }
 
   /** The same fields as in the admin API. */

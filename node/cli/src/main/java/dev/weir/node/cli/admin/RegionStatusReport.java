@@ -1,6 +1,7 @@
 package dev.weir.node.cli.admin;
 
 import dev.weir.node.admin.EpochView;
+import dev.weir.node.admin.HeldView;
 import dev.weir.node.admin.MemberView;
 import dev.weir.node.admin.NodeView;
 import dev.weir.node.admin.ReadinessCheck;
@@ -31,6 +32,7 @@ final class RegionStatusReport implements WatchOption.Snapshot {
   private final NodeView seen;
   private final Map<String, Reply<NodeView>> replies;
   private final List<RegionView> remoteRegions;
+  private final List<HeldView> held;
 
   /**
    * Creates the report.
@@ -40,10 +42,14 @@ final class RegionStatusReport implements WatchOption.Snapshot {
    * @param remoteRegions the contacted node's view of the remote regions
    */
   RegionStatusReport(
-      NodeView seen, Map<String, Reply<NodeView>> replies, List<RegionView> remoteRegions) {
+      NodeView seen,
+      Map<String, Reply<NodeView>> replies,
+      List<RegionView> remoteRegions,
+      List<HeldView> held) {
     this.seen = seen;
     this.replies = replies;
     this.remoteRegions = List.copyOf(remoteRegions);
+    this.held = held.stream().filter(each -> each.lasts() && each.matters()).toList();
   }
 
   /** Returns the word for the STATE column. */
@@ -111,6 +117,7 @@ final class RegionStatusReport implements WatchOption.Snapshot {
 
   private List<String> warnings() {
     List<String> warnings = new ArrayList<>();
+    held.forEach(each -> warnings.add(HeldTable.warning(each)));
     Map<String, NodeView> views = new LinkedHashMap<>(Map.of(seen.node(), seen));
     replies.forEach((node, reply) -> reply.answer().ifPresent(view -> views.put(node, view)));
     views.forEach((node, view) -> {

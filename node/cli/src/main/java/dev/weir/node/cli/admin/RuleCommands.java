@@ -35,8 +35,8 @@ final class RuleCommands extends CommandGroup {
       header = "Adds a rule, or replaces the one with the same target and action.",
       description =
           "A statement must fit each of --table, --statement, --partition and --caller that you"
-              + " give. Choose one of --block, --limit, --share and --max-age. The command also"
-              + " works while the database is down.",
+              + " give. Choose one of --block, --limit, --share, --max-age and --caller-timeout."
+              + " The command also works while the database is down.",
       exitCodeList = {
         " 0:the rule is in force on all members",
         " 1:failed, a member has not confirmed the rule, or the rule cannot match",
@@ -98,6 +98,14 @@ final class RuleCommands extends CommandGroup {
     private @Nullable String maxAge;
 
     @Option(
+        names = "--caller-timeout",
+        paramLabel = "DURATION",
+        description =
+            "How long the callers wait for an answer, if not their driver's default. It bounds"
+                + " a statement's wait in Weir, up to cql.request-timeout.")
+    private @Nullable String callerTimeout;
+
+    @Option(
         names = "--for",
         paramLabel = "DURATION",
         description = "End the rule after this time, 1s to 30d (default: never).")
@@ -125,6 +133,7 @@ final class RuleCommands extends CommandGroup {
       put(fields, "limit", limit);
       put(fields, "share", share);
       put(fields, "max-age", maxAge);
+      put(fields, "caller-timeout", callerTimeout);
       put(fields, "dry-run", dryRun);
       put(fields, "reason", reason);
       // A mistake shows without a node.

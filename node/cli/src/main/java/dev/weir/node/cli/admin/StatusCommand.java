@@ -2,6 +2,8 @@ package dev.weir.node.cli.admin;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.admin.HeldView;
+import dev.weir.node.admin.MemberView;
 import dev.weir.node.admin.NodeView;
 import dev.weir.node.admin.RegionView;
 import dev.weir.node.cli.command.CliCommand;
@@ -62,7 +64,14 @@ public final class StatusCommand implements CliCommand {
           context,
           () -> {
             NodeView seen = region.status();
-            return new RegionStatusReport(seen, region.statuses(seen), remoteRegions(region));
+            var statuses = region.statuses(seen);
+            return new RegionStatusReport(
+                seen,
+                statuses,
+                remoteRegions(region),
+                HeldView.merge(
+                    region.held(
+                        seen.members().stream().filter(MemberView::present).toList(), statuses)));
           });
     }
   }

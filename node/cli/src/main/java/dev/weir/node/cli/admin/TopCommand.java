@@ -34,8 +34,8 @@ import picocli.CommandLine.Option;
     description = {
       "Sums the client reads and database reads of the last second over all members. NODES is"
           + " above 1 while a hot channel is spread. Showing names needs the read role and access"
-          + " to the client ports. HELD BACK lists the channels and CQL partitions that exceeded"
-          + " their share of the database in the last minute.",
+          + " to the client ports. HELD BACK lists the channels and CQL partitions that congested"
+          + " their database shard in the last minute.",
     },
     exitCodeList = {
       " 0:done",

@@ -289,10 +289,18 @@ class CqlCommandTest {
 
     assertThat(fixture.run("cql", "report")).isZero();
     assertThat(fixture.out())
-        .contains("400 writes", "bot (400)", "let 60 other requests pass")
+        .contains(
+            "400 writes",
+            "bot (400)",
+            "on database node 10.0.1.7 shard 3",
+            "let 60 other requests pass")
         .doesNotContain("channel 42", "do not need")
         .matches("[ -~\n]*");
     assertThat(json().at("/held/0/mean_wait_micros").asLong()).isEqualTo(200_000);
+    fixture.run("status");
+    assertThat(fixture.out())
+        .contains(
+            "CONGESTED: database node 10.0.1.7 shard 3, by the writes of a.b 7", "2 waiting: bot");
     assertThat(fixture.run("top")).isZero();
     assertThat(fixture.out()).contains("a.b 7", "channel 42");
   }
@@ -322,14 +330,27 @@ class CqlCommandTest {
 
     assertThat(fixture.run("top")).isZero();
     assertThat(fixture.out())
-        .containsPattern("\\(7\\).*\n +max-age 100ms\n")
+        .containsPattern("\\(7\\).*\n +on .* max-age 100ms\n")
         .containsOnlyOnce("max-age");
   }
 
   private static HeldView held(boolean cql, String key, long held, long waitMicros) {
     var callers = List.of(new HeldView.Caller("bot", held));
     return new HeldView(
-        "eu", cql, cql ? "a.b" : "", key, true, false, 0, 1, held, 0, 30, waitMicros, callers);
+        "eu",
+        cql,
+        cql ? "a.b" : "",
+        key,
+        true,
+        false,
+        0,
+        1,
+        held,
+        0,
+        30,
+        waitMicros,
+        callers,
+        Optional.of("10.0.1.7 shard 3"));
   }
 
   private JsonNode json() {

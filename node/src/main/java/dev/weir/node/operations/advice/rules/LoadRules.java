@@ -111,9 +111,12 @@ final class LoadRules {
         callers.isEmpty() ? counts : "%s Busiest callers: %s.".formatted(counts, callers);
     String marks = MaxAgeRule.marks(maxAgeRules(held.region(), snapshot), held);
     return Rule.HELD_PARTITION.advice(
-        held.subject(),
-        "The %s of %s exceed their share of the database. %s"
-            .formatted(requests, held.subject(), effect),
+        held.meansOverload() ? held.where() : held.subject(),
+        held.meansOverload()
+            ? "The %s of many partitions overload %s. Slow their callers down, or add capacity."
+                .formatted(requests, held.where())
+            : "The %s of %s congest %s. %s"
+                .formatted(requests, held.subject(), held.where(), effect),
         marks.isEmpty() ? evidence : "%s Rules: %s.".formatted(evidence, marks),
         Commands.in(held.region(), snapshot, "weir top"));
   }

@@ -70,8 +70,20 @@ class AdvisorTest {
     us.held =
         List.of(
             new HeldView(
-                "us", true, "a.b", "%d", true, measured, ago, 0, 1_000, refused, spared, wait,
-                callers));
+                "us",
+                true,
+                "a.b",
+                "%d",
+                true,
+                measured,
+                ago,
+                0,
+                1_000,
+                refused,
+                spared,
+                wait,
+                callers,
+                Optional.of("10.0.1.7 shard 3")));
     assertThat(settled()).isEqualTo(advised ? "held-partition a.b %d" : "");
     assertThat(advisor.current())
         .allSatisfy(advice -> {
@@ -94,7 +106,21 @@ class AdvisorTest {
       String table, String partition, String caller, boolean dryRun, String end) {
     us.held =
         List.of(
-            new HeldView("us", true, "a.b", "(7)", false, true, 0, 0, 1_000, 0, 9, 0, List.of()));
+            new HeldView(
+                "us",
+                true,
+                "a.b",
+                "(7)",
+                false,
+                true,
+                0,
+                0,
+                1_000,
+                0,
+                9,
+                0,
+                List.of(),
+                Optional.of("10.0.1.7 shard 3")));
     us.listedRules =
         List.of(
             new RuleState(
@@ -122,7 +148,22 @@ class AdvisorTest {
   void endpointThatProtects_isNotCalledUseless() {
     us.findings = List.of(Rule.CQL_NO_SAVINGS.advice("us", "", "", ""));
     us.held =
-        List.of(new HeldView("us", true, "a.b", "7", false, true, 0, 0, 1_000, 0, 9, 0, List.of()));
+        List.of(
+            new HeldView(
+                "us",
+                true,
+                "a.b",
+                "7",
+                false,
+                true,
+                0,
+                0,
+                1_000,
+                0,
+                9,
+                0,
+                List.of(),
+                Optional.of("10.0.1.7 shard 3")));
     assertThat(settled()).isEqualTo("held-partition a.b 7");
   }
 

@@ -1,0 +1,48 @@
+package dev.weir.node.admission;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The latency of one kind of request without a queue: its lowest median in ten to twenty minutes.
+ * Distance, Paxos and long scans are part of the baseline, so they do not look like congestion.
+ *
+ * <p>Any thread may call. It takes no lock, because a race only swaps one sample for another.
+ */
+final class Baseline {
+
+  /** How long admission control keeps what it has learned. */
+  static final Duration MEMORY = Duration.ofMinutes(10);
+
+  private final long[] samples = new long[Round.SAMPLES];
+  private final AtomicInteger count = new AtomicInteger();
+  private volatile long lowestNanos;
+
+  /** The lowest median since {@link #sinceNanos}. It replaces the baseline after ten minutes. */
+  private volatile long nextNanos;
+
+  private volatile long sinceNanos;
+
+  /** Returns 0 before the first median. */
+  long nanos() {
+    return lowestNanos;
+  }
+
+  void add(long tookNanos, long nowNanos) {
+    int index = Math.floorMod(count.getAndIncrement(), samples.length);
+    samples[index] = tookNanos;
+    if (index == samples.length - 1) {
+      long[] sorted = samples.clone();
+      Arrays.sort(sorted);
+      long median = sorted[sorted.length / 2];
+      if (lowestNanos == 0 || nowNanos - sinceNanos > MEMORY.toNanos()) {
+        lowestNanos = lowestNanos == 0 ? median : nextNanos;
+        nextNanos = median;
+        sinceNanos = nowNanos;
+      }
+      nextNanos = Math.min(nextNanos, median);
+      lowestNanos = Math.min(lowestNanos, median);
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package dev.weir.node.admission;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * What one answer says about the database.
+ *
+ * @param timeoutNanos see {@link QueuedRequest#tolerableDelayNanos}
+ * @param position the requests in flight under the same limit when it was sent, itself included
+ * @param failed whether the database has given up on it
+ */
+record Sample(
+    long sentNanos,
+    long endNanos,
+    long baselineNanos,
+    long timeoutNanos,
+    int position,
+    boolean failed) {
+
+  /** A smaller delay is jitter. */
+  private static final long JITTER_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+  /** A quicker failure or missed deadline is no sign of load. */
+  static final long LONG_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  long tookNanos() {
+    return endNanos - sentNanos;
+  }
+
+  /** Without a baseline, only a failure shows a delay. */
+  private long delayNanos() {
+    return baselineNanos == 0 && !failed ? 0 : tookNanos() - baselineNanos;
+  }
+
+  boolean isDelayed() {
+    return delayNanos() > baselineNanos + JITTER_NANOS;
+  }
+
+  boolean isAtBaseline() {
+    return !Round.isMuchLower(baselineNanos, tookNanos());
+  }
+
+  boolean isLongDelayed() {
+    return delayNanos() > LONG_DELAY_NANOS;
+  }
+
+  /** Whether its delay has made the answer useless. */
+  boolean isLate() {
+    return isLongDelayed() && (failed || delayNanos() > timeoutNanos);
+  }
+}

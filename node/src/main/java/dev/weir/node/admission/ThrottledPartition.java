@@ -1,0 +1,109 @@
+package dev.weir.node.admission;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a {@link Gate}, whose lock guards this, remembers of a partition whose requests have found
+ * no permit.
+ */
+final class ThrottledPartition {
+
+  /** The counts start again after this time without a throttled request. */
+  private static final long REPORTED_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /** Bounds a gate's partitions, and each one's callers. */
+  static final int MAX_LISTED = 16;
+
+  /**
+   * The limit that its crowd has needed. Its next crowd starts under it, so that the first burst
+   * stays in the node.
+   */
+  CrowdLimit.@Nullable Limiting limit;
+
+  private final Port port;
+  private final Work.Name name;
+  private final boolean dryRun;
+  private final Map<String, Long> callers = new TreeMap<>();
+  private long latestNanos;
+  private long queueNanos;
+  private int waiting;
+  private long held;
+  private long refused;
+  private long spared;
+  private long waitNanos;
+
+  ThrottledPartition(QueuedRequest<?> first) {
+    this.port = first.work.port();
+    this.name = first.crowd == null ? Work.Name.MANY : first.work.name();
+    this.dryRun = first.work.isDryRun();
+    this.latestNanos = first.arrivedNanos;
+  }
+
+  /** The time since a request last waited. */
+  long idleNanos(long nowNanos) {
+    return waiting > 0 ? 0 : Math.max(0, nowNanos - latestNanos);
+  }
+
+  /** Whether its queue has lasted longer than that of a burst or a pause. */
+  boolean hasStandingQueue(long nowNanos) {
+    return waiting > 0 && nowNanos - queueNanos > Round.MAX_NANOS;
+  }
+
+  void onThrottled(QueuedRequest<?> request, long nowNanos) {
+    if (idleNanos(nowNanos) > REPORTED_NANOS) {
+      held = 0;
+      refused = 0;
+      spared = 0;
+      waitNanos = 0;
+      callers.clear();
+    }
+    queueNanos = waiting++ == 0 ? nowNanos : queueNanos;
+    held++;
+    String caller = request.work.callerName();
+    if (callers.size() == MAX_LISTED && !callers.containsKey(caller)) {
+      callers.remove(Collections.min(callers.entrySet(), Map.Entry.comparingByValue()).getKey());
+    }
+    callers.merge(caller, 1L, Long::sum);
+  }
+
+  /** Ends a request's wait. */
+  void onLeft(QueuedRequest<?> request, long nowNanos) {
+    waiting--;
+    latestNanos = nowNanos;
+    if (request.refusal != null) {
+      refused++;
+    } else if (!dryRun) {
+      waitNanos += (nowNanos - request.arrivedNanos - waitNanos) / Round.SAMPLES;
+    }
+  }
+
+  /** Counts the requests that the node has passed since its previous tick. */
+  void onPassed(long requests, long nowNanos) {
+    spared += idleNanos(nowNanos) < Sample.LONG_DELAY_NANOS ? requests : 0;
+  }
+
+  Optional<HeldPartition> report(GateKey gate, long nowNanos) {
+    return held == 0 || idleNanos(nowNanos) > REPORTED_NANOS
+        ? Optional.empty()
+        : Optional.of(
+            new HeldPartition(
+                port,
+                name,
+                gate.writes(),
+                dryRun,
+                Duration.ofNanos(idleNanos(nowNanos)),
+                gate.shard(),
+                waiting,
+                held,
+                refused,
+                spared,
+                Duration.ofNanos(waitNanos),
+                Map.copyOf(callers)));
+  }
+}

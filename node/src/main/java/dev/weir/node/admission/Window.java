@@ -1,0 +1,209 @@
+package dev.weir.node.admission;
+
+/**
+ * The number of requests that may be in flight. The window grows while latency stays near its best,
+ * because more requests then bring more answers. Further ones would only queue in the database.
+ *
+ * <p>If a smaller window does not lower the latency, the delay has another cause, such as a
+ * compaction. That latency then counts as the best, and the window grows again. Guarded by its
+ * {@link Gate}.
+ */
+final class Window {
+
+  /** The queue in the database may always add this fraction of the best latency. */
+  private static final double SLACK = 0.25;
+
+  /**
+   * One round in this many halves the window, to see whether the latency could be better. Slow
+   * rounds do so more often.
+   */
+  static final int PROBE_ONE_IN = 16;
+
+  /** The change in a round whose answers show that the size is far off. */
+  static final int FAST_STEP = 4;
+
+  private enum Phase {
+    STEADY,
+    /** The first round of a crowd that has returned, and may run other statements. */
+    RESUMED,
+    /** The best latency is new, and the size is far too small for it. */
+    GROWING
+  }
+
+  private final int least;
+  private final double maxGrowth;
+  private final long minRoundNanos;
+  private double size;
+  private long bestNanos = Long.MAX_VALUE;
+  private Round round = new Round();
+  private int rounds;
+  private Phase phase = Phase.STEADY;
+  private long roundNanos;
+  private long progressNanos;
+  private long latestNanos;
+
+  /** The median of the previous round, and the change that has followed it. */
+  private long latencyNanos;
+
+  private double factor = 1;
+
+  /** Returns a window that follows the shard within milliseconds. */
+  static Window ofCrowds(int size, long nowNanos) {
+    return new Window(CrowdLimit.MIN_PERMITS, size, 2 * FAST_STEP, 0, nowNanos);
+  }
+
+  /**
+   * Returns a window that grows with care, because an overloaded database works in bursts between
+   * its pauses.
+   */
+  static Window ofOverload(int size, long nowNanos) {
+    return new Window(1, size, 1.5, Gate.CALM_NANOS, nowNanos);
+  }
+
+  private Window(int least, int size, double maxGrowth, long minRoundNanos, long nowNanos) {
+    this.minRoundNanos = minRoundNanos;
+    this.maxGrowth = maxGrowth;
+    this.least = least;
+    this.size = Math.max(least, size);
+    startRound(nowNanos);
+  }
+
+  int size() {
+    return (int) size;
+  }
+
+  long latencyNanos() {
+    return latencyNanos;
+  }
+
+  /** Whether more requests have so far caused no queue. */
+  boolean isGrowing() {
+    return phase == Phase.GROWING;
+  }
+
+  /** Whether the first requests under this window have met no queue. */
+  boolean findsNoDelay() {
+    return latencyNanos == 0 && round.count() >= Round.MIN_SAMPLES && round.isCalm();
+  }
+
+  /** Takes the window into use again, for a crowd that has returned. */
+  void resume(long nowNanos) {
+    size = least;
+    phase = bestNanos == Long.MAX_VALUE ? Phase.STEADY : Phase.RESUMED;
+    startRound(nowNanos);
+  }
+
+  private void startRound(long nowNanos) {
+    round = new Round();
+    roundNanos = nowNanos;
+    progressNanos = nowNanos;
+  }
+
+  /**
+   * Learns from an answer. Only a request that was sent into a window at least half full judges its
+   * size.
+   *
+   * @param toleratedNanos the delay that the window may cause in the database
+   */
+  void onAnswer(Sample sample, long toleratedNanos) {
+    long now = sample.endNanos();
+    progressNanos = now;
+    latestNanos = sample.tookNanos();
+    if (sample.sentNanos() - roundNanos < 0 || 2 * sample.position() < size()) {
+      return;
+    }
+    round.add(sample);
+    if (isRoundComplete(now - roundNanos)) {
+      factor = Math.min(maxGrowth, nextFactor(toleratedNanos));
+      size = Math.max(least, factor * size);
+      latencyNanos = round.medianNanos();
+      startRound(now);
+    }
+  }
+
+  private boolean isRoundComplete(long lastedNanos) {
+    // A size that is far off must not wait for a precise figure.
+    boolean urgent = phase != Phase.STEADY || round.isLate();
+    int needed =
+        lastedNanos > Round.MAX_NANOS
+            ? Math.max(Round.MIN_SAMPLES, urgent ? size() / 2 : size())
+            : 2 * Math.max(Round.SAMPLES, size());
+    return round.count() >= needed
+        && lastedNanos >= minRoundNanos
+        && (urgent || round.hasSeenSlowOnes(lastedNanos));
+  }
+
+  private double nextFactor(long toleratedNanos) {
+    if (round.isLate()) {
+      bestNanos = Long.MAX_VALUE;
+      phase = Phase.STEADY;
+      return 1.0 / FAST_STEP;
+    }
+    // After a pause of the database, a distant crowd starts at the smallest size for no reason.
+    boolean untried = size() == least && (phase == Phase.RESUMED || bestNanos == Long.MAX_VALUE);
+    if ((untried && round.isAtBaseline()) || isBestOutdated(toleratedNanos)) {
+      bestNanos = round.highNanos();
+      phase = Phase.GROWING;
+      return FAST_STEP;
+    }
+    if (phase == Phase.GROWING && isNearBest(toleratedNanos)) {
+      return 2 * factor;
+    }
+    phase = Phase.STEADY;
+    return steadyFactor(toleratedNanos);
+  }
+
+  /**
+   * Noise changes a round's latency severalfold, so only a far greater change shows another cause.
+   */
+  private boolean isBestOutdated(long toleratedNanos) {
+    double farNanos = 2 * FAST_STEP * targetNanos(toleratedNanos);
+    if (phase == Phase.RESUMED) {
+      return round.lowNanos() > farNanos || 2 * round.lowNanos() < bestNanos;
+    }
+    return Math.min(latencyNanos, round.lowNanos()) > farNanos
+        && factor <= 1
+        && !Round.isMuchLower(round.medianNanos(), latencyNanos);
+  }
+
+  private boolean isNearBest(long toleratedNanos) {
+    return round.medianNanos() <= targetNanos(toleratedNanos) && 2 * round.highNanos() > bestNanos;
+  }
+
+  private double steadyFactor(long toleratedNanos) {
+    boolean smallest = size() == least;
+    boolean improved = Round.isMuchLower(round.highNanos(), bestNanos);
+    // The smallest window causes no queue, so only there may the best latency rise.
+    bestNanos = (long) Math.min(round.highNanos(), (smallest ? 2.0 : 1) * bestNanos);
+    if (!smallest && (improved || isProbeDue())) {
+      return 0.5;
+    }
+    double target = targetNanos(toleratedNanos);
+    boolean harmless =
+        size() >= 2 * least && round.highNanos() - bestNanos < SLACK * (target - bestNanos);
+    return harmless ? 2 : Math.clamp(target / round.lowNanos(), 0.5, smallest ? 1 + SLACK : 2);
+  }
+
+  /** The rounds of a growing window do not count, because probes would undo its growth. */
+  private boolean isProbeDue() {
+    return factor < 1 + SLACK / 2
+        && ++rounds % (latencyNanos > Round.MAX_NANOS ? FAST_STEP : PROBE_ONE_IN) == 0;
+  }
+
+  private double targetNanos(long toleratedNanos) {
+    return bestNanos + Math.max(toleratedNanos, SLACK * bestNanos);
+  }
+
+  /**
+   * Call this regularly while requests wait. Returns true if those in flight seem to hang at a
+   * frozen database node.
+   */
+  boolean growIfStalled(long nowNanos) {
+    boolean stalled = nowNanos - progressNanos > 2 * Math.max(Sample.LONG_DELAY_NANOS, latestNanos);
+    if (stalled) {
+      progressNanos = nowNanos;
+      size++;
+    }
+    return stalled;
+  }
+}
