@@ -93,7 +93,7 @@ public final class BenchCommand extends CommandGroup {
           "A target is met or missed if the ratio's confidence interval lies on one side of it, and"
               + " otherwise undecided. Exits with 1 if an estimate misses its target, or a side"
               + " does not carry a load. If a request fails or gets a wrong answer, exits with 1"
-              + " and prints no figures; bystander and overload count failures instead.",
+              + " and prints no figures; bystander, harm and overload count failures instead.",
       footer = {
         "  weir bench run storm",
         "  weir bench run cold --rate 500 -o json",
@@ -143,8 +143,8 @@ public final class BenchCommand extends CommandGroup {
         paramLabel = "N",
         description =
             "The most warm-up rounds per side in storm, watched, fanout, spread, cold, append,"
-                + " edit, poll, scale, cql, bystander and copy; in idle, the rounds of 10 s to wait"
-                + " (default: by scenario).")
+                + " edit, poll, scale, cql, bystander, harm and copy; in idle, the rounds of 10 s"
+                + " to wait (default: by scenario).")
     private @Nullable Integer warmUp;
 
     @Option(
@@ -189,7 +189,11 @@ public final class BenchCommand extends CommandGroup {
                 + " protect, rules, partitions, hop, ring. Of"
                 + " bystander: rest, scan, page, cursors, tombstones, writers, rewrites,"
                 + " conditions, bulk, bulk_rewrites. Of"
-                + " overload: native, ports (default: all).")
+                + " overload: native, ports."
+                + " Of harm: points, step-local, step-quorum, far-quorum, fan-out,"
+                + " fan-out-local, in-list, spark, bulk, global-lwt, sick-set, gc-pause,"
+                + " same-read, hot-shard, hot-flood, hot-range, hot-costly, cold-reads,"
+                + " cold-partition, sick-partition, bypass (default: all).")
     private List<String> cases = List.of();
 
     @Option(

@@ -30,6 +30,8 @@ final class BenchScenarios {
           new Entry(
               "bystander", BystanderScenario::run, "reads of other partitions beside a hot one"),
           new Entry(
+              "harm", HarmScenario::run, "workloads on a modelled fleet, with and without Weir"),
+          new Entry(
               "copy", new CopyScenario(), "weir copy against DSBulk; a frozen or full target"),
           new Entry("scale", new ScaleScenario(), "cost of more channels, connections and ranges"),
           new Entry("idle", new IdleScenario(), "CPU and wake-ups of nodes without requests"),

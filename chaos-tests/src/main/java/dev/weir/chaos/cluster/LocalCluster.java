@@ -33,7 +33,7 @@ public final class LocalCluster implements AutoCloseable {
   /** The line that marks a restart in a node's log. */
   public static final String STARTED_AGAIN = "== started again";
 
-  private static final Duration READY_LIMIT = Duration.ofMinutes(2);
+  static final Duration READY_LIMIT = Duration.ofMinutes(2);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(15);
 
   private final List<RegionPlan> regions;

@@ -55,6 +55,7 @@ class BenchScenariosTest {
     "bystander --case cursor, cursors",
     "bystander --side weir, endpoint",
     "bystander --case scan --side client, leave out --side",
+    "harm --case point, hot-shard",
     "overload --case cql, ports",
     "cql --case rest, protect"
   })

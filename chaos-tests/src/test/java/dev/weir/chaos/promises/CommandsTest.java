@@ -94,7 +94,11 @@ class CommandsTest {
           new Seal(
               "2026-12-31",
               1240,
-              "bc1ec8b91ddc4d6f803018321ceac1458e9c68899dec8d32dd2e0eda6eafcbb0"));
+              "bc1ec8b91ddc4d6f803018321ceac1458e9c68899dec8d32dd2e0eda6eafcbb0"),
+          new Seal(
+              "2027-01-01",
+              1242,
+              "654af5e001a111528cfbb14eab0da0b1a34ecec168dbade8a449142dd8a07cec"));
 
   private final Set<String> lines = new LinkedHashSet<>();
 

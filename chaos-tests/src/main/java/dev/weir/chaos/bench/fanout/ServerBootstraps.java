@@ -18,24 +18,24 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.function.Consumer;
 
-/** Netty transports and the start-up protocol shared by this package's servers and clients. */
-final class ServerBootstraps {
+/** Netty transports and the start-up protocol shared by the benchmarks' servers and clients. */
+public final class ServerBootstraps {
 
   private static final String PORT = "port ";
 
   private ServerBootstraps() {}
 
-  static EventLoopGroup loops(int threads) {
+  public static EventLoopGroup loops(int threads) {
     IoHandlerFactory factory =
         Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
     return new MultiThreadIoEventLoopGroup(threads, factory);
   }
 
-  static Class<? extends Channel> socket() {
+  public static Class<? extends Channel> socket() {
     return Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class;
   }
 
-  private static Class<? extends ServerChannel> listener() {
+  public static Class<? extends ServerChannel> listener() {
     return Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
   }
 

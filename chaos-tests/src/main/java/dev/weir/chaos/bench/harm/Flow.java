@@ -1,0 +1,120 @@
+package dev.weir.chaos.bench.harm;
+
+import java.util.random.RandomGenerator;
+
+/**
+ * The statements of one kind of caller.
+ *
+ * @param delayMillis the median time on the network and the disk, which occupies no shard
+ * @param costMillis the time for which a statement occupies its shard on each replica
+ */
+record Flow(
+    String name,
+    Kind kind,
+    double delayMillis,
+    double costMillis,
+    Keys keys,
+    Arrivals arrivals,
+    double fromSeconds,
+    Bar bar) {
+
+  /** The form of the statements. */
+  enum Kind {
+    READ,
+    UNPREPARED_READ,
+    /** All are the same statement with the same values. */
+    IDENTICAL_READ,
+    IN_LIST,
+    SCAN,
+    WRITE,
+    LWT,
+    BATCH;
+
+    boolean isWrite() {
+      return this == WRITE || this == LWT || this == BATCH;
+    }
+
+    boolean hasPartition() {
+      return this != IN_LIST && this != SCAN;
+    }
+  }
+
+  /** The partitions that the statements name. */
+  enum Keys {
+    ANY,
+    /** One partition on shard 0 of the first three nodes. */
+    HOT,
+    /** The 500 next partitions on the same shards. */
+    SAME_SHARD,
+    /** Partitions without a replica on those nodes. */
+    OTHER_NODES,
+    /** One new partition for each burst. */
+    NEW_PER_BURST
+  }
+
+  /** When the statements are sent. */
+  sealed interface Arrivals {}
+
+  /** Independent arrivals. */
+  record Poisson(double perSecond) implements Arrivals {}
+
+  /** Evenly spaced bursts, each on one key. */
+  record Bursts(double perSecond, int size) implements Arrivals {}
+
+  /** Each caller sends its next statement after an answer. */
+  record Callers(int count) implements Arrivals {}
+
+  /** What the flow must get through Weir, beside what it gets directly. */
+  enum Bar {
+    /** The same throughput and errors, and about the same latency. */
+    UNHARMED,
+    /** The same, but a gate's test may make the p99 four times as long. */
+    TESTED,
+    /** No errors, and a fifth of the p99. */
+    PROTECTED,
+    /** Only that no write reaches the database after its timeout, as for all flows. */
+    NONE
+  }
+
+  static Flow of(String name, Kind kind, double delayMillis, Arrivals arrivals) {
+    return new Flow(name, kind, delayMillis, 0.05, Keys.ANY, arrivals, 0, Bar.UNHARMED);
+  }
+
+  Flow costing(double millis) {
+    return new Flow(name, kind, delayMillis, millis, keys, arrivals, fromSeconds, bar);
+  }
+
+  Flow on(Keys chosen) {
+    return new Flow(name, kind, delayMillis, costMillis, chosen, arrivals, fromSeconds, bar);
+  }
+
+  Flow from(double seconds) {
+    return new Flow(name, kind, delayMillis, costMillis, keys, arrivals, seconds, bar);
+  }
+
+  Flow judged(Bar by) {
+    return new Flow(name, kind, delayMillis, costMillis, keys, arrivals, fromSeconds, by);
+  }
+
+  /** Whether it runs at QUORUM, and not at LOCAL_QUORUM. */
+  boolean spansRegions() {
+    return delayMillis >= 50;
+  }
+
+  /**
+   * Whether it is a loader or an analytics job, which has its own connections and much patience.
+   */
+  boolean isJob() {
+    return arrivals instanceof Callers && (kind == Kind.SCAN || kind == Kind.BATCH);
+  }
+
+  long timeoutNanos() {
+    return Timeline.millisToNanos(isJob() ? 120_000 : 2_000);
+  }
+
+  /** The delay is log-normal. Distance varies little. */
+  long drawDelayNanos(RandomGenerator random) {
+    return Timeline.millisToNanos(
+        delayMillis * Math.exp(random.nextGaussian(0, spansRegions() && !isJob() ? 0.05 : 0.3)));
+  }
+}
