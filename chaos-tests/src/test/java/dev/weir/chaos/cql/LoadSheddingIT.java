@@ -151,7 +151,7 @@ class LoadSheddingIT {
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
         .ignoreExceptionsMatching(
-            e -> e.toString().matches("(?s).*(within cql.request-timeout|before its timeout).*"))
+            e -> e.toString().matches("(?s).*(within cql.request-timeout|within its timeout).*"))
         .until(() -> new RawConnection(endpoint), Objects::nonNull);
   }
 

@@ -212,7 +212,7 @@ final class FailoverStatement<T> {
   private Runnable next() {
     long now = context.ticker().nanos();
     if ((mayHaveRun && !work.isIdempotent()) || work.isOverdue(now)) {
-      return giveUp("no region served the statement before its timeout");
+      return giveUp("no region served the statement within its timeout");
     }
     return StatementRoutes.followsDecision(work) ? nextByDecision(now) : nextAnywhere(now);
   }

@@ -363,7 +363,7 @@ class CqlPoolsIT {
       weir.pass(Duration.ofSeconds(2));
       weir.relay.release();
 
-      assertThat(driver.receive(2).get(2).errorText()).contains("before its timeout");
+      assertThat(driver.receive(2).get(2).errorText()).contains("within its timeout");
       assertThat(number("SELECT count(*) FROM pool_a.t WHERE k = 55")).isZero();
     }
   }

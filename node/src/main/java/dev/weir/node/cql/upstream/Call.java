@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Call extends DatabasePools.Running {
 
-  static final String NOT_TAKEN = "no database node took the request before its timeout";
+  static final String NOT_TAKEN = "no database node took the request within its timeout";
 
   private static final String NONE_ANSWERS = "none answers";
   private static final int MAX_ATTEMPTS = 5;
