@@ -16,8 +16,6 @@ final class FailoverRamp {
   private static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  private final double lastShare;
-
   private double share = FIRST_SHARE;
   private boolean begun;
   private long latestNanos;
@@ -25,11 +23,6 @@ final class FailoverRamp {
   private long calmNanos;
   private double stepPeak;
   private double calmPeak;
-
-  /** Creates a ramp that ends at {@code lastShare}, from {@value #FIRST_SHARE} to 1. */
-  FailoverRamp(double lastShare) {
-    this.lastShare = lastShare;
-  }
 
   /**
    * Whether another request from a remote region may start.
@@ -58,7 +51,7 @@ final class FailoverRamp {
       calm(nowNanos);
     } else if (nowNanos - stepNanos >= STEP_NANOS) {
       if (stepPeak > share / 2) {
-        share = Math.min(lastShare, 2 * share);
+        share = Math.min(Priority.OTHER_REGION.part(), 2 * share);
         calm(nowNanos);
       } else if (nowNanos - calmNanos >= CALM_NANOS) {
         share = calmPeak < share / 4 ? Math.max(FIRST_SHARE, share / 2) : share;

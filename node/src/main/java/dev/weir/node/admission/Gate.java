@@ -198,10 +198,11 @@ final class Gate {
       // Without an overload, no priority starves.
       return crowdsRunning < limit.permits() || own == 0;
     }
+    int least = priority.partOf(node.limits.leastInFlight());
     return (running.intValue() < priority.partOf(window.size())
             && (priority != Priority.OTHER_REGION
                 || node.ramp.admits(nowNanos, own, window.size())))
-        || node.running() < priority.partOf(node.limits.leastInFlight());
+        || (node.running() < least && running.intValue() * node.limiting.size() < least);
   }
 
   private void start(QueuedRequest<?> request, long nowNanos, List<QueuedRequest<?>> ready) {
@@ -322,7 +323,11 @@ final class Gate {
           window == null ? request.crowd != null && sample.isDelayed() : sample.isLate();
       waitedNanos = lasts ? now : waitedNanos;
     } else if (window != null) {
+      boolean first = window.latencyNanos() == 0;
       window.onAnswer(sample, BUSY_DELAY_NANOS);
+      if (first && window.latencyNanos() > 0) {
+        adoptSharedWindow();
+      }
     } else if (request.crowd != null) {
       long besideOthers = key.writes() ? WRITES_DELAY_NANOS : READS_DELAY_NANOS;
       // The sender of a forwarded request may serve other partitions.
@@ -331,6 +336,16 @@ final class Gate {
       if (sample.tookNanos() > Sample.LONG_DELAY_NANOS
           && limit instanceof CrowdLimit.Limiting proven) {
         remember(request.key, recordOf(request), proven);
+      }
+    }
+  }
+
+  /** Overloaded logins of one shard get equal permits. Of two windows, one would starve. */
+  private void adoptSharedWindow() {
+    for (Gate other : node.limiting) {
+      Window theirs = other.overload;
+      if (theirs != null && theirs.latencyNanos() > 0 && key.differsOnlyInLogin(other.key)) {
+        overload = theirs;
       }
     }
   }

@@ -11,4 +11,9 @@ import dev.weir.node.foundation.requests.DatabaseShard;
  * @param spansRegions whether the requests may wait for another region, whose loss must not
  *     throttle local ones
  */
-public record GateKey(DatabaseShard shard, String login, boolean writes, boolean spansRegions) {}
+public record GateKey(DatabaseShard shard, String login, boolean writes, boolean spansRegions) {
+
+  boolean differsOnlyInLogin(GateKey other) {
+    return !equals(other) && other.equals(new GateKey(shard, other.login, writes, spansRegions));
+  }
+}

@@ -22,7 +22,7 @@ final class NodeTotals {
 
   final AdmissionLimits limits;
   final AdmissionEvents events;
-  final FailoverRamp ramp = new FailoverRamp(Priority.OTHER_REGION.part());
+  final FailoverRamp ramp = new FailoverRamp();
 
   /**
    * The gates with a limit, which need ticks. Their order is the same in every simulator replay.

@@ -5,8 +5,8 @@ package dev.weir.node.admission;
  * because more requests then bring more answers. Further ones would only queue in the database.
  *
  * <p>If a smaller window does not lower the latency, the delay has another cause, such as a
- * compaction. That latency then counts as the best, and the window grows again. Guarded by its
- * {@link Gate}.
+ * compaction. That latency then counts as the best, and the window grows again. Thread-safe,
+ * because gates can share one.
  */
 final class Window {
 
@@ -68,26 +68,26 @@ final class Window {
     startRound(nowNanos);
   }
 
-  int size() {
+  synchronized int size() {
     return (int) size;
   }
 
-  long latencyNanos() {
+  synchronized long latencyNanos() {
     return latencyNanos;
   }
 
   /** Whether more requests have so far caused no queue. */
-  boolean isGrowing() {
+  synchronized boolean isGrowing() {
     return phase == Phase.GROWING;
   }
 
   /** Whether the first requests under this window have met no queue. */
-  boolean findsNoDelay() {
+  synchronized boolean findsNoDelay() {
     return latencyNanos == 0 && round.count() >= Round.MIN_SAMPLES && round.isCalm();
   }
 
   /** Takes the window into use again, for a crowd that has returned. */
-  void resume(long nowNanos) {
+  synchronized void resume(long nowNanos) {
     size = least;
     phase = bestNanos == Long.MAX_VALUE ? Phase.STEADY : Phase.RESUMED;
     startRound(nowNanos);
@@ -105,7 +105,7 @@ final class Window {
    *
    * @param toleratedNanos the delay that the window may cause in the database
    */
-  void onAnswer(Sample sample, long toleratedNanos) {
+  synchronized void onAnswer(Sample sample, long toleratedNanos) {
     long now = sample.endNanos();
     progressNanos = now;
     latestNanos = sample.tookNanos();
@@ -198,7 +198,7 @@ final class Window {
    * Call this regularly while requests wait. Returns true if those in flight seem to hang at a
    * frozen database node.
    */
-  boolean growIfStalled(long nowNanos) {
+  synchronized boolean growIfStalled(long nowNanos) {
     boolean stalled = nowNanos - progressNanos > 2 * Math.max(Sample.LONG_DELAY_NANOS, latestNanos);
     if (stalled) {
       progressNanos = nowNanos;

@@ -13,7 +13,7 @@ class FailoverRampTest {
   /** Close to overflow, because only differences of ticker values are meaningful. */
   private static final long BEGIN = Long.MAX_VALUE - 2 * SECOND;
 
-  private final FailoverRamp ramp = new FailoverRamp(0.8);
+  private final FailoverRamp ramp = new FailoverRamp();
 
   private boolean admits(double second, int inFlight) {
     return ramp.admits(BEGIN + (long) (second * SECOND), inFlight, LIMIT);

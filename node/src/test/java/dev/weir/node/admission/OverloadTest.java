@@ -10,15 +10,19 @@ import dev.weir.messages.Get;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.WeirException;
+import dev.weir.node.foundation.requests.DatabaseShard;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Measures goodput under overload in virtual time: open-loop load, real admission control, and a
@@ -69,7 +73,7 @@ class OverloadTest {
   }
 
   /** A client and its request statistics. */
-  private final class Client implements Caller {
+  private class Client implements Caller {
     private final Call call;
     private final Duration patience;
     private final List<Long> tookNanos = new ArrayList<>();
@@ -122,13 +126,15 @@ class OverloadTest {
       ask(() -> database.after(refused == before ? 0 : 50e6, this::again));
     }
 
+    CompletionStage<?> send(Call limited) {
+      return work.handle(read(), limited);
+    }
+
     void ask(Runnable then) {
       long begun = database.nowNanos();
       asked++;
       var _ =
-          work.handle(
-                  new Get(new ChannelId(random.nextLong()), MessageId.of(1, 0, 0, 0)),
-                  call.within(new Deadline(begun + patience.toNanos())))
+          send(call.within(new Deadline(begun + patience.toNanos())))
               .whenComplete((served, failure) -> {
                 long took = database.nowNanos() - begun;
                 if (failure != null) {
@@ -139,6 +145,38 @@ class OverloadTest {
                 then.run();
               });
     }
+  }
+
+  /** A client with another login, and so with another gate. */
+  private final class OtherLogin extends Client {
+    OtherLogin(Duration patience) {
+      super(CALL, patience);
+    }
+
+    @Override
+    CompletionStage<?> send(Call limited) {
+      var statement =
+          new FakeWork(
+              Port.NATIVE,
+              random.nextLong(),
+              new GateKey(DatabaseShard.UNKNOWN, "web", false, false),
+              Priority.HOME,
+              "web",
+              now -> limited.deadline().atNanos() - now,
+              false,
+              false,
+              () -> 0);
+      return Reply.future(reply ->
+          work.run(
+              statement,
+              later ->
+                  later.await(() -> database.handle(read(), limited).thenApply(served -> served)),
+              reply));
+    }
+  }
+
+  private Get read() {
+    return new Get(new ChannelId(random.nextLong()), MessageId.of(1, 0, 0, 0));
   }
 
   /** Offers load and returns the goodput per second. */
@@ -236,6 +274,23 @@ class OverloadTest {
     assertThat(calm.good()).isGreaterThan((int) (0.99 * (calm.asked - 2)));
     assertThat(calm.p99Millis()).isLessThan(3 * alone);
     assertThat(greedy.good()).isGreaterThan((int) (0.85 * CAPACITY * 60));
+  }
+
+  /** The small database stays below {@code limits.least-in-flight}. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 16})
+  void twoLoginsInOneOverload_getEqualParts(int servers) {
+    double capacity = CAPACITY * servers / SERVERS;
+    database(servers, SERVICE_NANOS, true);
+    Client first = new Client(CALL, SECOND).arrive(2 * capacity);
+    database.pass(10);
+    Client second = new OtherLogin(Duration.ofSeconds(2)).arrive(2 * capacity);
+    database.pass(20);
+    first.forget();
+    second.forget();
+    database.pass(20);
+
+    assertThat(List.of(first.good(), second.good())).allMatch(good -> good > 0.4 * capacity * 20);
   }
 
   @Test
