@@ -64,7 +64,7 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
   private final Ticker ticker;
   final NodeTotals node;
   final RetryAfterHint retryAfterHint;
-  private final LoadingCache<GateKey, Gate> gates;
+  final LoadingCache<GateKey, Gate> gates;
   private final LoadingCache<Long, Baseline> baselines;
   private final LoadingCache<Object, PendingResults> clients;
   private final Set<PendingResults> waitingClients = new CopyOnWriteArraySet<>();
@@ -102,15 +102,12 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
   /** Creates the stage for a CQL endpoint without a node. */
   public static AdmissionControl withoutNativePort(
       AdmissionLimits limits, Dependencies dependencies) {
-    RequestHandler none =
-        new RequestHandler() {
-          @Override
-          public <A extends Answer> CompletionStage<Served<A>> handle(
-              Request<A> request, Call call) {
-            throw new IllegalStateException("there is no native port");
-          }
-        };
+    RequestHandler none = AdmissionControl::noNativePort;
     return new AdmissionControl(none, NativeWork.Placement.UNKNOWN, limits, dependencies);
+  }
+
+  private static <T> T noNativePort(Request<?> request, Call call) {
+    throw new IllegalStateException("there is no native port");
   }
 
   /**
@@ -123,7 +120,7 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
       return limits.inFlight();
     }
     int present = Math.max(count(), limits.leastInFlight());
-    return waitingInOverload() > 0
+    return node.limiting.stream().anyMatch(gate -> gate.waitingInOverload() > 0)
         ? present
         : Math.max(present, Math.min(HEADROOM * present, limits.inFlight()));
   }
@@ -135,11 +132,7 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
 
   /** Requests that are in flight, or wait for an overloaded shard. */
   public int wantedPermits() {
-    return count() + waitingInOverload();
-  }
-
-  private int waitingInOverload() {
-    return node.limiting.stream().mapToInt(Gate::waitingInOverload).sum();
+    return count() + node.limiting.stream().mapToInt(Gate::waitingInOverload).sum();
   }
 
   /** Queued requests. */

@@ -105,12 +105,16 @@ sealed interface CrowdLimit {
       }
       if (running > 2 * ended.concurrency()) {
         // The crowd has doubled by itself, so the test only has to stop its growth.
-        return new Testing(this, ended, running, now);
+        return new Testing(this, ended, new Round(), running, now);
       }
       // Halving makes a request wait for up to one more latency, which must not cause a timeout.
       return Round.isMuchLower(2 * ended.medianNanos(), sample.timeoutNanos())
           ? new Testing(
-              this, ended, Math.max(MIN_PERMITS, Math.max(running, ended.concurrency()) / 2), now)
+              this,
+              ended,
+              new Round(),
+              Math.max(MIN_PERMITS, Math.max(running, ended.concurrency()) / 2),
+              now)
           : this;
     }
   }
@@ -118,10 +122,6 @@ sealed interface CrowdLimit {
   /** Compares a delayed round with one at half or twice its concurrency. */
   record Testing(Open before, Round first, Round second, int permits, long sinceNanos)
       implements CrowdLimit {
-
-    Testing(Open before, Round first, int permits, long sinceNanos) {
-      this(before, first, new Round(), permits, sinceNanos);
-    }
 
     @Override
     public long expectedNanos() {

@@ -344,9 +344,8 @@ final class Gate {
   private void adoptSharedWindow() {
     for (Gate other : node.limiting) {
       Window theirs = other.overload;
-      if (theirs != null && theirs.latencyNanos() > 0 && key.differsOnlyInLogin(other.key)) {
-        overload = theirs;
-      }
+      boolean sibling = other.number != number && other.key.withLogin(key.login()).equals(key);
+      overload = sibling && theirs != null && theirs.latencyNanos() > 0 ? theirs : overload;
     }
   }
 

@@ -13,7 +13,7 @@ import dev.weir.node.foundation.requests.DatabaseShard;
  */
 public record GateKey(DatabaseShard shard, String login, boolean writes, boolean spansRegions) {
 
-  boolean differsOnlyInLogin(GateKey other) {
-    return !equals(other) && other.equals(new GateKey(shard, other.login, writes, spansRegions));
+  GateKey withLogin(String other) {
+    return new GateKey(shard, other, writes, spansRegions);
   }
 }

@@ -46,10 +46,6 @@ final class PendingResults {
     return admitWaiting();
   }
 
-  private boolean fits() {
-    return runningReads == 0 || (runningReads + 1) * meanBytes <= MAX_BYTES;
-  }
-
   /** Ends a request; {@code bytes} is 0 without an answer. */
   synchronized List<QueuedRequest<?>> release(QueuedRequest<?> request, long bytes) {
     requests--;
@@ -63,7 +59,8 @@ final class PendingResults {
 
   private List<QueuedRequest<?>> admitWaiting() {
     List<QueuedRequest<?>> ready = new ArrayList<>(0);
-    while (!waiting.isEmpty() && fits()) {
+    while (!waiting.isEmpty()
+        && (runningReads == 0 || (runningReads + 1) * meanBytes <= MAX_BYTES)) {
       runningReads++;
       ready.add(waiting.remove());
       node.countWaiting(ready.getLast(), -1);

@@ -41,7 +41,7 @@ final class Round {
     latencies[count++ % latencies.length] = sample.tookNanos();
     delayed += sample.isDelayed() ? 1 : 0;
     late += sample.isLate() ? 1 : 0;
-    atBaseline += sample.isAtBaseline() ? 1 : 0;
+    atBaseline += isMuchLower(sample.baselineNanos(), sample.tookNanos()) ? 0 : 1;
     positions += sample.position();
   }
 
@@ -60,6 +60,11 @@ final class Round {
   boolean hasSeenSlowOnes(long lastedNanos) {
     return lastedNanos
         >= Math.min(Gate.CALM_NANOS, SAMPLES * (upperQuartileNanos() - medianNanos()));
+  }
+
+  /** Whether the mean latency by Little's law is far above the median, as at an unfair lock. */
+  boolean hidesWaiters(long lastedNanos) {
+    return concurrency() * lastedNanos / count > 2 * Window.FAST_STEP * highNanos();
   }
 
   /** A standing queue delays nearly every request, which widely varying latencies do not. */

@@ -36,10 +36,6 @@ record Sample(
     return delayNanos() > baselineNanos + JITTER_NANOS;
   }
 
-  boolean isAtBaseline() {
-    return !Round.isMuchLower(baselineNanos, tookNanos());
-  }
-
   boolean isLongDelayed() {
     return delayNanos() > LONG_DELAY_NANOS;
   }

@@ -114,7 +114,8 @@ final class Window {
     }
     round.add(sample);
     if (isRoundComplete(now - roundNanos)) {
-      factor = Math.min(maxGrowth, nextFactor(toleratedNanos));
+      double most = round.hidesWaiters(now - roundNanos) ? 1 + SLACK / 8 : maxGrowth;
+      factor = Math.min(most, nextFactor(toleratedNanos));
       size = Math.max(least, factor * size);
       latencyNanos = round.medianNanos();
       startRound(now);
@@ -146,7 +147,8 @@ final class Window {
       phase = Phase.GROWING;
       return FAST_STEP;
     }
-    if (phase == Phase.GROWING && isNearBest(toleratedNanos)) {
+    boolean withinTarget = round.medianNanos() <= targetNanos(toleratedNanos);
+    if (phase == Phase.GROWING && withinTarget && 2 * round.highNanos() > bestNanos) {
       return 2 * factor;
     }
     phase = Phase.STEADY;
@@ -164,10 +166,6 @@ final class Window {
     return Math.min(latencyNanos, round.lowNanos()) > farNanos
         && factor <= 1
         && !Round.isMuchLower(round.medianNanos(), latencyNanos);
-  }
-
-  private boolean isNearBest(long toleratedNanos) {
-    return round.medianNanos() <= targetNanos(toleratedNanos) && 2 * round.highNanos() > bestNanos;
   }
 
   private double steadyFactor(long toleratedNanos) {

@@ -9,9 +9,12 @@ import dev.weir.messages.MessageId;
 import dev.weir.node.foundation.requests.DatabaseShard;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -227,6 +230,33 @@ class HotPartitionTest {
     assertThat(medianInFlight(20)).isBetween(10, 20);
   }
 
+  /**
+   * Lightweight transactions meet an unfair lock, so most answers come quickly however many others
+   * wait.
+   */
+  @Test
+  void crowdAtAnUnfairLock_keepsASmallWindow() {
+    bystander(20);
+    Deque<CompletableFuture<Object>> waiting = new ArrayDeque<>();
+    every(
+        1,
+        () -> {
+          boolean fair = database.nowNanos() / 1_000_000 % 300 < 60;
+          Optional.ofNullable(fair ? waiting.pollFirst() : waiting.pollLast())
+              .ifPresent(next -> next.complete("any answer"));
+        });
+    Load crowd = hot();
+    crowd.throttledAtSender = true;
+    crowd.query =
+        () -> {
+          waiting.add(new CompletableFuture<>());
+          return waiting.getLast();
+        };
+    crowd.closedLoop(1_000);
+
+    assertThat(medianInFlight(10)).isLessThan(20);
+  }
+
   @Test
   void returningCrowd_isThrottledFromItsFirstBurst_untilItIsForgotten() {
     bystander(20);
@@ -261,6 +291,17 @@ class HotPartitionTest {
     database.pass(2);
 
     assertThat(admission.isThrottled(HOT, false)).isTrue();
+  }
+
+  @Test
+  void gatesOfManyLogins_areNotAllKept() {
+    Load load = hot();
+    for (int login = 0; login < 33_000; login++) {
+      load.gate = new GateKey(SHARD, "login " + login, false, false);
+      load.closedLoop(1);
+    }
+
+    assertThat(admission.gates.estimatedSize()).isLessThan(33_000);
   }
 
   @Test

@@ -30,7 +30,7 @@ class RetryAfterHintTest {
     long sum = 0;
     for (int i = 0; i < 1_000; i++) {
       Duration hint = retryAfterHint.hint();
-      assertThat(hint).isBetween(RetryAfterHint.MIN, RetryAfterHint.MAX);
+      assertThat(hint).isBetween(Duration.ofMillis(50), Duration.ofSeconds(2));
       sum += hint.toNanos();
     }
     return Duration.ofNanos(sum / 1_000);
