@@ -14,7 +14,9 @@ import dev.weir.node.failover.RemoteRegionConfig;
 import dev.weir.node.failover.bridge.RegionBridge;
 import dev.weir.node.failover.bridge.RegionDigest;
 import dev.weir.node.failover.decision.CqlClaimTable;
+import dev.weir.node.failover.decision.CqlJournalTable;
 import dev.weir.node.foundation.eventloops.EventLoops;
+import dev.weir.node.foundation.metrics.Metric;
 import dev.weir.node.foundation.requests.RetryBudget;
 import dev.weir.node.operations.DecisionOperations;
 import dev.weir.node.ownership.OwnershipStatus;
@@ -119,15 +121,27 @@ public record CqlEndpointFactory(
    * address.
    */
   public void attach(CqlEndpoint endpoint, NodeAddress address) {
-    core.decision().ifPresent(decision -> decision.lock().connect(claims(decision, endpoint)));
-    core.membership().setCqlEndpoint(address, config.rack().orElse(""));
+    core.decision().ifPresent(decision -> connect(decision, endpoint));
+    core.membership().setCqlEndpoint(address, config.rack().orElse(""), failoverSetting());
   }
 
-  private CqlClaimTable claims(DecisionOperations decision, CqlEndpoint endpoint) {
-    return new CqlClaimTable(
+  private void connect(DecisionOperations decision, CqlEndpoint endpoint) {
+    CqlJournalTable journal = journal(decision, endpoint);
+    decision
+        .lock()
+        .connect(
+            new CqlClaimTable(journal.database(), journal.keyspace(), decision.region()), journal);
+  }
+
+  CqlJournalTable journal(DecisionOperations decision, CqlEndpoint endpoint) {
+    return new CqlJournalTable(
         (cql, values) -> endpoint.regions().query(decision.refuge(), cql, values),
         config.store().connection().keyspace(),
         decision.region());
+  }
+
+  private String failoverSetting() {
+    return Metric.labelValue(config.cql().orElseThrow().failover());
   }
 
   /** Drivers would compute wrong tokens for their range queries. */
@@ -203,6 +217,8 @@ public record CqlEndpointFactory(
             .flatMap(OwnershipStatus.MemberStatus::cql);
     return otherEndpoints()
         .filter(each -> !each.cql().equals(own))
+        // An owner with another setting would bypass the region's decision.
+        .filter(each -> core.decision().isEmpty() || each.failover().equals(failoverSetting()))
         .filter(each -> member(each, datacenter).state() == CqlMember.State.SERVING)
         .map(each ->
             PeerPools.node(

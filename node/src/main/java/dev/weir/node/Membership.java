@@ -85,8 +85,8 @@ final class Membership implements AutoCloseable {
   }
 
   /** Sets the address and rack of this node's CQL endpoint. Call it before {@link #announce}. */
-  void setCqlEndpoint(NodeAddress address, String rack) {
-    ownership.setCqlEndpoint(address, rack);
+  void setCqlEndpoint(NodeAddress address, String rack, String failover) {
+    ownership.setCqlEndpoint(address, rack, failover);
   }
 
   /** Starts or undoes a drain that an operator requested. */

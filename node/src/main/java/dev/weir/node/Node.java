@@ -149,15 +149,10 @@ public final class Node implements AutoCloseable {
     started.add(() -> endLease(core));
     RequestDiagnostics diagnostics =
         started.add(new RequestDiagnostics(config, core.observers(), ground.wall(), registry));
-    ProtocolServer server =
-        started.add(new ProtocolServer(core.acceptor(), core.security().tls(), loops.lent()));
-    ServerMetrics.registerNetty(registry, loops);
-    started.add(ExportedMetrics.registerSampled(platform, core.hotChannels()));
-    admin.starting("waiting for a worker number");
-    awaitLease(core, store.opened().isPresent() ? config.databaseWait() : STAND_IN_TIMEOUT);
-    address = server.start();
-    started.add(() -> server.drain(config.drainTimeout()));
-    Supplier<List<ReadinessCheck>> checks = () -> NodeReadiness.checks(core, store, server);
+    ProtocolServer server = startServer(admin, core, platform, store, loops);
+    var failover = core.decision().map(each -> new NodeFailover(each, store, ground.ticker()));
+    Supplier<List<ReadinessCheck>> checks =
+        () -> NodeReadiness.checks(core, store, server, failover);
     Optional<RegionBridge> bridge = bridge(core, store, checks);
     var factory =
         new CqlEndpointFactory(config, core, loops, registry, ground.ticker(), ground.wall());
@@ -168,6 +163,7 @@ public final class Node implements AutoCloseable {
     cql.filter(_ -> bridge.isPresent() && store.opened().isEmpty()).ifPresent(this::awaitStandIn);
     startRules(admin, cql, platform.map(), store, cancelled);
     cql.ifPresent(endpoint -> startCql(endpoint, copy, factory));
+    failover.ifPresent(each -> started.add(each.start(factory, cql.orElseThrow())));
     copy.serve(admin);
 
     NodeAdvice advice = new NodeAdvice(config, core, store, cql, ground);
@@ -192,6 +188,23 @@ public final class Node implements AutoCloseable {
     started.add(() -> announceRestart(core));
     started.add(wait.keepTrying());
     logStart(store.connection().localDatacenter());
+  }
+
+  private ProtocolServer startServer(
+      AdminServer admin,
+      NodeCore core,
+      NodePlatform platform,
+      PendingStore store,
+      EventLoops loops) {
+    ProtocolServer server =
+        started.add(new ProtocolServer(core.acceptor(), core.security().tls(), loops.lent()));
+    ServerMetrics.registerNetty(registry, loops);
+    started.add(ExportedMetrics.registerSampled(platform, core.hotChannels()));
+    admin.starting("waiting for a worker number");
+    awaitLease(core, store.opened().isPresent() ? config.databaseWait() : STAND_IN_TIMEOUT);
+    address = server.start();
+    started.add(() -> server.drain(config.drainTimeout()));
+    return server;
   }
 
   private AdminServer startAdmin() {

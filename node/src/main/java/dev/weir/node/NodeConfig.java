@@ -223,11 +223,11 @@ public record NodeConfig(
             settings.get(LogSetup.LEVEL),
             settings.get(SlowRequests.THRESHOLD),
             TracingConfig.read(settings));
-    if (config.cql.filter(cql -> cql.failover() == CqlConfig.Failover.REGION).isPresent()
+    if (config.cql.filter(cql -> cql.failover().movesLocalLevels()).isPresent()
         && (remotes.isEmpty() || bridge.isEmpty())) {
       settings.reject(
           CqlConfig.FAILOVER,
-          "region needs regions.peers and bridge.members: set both, or use safe");
+          "auto or region needs regions.peers and bridge.members: set both, or use safe");
     }
     new NetworkConfigCheck(settings, config).run();
     settings.check();

@@ -41,12 +41,14 @@ import dev.weir.topology.Region;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
 /**
  * The logic of a node: request pipeline, membership and connection handling. All threads, sockets,
@@ -143,7 +145,7 @@ public final class NodeCore implements AutoCloseable {
 
   private Optional<DecisionOperations> newDecision() {
     if (config.regions().isEmpty()
-        || config.cql().filter(cql -> cql.failover() == CqlConfig.Failover.REGION).isEmpty()) {
+        || config.cql().filter(cql -> cql.failover().movesLocalLevels()).isEmpty()) {
       return Optional.empty();
     }
     NodeId self = config.identity().node();
@@ -152,19 +154,21 @@ public final class NodeCore implements AutoCloseable {
     var lock =
         new RegionLock(
             self,
+            config.cql().orElseThrow().failover() == CqlConfig.Failover.AUTO,
             () -> Orders.of(overrides.known(), home, refuge, platform.wall().instant()),
             platform.ticker(),
             platform.random());
-    var operations =
-        new DecisionOperations(
-            home, refuge, lock, node -> node.equals(self.name()) || isPresent(node));
+    var operations = new DecisionOperations(self, home, refuge, lock, this::failoverSettings);
     operations.registerMetrics(platform.registry());
     return Optional.of(operations);
   }
 
-  private boolean isPresent(String node) {
+  private Map<String, String> failoverSettings() {
     return ownership().members().stream()
-        .anyMatch(each -> each.present() && each.member().node().name().equals(node));
+        .filter(each -> each.present() && each.cql().isPresent())
+        .collect(
+            Collectors.toMap(
+                each -> each.member().node().name(), OwnershipStatus.MemberStatus::failover));
   }
 
   private RequestPipeline newPipeline(HybridClock clock) {
@@ -310,7 +314,7 @@ public final class NodeCore implements AutoCloseable {
     return overrides;
   }
 
-  /** Returns the region's decision; empty without {@code cql.failover: region}. */
+  /** Returns the region's decision; empty without {@code cql.failover: auto} or {@code region}. */
   public Optional<DecisionOperations> decision() {
     return decision;
   }

@@ -9,6 +9,7 @@ import dev.weir.node.store.PendingStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The checks behind {@code /readyz}. */
 final class NodeReadiness {
@@ -17,12 +18,15 @@ final class NodeReadiness {
 
   private NodeReadiness() {}
 
-  static List<ReadinessCheck> checks(NodeCore core, PendingStore store, ProtocolServer server) {
-    return List.of(
-        databaseCheck(store, core.failover()),
-        serverCheck(core, server.longestStall()),
-        core.clock(),
-        new ReadinessCheck("ranges", core.table().isPresent(), ranges(core.ownership())));
+  static List<ReadinessCheck> checks(
+      NodeCore core, PendingStore store, ProtocolServer server, Optional<NodeFailover> failover) {
+    Stream<ReadinessCheck> always =
+        Stream.of(
+            databaseCheck(store, core.failover()),
+            serverCheck(core, server.longestStall()),
+            core.clock(),
+            new ReadinessCheck("ranges", core.table().isPresent(), ranges(core.ownership())));
+    return Stream.concat(always, failover.map(NodeFailover::check).stream()).toList();
   }
 
   private static ReadinessCheck serverCheck(NodeCore core, Duration silence) {

@@ -11,6 +11,7 @@ import dev.weir.node.cql.rules.Rule;
 import dev.weir.node.failover.FailoverStatus;
 import dev.weir.node.failover.bridge.NodeLoad;
 import dev.weir.node.failover.bridge.RequestRateMeter;
+import dev.weir.node.failover.catchup.CatchUpProgress;
 import dev.weir.node.failover.overrides.OverrideSet;
 import dev.weir.node.foundation.WeirVersion;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
@@ -197,6 +198,13 @@ final class NodeTelemetry implements AutoCloseable {
     @Override
     public Optional<String> stance() {
       return core.decision().map(each -> Metric.labelValue(each.lock().current().stance()));
+    }
+
+    @Override
+    public Optional<String> catchUp() {
+      return core.decision()
+          .flatMap(each -> each.catchUp().progress())
+          .map(CatchUpProgress::describe);
     }
 
     @Override

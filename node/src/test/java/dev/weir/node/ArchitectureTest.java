@@ -40,7 +40,7 @@ class ArchitectureTest {
   @ParameterizedTest
   @CsvSource({
     "io.netty.., foundation.eventloops server store.driver admin.http cql",
-    "com.datastax.oss.driver.., store cql.protocol cql.routing copy",
+    "com.datastax.oss.driver.., store cql.protocol cql.routing copy failover.catchup",
     "net.jpountz.., cql.protocol",
     "io.smallrye.., foundation.config",
     "ch.qos.logback.., operations.logging",

@@ -6,21 +6,32 @@ import dev.weir.chaos.checker.history.CqlCall.Kind;
 import dev.weir.chaos.checker.history.CqlHistory;
 import dev.weir.chaos.checker.history.Outcome;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
  * Checks a CQL application's registers, counters and locks.
  *
  * <p>The check asks no node when the region switched. The first read with Weir's warning proves the
- * switch, so every write that starts later must stay visible. Once the region is restored, writes
- * may run at home again, and a further switch may miss them.
+ * switch, so every write that starts later must stay visible. Once the region is restored, or a
+ * series of reads lacks the warning, writes may run at home again, and a further switch may miss
+ * them. A read with the fallback mark may miss any write, and a warned read may miss a marked one.
  */
 public final class CqlCheck {
+  /** So many reads in a row reach every endpoint. */
+  private static final int SERIES = 10;
+
   private final Map<Long, List<CqlCall>> writes;
-  private final long switchedNanos;
+
+  /** From each of these times on, whether the region is surely away. */
+  private final NavigableMap<Long, Boolean> away = new TreeMap<>(Map.of(Long.MIN_VALUE, false));
+
   private final long restoredNanos;
   private final Map<Long, CqlCall> holders = new HashMap<>();
   private final List<InvariantBreach> breaches = new ArrayList<>();
@@ -33,12 +44,24 @@ public final class CqlCheck {
         calls.stream()
             .filter(call -> call.isWrite() && call.outcome() != Outcome.FAILED)
             .collect(Collectors.groupingBy(CqlCall::key));
-    switchedNanos =
+    findSwitches(
         calls.stream()
-            .filter(call -> call.isRead() && call.warned())
-            .mapToLong(call -> call.span().endedNanos())
-            .min()
-            .orElse(Long.MAX_VALUE);
+            .filter(call -> call.isRead() && call.isOk() && !call.marked())
+            .sorted(Comparator.comparingLong(call -> call.span().endedNanos()))
+            .toList());
+  }
+
+  private void findSwitches(List<CqlCall> reads) {
+    int unwarned = 0;
+    for (int i = 0; i < reads.size(); i++) {
+      unwarned = reads.get(i).warned() ? 0 : unwarned + 1;
+      boolean wasAway = away.lastEntry().getValue();
+      if (unwarned == 0 && !wasAway) {
+        away.put(reads.get(i).span().endedNanos(), true);
+      } else if (unwarned == SERIES && wasAway) {
+        away.put(reads.get(i - SERIES).span().endedNanos(), false);
+      }
+    }
   }
 
   /** Checks a history whose calls have all ended. */
@@ -65,14 +88,14 @@ public final class CqlCheck {
     List<CqlCall> sinceSwitch = acknowledged.stream().filter(this::isSinceSwitch).toList();
     if (read.value() > valueAfter(possible)) {
       violate("I27", "a CQL write takes effect twice, or although it was refused", read, possible);
-    } else if (read.value() < valueAfter(sinceSwitch)) {
+    } else if (read.value() < valueAfter(sinceSwitch) && !read.marked()) {
       violate(
           Invariant.CQL_STALE.number(),
           "a CQL read misses a write acknowledged since the switch",
           read,
           sinceSwitch);
     } else if (read.value() < valueAfter(acknowledged)) {
-      if (read.warned()) {
+      if (read.warned() || read.marked()) {
         excused++;
       } else {
         violate(
@@ -82,7 +105,12 @@ public final class CqlCheck {
   }
 
   private boolean isSinceSwitch(CqlCall write) {
-    return write.span().startedNanos() > switchedNanos && write.span().endedNanos() < restoredNanos;
+    Map.Entry<Long, Boolean> latest =
+        Objects.requireNonNull(away.floorEntry(write.span().endedNanos()));
+    return !write.marked()
+        && latest.getValue()
+        && write.span().startedNanos() > latest.getKey()
+        && write.span().endedNanos() < restoredNanos;
   }
 
   private static long valueAfter(List<CqlCall> writes) {

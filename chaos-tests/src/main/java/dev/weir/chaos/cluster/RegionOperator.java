@@ -20,7 +20,10 @@ public record RegionOperator(Region region, List<NodePlan> nodes, AdminHttpClien
     return new RegionOperator(plan.region(), plan.nodes(), AdminHttpClient.PLAIN);
   }
 
-  /** Returns the first answering node's decision; empty without {@code cql.failover: region}. */
+  /**
+   * Returns the first answering node's decision; empty without {@code cql.failover: auto} or {@code
+   * region}.
+   */
   public Optional<DecisionView> decision() {
     return port.get(addresses(), "/regions", RegionsView.class).decision();
   }
@@ -33,8 +36,8 @@ public record RegionOperator(Region region, List<NodePlan> nodes, AdminHttpClien
   }
 
   /**
-   * Blocks until all nodes are at home. Repairs and restores a region that is behind, and does so
-   * again after a relapse.
+   * Blocks until all nodes are at home. Repairs and restores the region whenever a node asks for
+   * that.
    *
    * @throws WeirException {@code UNAVAILABLE} after the limit
    */
@@ -48,8 +51,10 @@ public record RegionOperator(Region region, List<NodePlan> nodes, AdminHttpClien
             return all;
           }
           // The number is read before the repair, so that a relapse during the repair voids it.
-          all.getFirst()
-              .outage()
+          all.stream()
+              .filter(RegionOperator::asksForRepair)
+              .findFirst()
+              .flatMap(DecisionView::outage)
               .ifPresent(outage -> {
                 repair.run();
                 order("restore?repaired=" + outage);
@@ -61,6 +66,10 @@ public record RegionOperator(Region region, List<NodePlan> nodes, AdminHttpClien
                   .formatted(region, all.stream().map(DecisionView::stance).toList()));
         },
         ticker);
+  }
+
+  private static boolean asksForRepair(DecisionView view) {
+    return view.next().stream().anyMatch(step -> step.command().contains("--repaired"));
   }
 
   /** Posts an override, such as {@code restore}, with its parameters. */

@@ -121,8 +121,8 @@ final class DemoCql implements AutoCloseable {
       return switch (decision.stance()) {
         case "home" -> name + " serves " + name;
         case "away" -> decision.refuge() + " serves " + name;
-        default ->
-            name + " needs both databases" + (decision.behind() ? " until you type repair" : "");
+        case "fallback" -> name + " serves " + name + " and marks its answers";
+        default -> name + (decision.behind() ? " catches up" : " needs both databases");
       };
     } catch (WeirException _) {
       return name + " does not answer";

@@ -44,7 +44,7 @@ final class DemoPrompt {
   /** Executes commands until {@code quit} or the end of the input. */
   void run(InputStream input) throws InterruptedException {
     Thread.ofPlatform().daemon().name("demo-input").start(() -> read(input));
-    screen.line("Type storm, then kill eu-db, heal and repair. help lists all commands.");
+    screen.line("Type storm, then kill eu-db and heal. help lists all commands.");
     String line;
     do {
       line = lines.take();
@@ -149,7 +149,7 @@ final class DemoPrompt {
     output.line("restart TARGET restart its nodes gracefully, one at a time");
     output.line("cut A [to] B   drop packets between two targets, or one way; needs --namespaces");
     output.line("heal           end all faults, and wait until everything serves");
-    output.line("repair         repair the databases after an outage, and bring CQL traffic home");
+    output.line("repair         wait until CQL traffic is home, and repair if the catch-up cannot");
     output.line("status         show the faults, the processes and the last second's load");
     output.line("hot            show each node's most read channels");
     output.line("timeline       show past events");

@@ -28,7 +28,7 @@ record DemoTopology(
 
   /** A short warm-up suffices, because the demo's nodes have no optimising compiler to wait for. */
   private static final Map<String, String> SETTINGS =
-      Map.of("admin.banner", "demo, blue", "warm-up", "200ms", "cql.failover", "region");
+      Map.of("admin.banner", "demo, blue", "warm-up", "200ms", "cql.failover", "auto");
 
   DemoTopology {
     regions = List.copyOf(regions);

@@ -9,6 +9,7 @@ import dev.weir.chaos.checker.history.CqlHistory;
 import dev.weir.chaos.checker.history.Outcome;
 import dev.weir.chaos.checker.history.TimeSpan;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -72,8 +73,34 @@ class CqlCheckTest {
   void concurrentWrite_mayBeSeenOrMissed() {
     call(Kind.GET, 0, Outcome.OK);
     call(Kind.GET, 1, Outcome.OK);
-    history.add(new CqlCall(Kind.SET, 0, 1, new TimeSpan(0, now), Outcome.OK, false, ""));
+    history.add(new CqlCall(Kind.SET, 0, 1, new TimeSpan(0, now), Outcome.OK, false, false, ""));
     assertThat(violations()).isEmpty();
+  }
+
+  @Test
+  void regionThatHasReturnedByItself_mayMissLaterWritesAtItsNextSwitch() {
+    warned(Kind.GET, 0);
+    call(Kind.SET, 1, Outcome.OK);
+    warned(Kind.GET, 1);
+    IntStream.range(0, 10).forEach(_ -> call(Kind.GET, 1, Outcome.OK));
+    call(Kind.SET, 2, Outcome.OK);
+    warned(Kind.GET, 1);
+    assertThat(violations()).isEmpty();
+    warned(Kind.GET, 0);
+    assertThat(violations()).containsExactly("I24");
+  }
+
+  @Test
+  void fallbackMark_excusesNoPlainRead() {
+    warned(Kind.GET, 0);
+    history.add(
+        new CqlCall(Kind.SET, 0, 1, new TimeSpan(now++, now++), Outcome.OK, false, true, ""));
+    history.add(
+        new CqlCall(Kind.GET, 0, 0, new TimeSpan(now++, now++), Outcome.OK, false, true, ""));
+    warned(Kind.GET, 0);
+    assertThat(violations()).isEmpty();
+    call(Kind.GET, 0, Outcome.OK);
+    assertThat(violations()).containsExactly("I26");
   }
 
   @Test
@@ -95,11 +122,12 @@ class CqlCheckTest {
   }
 
   private void call(Kind kind, long value, Outcome outcome) {
-    history.add(new CqlCall(kind, 0, value, new TimeSpan(now++, now++), outcome, false, ""));
+    history.add(new CqlCall(kind, 0, value, new TimeSpan(now++, now++), outcome, false, false, ""));
   }
 
   private void warned(Kind kind, long value) {
-    history.add(new CqlCall(kind, 0, value, new TimeSpan(now++, now++), Outcome.OK, true, ""));
+    history.add(
+        new CqlCall(kind, 0, value, new TimeSpan(now++, now++), Outcome.OK, true, false, ""));
   }
 
   private List<String> violations() {

@@ -272,7 +272,8 @@ final class SimulatedDeployment implements AutoCloseable {
             new NodeDetails.Memory(heap, heap / 2, 4L << 30, second % 7),
             Optional.of(2),
             Optional.of(true),
-            Optional.of(STANCES.getOrDefault(number, "home")));
+            Optional.of(STANCES.getOrDefault(number, "home")),
+            Optional.of("25 %, 12,000 partitions, about 18 s left").filter(_ -> number == 7));
     var status = isReady ? NodeState.Status.READY : NodeState.Status.NOT_READY;
     return new NodeState(region, region + "-" + number, status, 32, Optional.of(details));
   }

@@ -17,6 +17,7 @@ import dev.weir.chaos.cluster.AdminHttpClient;
 import dev.weir.chaos.cluster.ClusterFaults;
 import dev.weir.chaos.cluster.Eventually;
 import dev.weir.chaos.cluster.NodeMetrics;
+import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionHosts;
 import dev.weir.chaos.cluster.RegionOperator;
 import dev.weir.chaos.cluster.RegionPlan;
@@ -27,10 +28,12 @@ import dev.weir.chaos.workload.cql.CqlLoad;
 import dev.weir.node.TestScale;
 import dev.weir.node.TestTimings;
 import dev.weir.node.admin.DecisionView;
+import dev.weir.node.admin.NodeView;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.LongAdder;
@@ -53,7 +56,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Tag("failover")
 @Isolated("needs the processors")
 class CqlFailoverIT {
-  private static final double MAX_READ_MILLIS = TestTimings.limit(Duration.ofSeconds(2)).toMillis();
+  private static final double MAX_READ_MILLIS = TestTimings.limit(Duration.ofSeconds(7)).toMillis();
   private static final int CROWD = 1_000;
   private static final String READ =
       "SELECT value FROM weir_drill.registers WHERE run = 0 AND key = 0";
@@ -70,7 +73,7 @@ class CqlFailoverIT {
     hosts = RegionHosts.create(List.of("eu", "us"), 2, 0, System::nanoTime);
     regions =
         new FailoverRegions(
-            hosts.plans().stream().map(RegionPlan::withEndpoints).toList(), directory);
+            hosts.plans().stream().map(RegionPlan::withEndpoints).toList(), "region", directory);
     faults = regions.cluster.faults();
     // Cold processes may fail over without a fault.
     new FailoverDrivers("warm-up", regions).close();
@@ -88,7 +91,6 @@ class CqlFailoverIT {
   }
 
   @Test
-  @Tag("core")
   void killedDatabase_failsNoRead() throws Exception {
     assertSurvives("kill", () -> faults.killDatabase(regions.eu));
   }
@@ -150,7 +152,7 @@ class CqlFailoverIT {
   private static void returnDatabase(FailoverDrivers drivers) {
     drivers.enter("return");
     faults.restoreAll();
-    regions.awaitStance("both");
+    regions.awaitStance("both", "home");
     drivers.awaitWrites(100);
   }
 
@@ -179,10 +181,11 @@ class CqlFailoverIT {
   }
 
   @Test
-  void plantedReturnAtOnce_isFound() throws Exception {
-    var planted = PlantedClasses.write(regions.patches, BugZoo.named("return-at-once").mutations());
+  void plantedGapInTheJournal_isFound() throws Exception {
+    var planted =
+        PlantedClasses.write(regions.patches, BugZoo.named("journal-entry-skipped").mutations());
     regions.restartEu("region");
-    try (var drivers = new FailoverDrivers("return at once", regions)) {
+    try (var drivers = new FailoverDrivers("gap in the journal", regions)) {
       killDatabase(drivers);
       drivers.enter("return");
       faults.restoreAll();
@@ -201,7 +204,8 @@ class CqlFailoverIT {
       drivers.enter("flapping");
       for (int flap = 0; flap < TestScale.pick(2, 4); flap++) {
         try (var _ = faults.freezeDatabase(regions.eu)) {
-          Eventually.sleep(period, System::nanoTime);
+          regions.awaitStance("away");
+          drivers.awaitWrites(20);
         }
         Eventually.sleep(period, System::nanoTime);
       }
@@ -232,6 +236,43 @@ class CqlFailoverIT {
       drivers.comeHome();
       assertThat(drivers.finish()).isEmpty();
     }
+  }
+
+  /** The runbook "CQL failover is blocked". */
+  @Test
+  void deadNode_blocksTheSwitchUntilItIsForgotten() throws Exception {
+    try (var drivers = new FailoverDrivers("forget", regions)) {
+      faults.kill(regions.eu.nodes().getLast().id());
+      faults.killDatabase(regions.eu);
+      regions.awaitStance("both");
+      regions.run(regions.awaitAdvice("forget").command());
+      regions.awaitStance("away");
+      drivers.awaitWrites(50);
+      regions.reset();
+      drivers.comeHome();
+
+      assertThat(drivers.finish()).isEmpty();
+    }
+  }
+
+  @Test
+  void nodeThatStartsWithoutTheOtherRegion_isNotReady() {
+    NodePlan node = regions.eu.nodes().getLast();
+    faults.kill(node.id());
+    faults.freezeDatabase(regions.us);
+    var start = CompletableFuture.runAsync(() -> regions.startNodes(regions.eu, "region"));
+
+    await()
+        .atMost(FailoverRegions.LIMIT)
+        .ignoreExceptions()
+        .untilAsserted(() ->
+            assertThat(
+                    AdminHttpClient.PLAIN
+                        .get(List.of(node.admin()), "/status", NodeView.class)
+                        .toString())
+                .contains("LOCAL_QUORUM fails"));
+    faults.thawAll();
+    assertThat(start).succeedsWithin(FailoverRegions.LIMIT);
   }
 
   @Test

@@ -157,7 +157,7 @@ final class FailoverDrivers implements AutoCloseable {
   }
 
   private static CqlCall parse(String line) {
-    String[] words = line.split(" ", 8);
+    String[] words = line.split(" ", 9);
     return new CqlCall(
         CqlCall.Kind.valueOf(words[0]),
         Long.parseLong(words[1]),
@@ -165,7 +165,8 @@ final class FailoverDrivers implements AutoCloseable {
         new TimeSpan(Long.parseLong(words[3]), Long.parseLong(words[4])),
         Outcome.valueOf(words[5]),
         Boolean.parseBoolean(words[6]),
-        words[7]);
+        Boolean.parseBoolean(words[7]),
+        words[8]);
   }
 
   private void print(String driver, CqlHistory history) {

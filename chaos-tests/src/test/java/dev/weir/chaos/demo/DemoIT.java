@@ -67,9 +67,8 @@ class DemoIT {
               """
               eu's database is down; us serves eu; 0 calls failed
               us is healthy; us serves us; 0 calls failed
-              CQL: us serves eu; us serves us; 0 of\
+              CQL:\
               """,
-              "CQL: eu needs both databases until you type repair",
               "CQL: eu serves eu; us serves us; 0 of",
               """
               eu is healthy; eu serves eu; 0 calls failed

@@ -75,7 +75,11 @@ class ConfigKeysTest {
           new Seal(
               "2026-12-31",
               145,
-              "1661946e31bf589edc9dc1ff0015146e452eaceba446101a95b2b00dc5fb99b7"));
+              "1661946e31bf589edc9dc1ff0015146e452eaceba446101a95b2b00dc5fb99b7"),
+          new Seal(
+              "2027-01-01",
+              148,
+              "43c71b620ac1bca2f37783642b499b3af4eebd5be1ed0eeb0d658f0b73f35ed0"));
 
   /** Such as {@code text, json}, or {@code true or false}. */
   private static final Pattern CHOICE = Pattern.compile("[a-z-]+((, | or )[a-z-]+)+");

@@ -32,7 +32,8 @@ final class FailoverDocuments {
                     Optional.of(""),
                     List.of(new DecisionView.Holder("", "", "", true)),
                     "",
-                    List.of(new DecisionView.Step("", "", "", "")))),
+                    List.of(new DecisionView.Step("", "", "", "")),
+                    Optional.of(""))),
             StandardCharsets.UTF_8);
     return answers.stream()
         .filter(line -> line.endsWith(".decision" + STANCE))

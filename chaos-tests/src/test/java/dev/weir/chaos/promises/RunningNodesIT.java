@@ -81,7 +81,11 @@ class RunningNodesIT {
           new Seal(
               "2026-12-28, rules",
               687,
-              "8df14406759b44e64fc1eaa7bf92203e78afefb77a32f6f3af0f1aaafe3c46fb"));
+              "8df14406759b44e64fc1eaa7bf92203e78afefb77a32f6f3af0f1aaafe3c46fb"),
+          new Seal(
+              "2027-01-01",
+              689,
+              "b3692f2666b48d5f102918d823cc504d77ead32711c4080df5895ea0d5762b19"));
   private static final ReleasedList ROUTES =
       ReleasedList.named(
           "http.txt",
@@ -130,7 +134,11 @@ class RunningNodesIT {
           new Seal(
               "2026-12-28, rules",
               629,
-              "f9f8526d5b2c6099c8f4d1a5c06ef4b396bdf46f59b12653f297cab062d72eca"));
+              "f9f8526d5b2c6099c8f4d1a5c06ef4b396bdf46f59b12653f297cab062d72eca"),
+          new Seal(
+              "2027-01-01",
+              633,
+              "22bf973dfda8107e66bf2dbdd040a848b7a0a698fca9bbaffed5de37d069381d"));
   private static final ReleasedList METRICS =
       ReleasedList.named(
           "metrics.txt",
@@ -187,7 +195,11 @@ class RunningNodesIT {
           new Seal(
               "2026-12-31",
               182,
-              "37e90d07894ca9f7da770e7dd385df7d241fe1cf355667fffff9ba6698dde09f"));
+              "37e90d07894ca9f7da770e7dd385df7d241fe1cf355667fffff9ba6698dde09f"),
+          new Seal(
+              "2027-01-01",
+              183,
+              "609835bf9c44d2f7999e2b37c71f389aac2b2980f7aac1b1142432b46d61a118"));
 
   /** A released result that was wrong: there is no such message. The list also has status 1. */
   private static final String CORRECTED = "weir delete 42 1: status 0";

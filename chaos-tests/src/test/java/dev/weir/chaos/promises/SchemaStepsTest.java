@@ -46,7 +46,11 @@ class SchemaStepsTest {
           new Seal(
               "2026-12-28, rules",
               13,
-              "5722fcf34631b5e9eea016791b3654d6ff49c1bc1de57620c68e8f3837b99fd4"));
+              "5722fcf34631b5e9eea016791b3654d6ff49c1bc1de57620c68e8f3837b99fd4"),
+          new Seal(
+              "2027-01-01",
+              14,
+              "d66715a2d1df6f08aa8d24cb8f543ba290252bc8ab73f4ca208b146325f8e3d6"));
 
   @Test
   void releasedSteps_keepEveryByte() throws IOException {

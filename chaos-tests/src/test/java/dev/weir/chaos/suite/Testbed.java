@@ -68,7 +68,7 @@ public final class Testbed implements AutoCloseable {
     ClusterKeyStores certificates = new ClusterKeyStores(directory.resolve("certificates"));
     Map<String, String> settings = new HashMap<>(certificates.issue(FaultContext.KEYS));
     settings.put("cluster.hold-down", "1s");
-    settings.put("cql.failover", "region");
+    settings.put("cql.failover", "auto");
     settings.put("warm-up", "200ms");
     settings.put("failover.retry-credit", Integer.toString(RETRY_CREDIT));
     List<DatabaseFaultProxy> proxies = new ArrayList<>();

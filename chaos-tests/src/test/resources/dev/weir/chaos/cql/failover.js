@@ -33,10 +33,12 @@ async function call(kind, key, value = 0) {
       serialConsistency: types.consistencies.localSerial,
     });
     const warned = (info.warnings ?? []).some((warning) => warning.startsWith('Weir: served by region'));
-    print(rows?.[0]?.value ?? value, `OK ${warned} ${info.queriedHost}`);
+    const marked = 'weir-fallback' in (info.customPayload ?? {})
+      || (info.warnings ?? []).some((warning) => warning.startsWith('Weir: fallback'));
+    print(rows?.[0]?.value ?? value, `OK ${warned} ${marked} ${info.queriedHost}`);
     return true;
   } catch (error) {
-    print(value, `${isRefusal(error) ? 'FAILED' : 'UNKNOWN'} false ${String(error).replaceAll('\n', ' ')}`);
+    print(value, `${isRefusal(error) ? 'FAILED' : 'UNKNOWN'} false false ${String(error).replaceAll('\n', ' ')}`);
     return false;
   }
 }

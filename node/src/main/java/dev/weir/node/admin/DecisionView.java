@@ -4,15 +4,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where a node with {@code cql.failover: region} runs {@code LOCAL_*} statements.
+ * Where a node with {@code cql.failover: auto} or {@code region} runs {@code LOCAL_*} statements.
  *
- * @param stance {@code home}, {@code waiting}, {@code away} or {@code both}
+ * @param stance {@code home}, {@code waiting}, {@code away}, {@code both} or {@code fallback}
  * @param conditions {@code home}, {@code refuge} or {@code nowhere}
- * @param behind whether the region needs a repair
+ * @param behind whether the region needs a catch-up or a repair
  * @param outage the number for {@code --repaired}; empty while a node is away
  * @param problem why the node cannot read the claims, which are then out of date
  * @param callers what the callers of both ports see, in words
  * @param next what an operator has to do
+ * @param catchUp its progress in words; empty unless this node runs it
  */
 public record DecisionView(
     String refuge,
@@ -23,7 +24,8 @@ public record DecisionView(
     Optional<String> problem,
     List<Holder> claims,
     String callers,
-    List<Step> next) {
+    List<Step> next,
+    Optional<String> catchUp) {
 
   /**
    * One node's claim.

@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param members sorted by name
  * @param database the local database's health; empty from an older node
  * @param traffic empty from an older node
- * @param decision empty without {@code cql.failover: region}
+ * @param decision empty without {@code cql.failover: auto} or {@code region}
  */
 public record NodeView(
     String node,

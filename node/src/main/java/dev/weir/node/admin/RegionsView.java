@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param siteMaster the node that represents the region on the bridge; empty if unknown
  * @param regions the local region, then the others by name
  * @param failover the node's failover state, if it has one
- * @param decision empty without {@code cql.failover: region}
+ * @param decision empty without {@code cql.failover: auto} or {@code region}
  */
 public record RegionsView(
     String node,

@@ -50,7 +50,13 @@ public record CqlConfig(
   public enum Failover {
     OFF,
     SAFE,
-    REGION
+    REGION,
+    AUTO;
+
+    /** Whether the region's nodes decide together where {@code LOCAL_*} statements run. */
+    public boolean movesLocalLevels() {
+      return this == REGION || this == AUTO;
+    }
   }
 
   public static final ConfigSection KEYS = new ConfigSection("CQL endpoint");
@@ -78,8 +84,9 @@ public record CqlConfig(
       KEYS.oneOf("cql.failover", Failover.SAFE)
           .help(
               "Which statements another region may serve. With safe, those whose consistency level"
-                  + " means the same everywhere. With region, also LOCAL_ONE and LOCAL_QUORUM; all"
-                  + " of a region's endpoints then need this value.");
+                  + " means the same everywhere. With auto and region, also LOCAL_ONE and"
+                  + " LOCAL_QUORUM. A node that cannot be sure of an answer marks it with auto, and"
+                  + " fails it with region. All of a region's endpoints need the same value.");
   private static final ConfigKey<Set<String>> TABLES =
       KEYS.parsed(
               "cql.tables",

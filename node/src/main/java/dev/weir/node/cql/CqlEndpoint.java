@@ -171,7 +171,7 @@ public final class CqlEndpoint implements AutoCloseable {
     return switch (mode) {
       case OFF -> false;
       case SAFE -> !region.regions().isolated().getAsBoolean();
-      case REGION -> true;
+      case REGION, AUTO -> true;
     };
   }
 

@@ -43,6 +43,10 @@ public final class CqlMetrics {
       METRICS
           .counter("weir.cql.reads.reused")
           .help("Joined reads whose query started before they arrived, under a rule with max-age.");
+  private static final Metric FALLBACKS =
+      METRICS
+          .counter("weir.cql.fallbacks")
+          .help("Answers with the fallback mark of cql.failover: auto.");
   public static final Metric MEASURING =
       METRICS
           .gauge("weir.cql.measuring")
@@ -84,6 +88,7 @@ public final class CqlMetrics {
   final Counter shareable;
   final Counter joined;
   final Counter reused;
+  final Counter fallbacks;
   final Counter retries;
   final Counter reconnects;
   final Counter evictions;
@@ -99,6 +104,7 @@ public final class CqlMetrics {
     shareable = SHAREABLE.counter(registry);
     joined = JOINED.counter(registry);
     reused = REUSED.counter(registry);
+    fallbacks = FALLBACKS.counter(registry);
     retries = RETRIES.counter(registry);
     reconnects = RECONNECTS.counter(registry);
     evictions = EVICTIONS.counter(registry);

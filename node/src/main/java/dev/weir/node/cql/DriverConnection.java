@@ -10,6 +10,7 @@ import dev.weir.node.cql.discovery.DriverKind;
 import dev.weir.node.cql.protocol.DecodedRequest;
 import dev.weir.node.cql.protocol.DriverCodec;
 import dev.weir.node.cql.protocol.ErrorFrames;
+import dev.weir.node.cql.protocol.FallbackMark;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.FrameWriter;
 import dev.weir.node.cql.protocol.HopFrames;
@@ -53,6 +54,9 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   /** A driver that reads none of its answers for this long is closed. */
   private static final Duration UNREAD = Duration.ofSeconds(10);
 
+  /** At most one fallback mark in this time is a warning. */
+  private static final Duration WARNING_PAUSE = Duration.ofSeconds(10);
+
   /** One connection stops being read when its requests hold this part of the buffer. */
   private static final int BUFFER_PARTS = 4;
 
@@ -84,6 +88,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   private long backlogBytes;
   private long writerBytes;
   private long sentBytes;
+  private long nextWarningNanos;
 
   /** When the driver last read, or had nothing to read. */
   private long readNanos;
@@ -113,6 +118,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     this.context = context;
     this.channel = channel;
     this.ended = ended;
+    nextWarningNanos = context.ticker().nanos();
     writer = new FrameWriter(channel, context.buffers()::holdAnswer, this::onBacklog);
     codec = new DriverCodec(writer, this, context.greatestVersion());
     session =
@@ -299,12 +305,27 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     unknownOutcomes
         .forDriver(
             answered,
-            denial.isPresent() ? ErrorFrames.unauthenticated(request, denial.get()) : answer)
+            denial.isPresent()
+                ? ErrorFrames.unauthenticated(request, denial.get())
+                : noteFallback(answer))
         .ifPresent(
             frame -> codec.answer(answered.decoded(), frame, answered.hasAlterableColumns()));
     closeForLostWrite();
     updateReading();
     endIfIdle();
+  }
+
+  private Frame noteFallback(Frame answer) {
+    if (session.isPeer() || !FallbackMark.isOn(answer)) {
+      return answer;
+    }
+    context.metrics().fallbacks.increment();
+    long now = context.ticker().nanos();
+    if (now - nextWarningNanos < 0) {
+      return answer;
+    }
+    nextWarningNanos = now + WARNING_PAUSE.toNanos();
+    return FallbackMark.asWarning(answer);
   }
 
   private void report(DriverRequest request, Frame answer, boolean denied) {

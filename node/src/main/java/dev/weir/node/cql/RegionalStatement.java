@@ -6,17 +6,23 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.ResultKind;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admission.Reply;
 import dev.weir.node.cql.protocol.ErrorFrames;
+import dev.weir.node.cql.protocol.FallbackMark;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.HopFrames;
+import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.statements.Effects;
 import dev.weir.node.cql.upstream.OtherRegions;
 import dev.weir.node.cql.upstream.OtherRegions.Replicas;
 import dev.weir.node.failover.RegionalWork;
+import dev.weir.node.failover.decision.JournalEntry;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.topology.Region;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +66,7 @@ final class RegionalStatement extends CqlWork implements RegionalWork<Frame> {
     }
     Effects effects =
         origin.context().pools().partitions().effectsOf(statements, request.keyspace());
-    return reachOf(mode, statements, effects.conditional())
+    return reachOf(mode, statements, request.kind(), effects.conditional())
         .map(reach -> new RegionalStatement(origin, request, caller, forwarded, effects, reach))
         .orElse(null);
   }
@@ -71,19 +77,22 @@ final class RegionalStatement extends CqlWork implements RegionalWork<Frame> {
         && switch (context.config().failover()) {
           case OFF -> false;
           case SAFE -> !isLocal(request.consistency());
-          case REGION -> true;
+          case REGION, AUTO -> true;
         };
   }
 
   private static Optional<Reach> reachOf(
-      CqlConfig.Failover mode, RequestStatements request, boolean conditional) {
+      CqlConfig.Failover mode, RequestStatements request, RequestKind kind, boolean conditional) {
     int level = request.consistency();
     if (level == ConsistencyLevel.LOCAL_SERIAL
         || (conditional && request.serialConsistency() == ConsistencyLevel.LOCAL_SERIAL)) {
-      return Optional.of(Reach.CONDITION).filter(_ -> mode == CqlConfig.Failover.REGION);
+      return Optional.of(Reach.CONDITION).filter(_ -> mode.movesLocalLevels());
     }
     if (isLocal(level)) {
-      return Optional.of(Reach.STANCE);
+      return Optional.of(
+          level == ConsistencyLevel.LOCAL_ONE && kind == RequestKind.READ
+              ? Reach.LOCAL_REPLICA
+              : Reach.STANCE);
     }
     boolean one = level == ConsistencyLevel.ONE || level == ConsistencyLevel.ANY;
     return Optional.of(one && !conditional ? Reach.ANY_REPLICA : Reach.ANY_COORDINATOR);
@@ -212,5 +221,29 @@ final class RegionalStatement extends CqlWork implements RegionalWork<Frame> {
         ? answer.withWarning(
             "Weir: served by region " + servedBy + ", which may lack another region's last writes")
         : answer;
+  }
+
+  @Override
+  public Frame markFallback(Frame answer, Region servedBy) {
+    return answer.resultKind() == Frame.NONE ? answer : FallbackMark.add(answer, servedBy.name());
+  }
+
+  @Override
+  public List<JournalEntry> journalEntries() {
+    Set<JournalEntry> entries = new LinkedHashSet<>();
+    boolean complete =
+        origin
+            .context()
+            .pools()
+            .partitions()
+            .forEachWritten(
+                request,
+                (table, tokens) -> {
+                  if (tokens.isEmpty()) {
+                    entries.add(JournalEntry.wholeTable(table));
+                  }
+                  tokens.forEach(token -> entries.add(new JournalEntry(table, token)));
+                });
+    return complete ? List.copyOf(entries) : List.of();
   }
 }

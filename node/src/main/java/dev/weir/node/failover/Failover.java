@@ -80,7 +80,7 @@ public final class Failover implements RequestHandler, SharedStage {
     this.statements =
         new FailoverStatement.Shared(
             context,
-            new StatementRoutes(context),
+            new StatementRoutes(context, decision),
             decision,
             new CrossRegionLimit(clocks.ticker()),
             ConcurrentHashMap.newKeySet());
@@ -132,7 +132,7 @@ public final class Failover implements RequestHandler, SharedStage {
       statements
           .decision()
           .tick(
-              context.local().isFailedOver(),
+              context.local().isDown(),
               context.local().isHealthy() && targets.local().isReachable(),
               targets.remotes().getFirst().isReachable());
       statements.pending().forEach(FailoverStatement::advance);

@@ -23,6 +23,8 @@ public record FailoverSettings(
     int crossRegionInFlight,
     int channels,
     int retryCredit,
+    Duration regionDelay,
+    int catchUpReads,
     Durability durability) {
 
   public static final ConfigSection KEYS = new ConfigSection("Failover");
@@ -78,6 +80,15 @@ public record FailoverSettings(
           .help(
               "The largest burst of retries and hedges; 0 disables both. Ten requests refill one.");
 
+  private static final ConfigKey<Duration> REGION_DELAY =
+      KEYS.duration("failover.region-delay", "5s", "100ms", "10m")
+          .help(
+              "CQL statements at a LOCAL_* level leave the region when no probe has passed for this"
+                  + " long, or for a fifth of it if all probes get errors.");
+  private static final ConfigKey<Integer> CATCH_UP_READS =
+      KEYS.number("failover.catch-up-reads", 32, 1, 1_000, "reads")
+          .help("The most reads in flight that repair the partitions written during an outage.");
+
   public static final FailoverSettings DEFAULT = read(Settings.defaults(), Durability.REGION);
 
   /** Reads the {@link #KEYS}. */
@@ -94,6 +105,8 @@ public record FailoverSettings(
         settings.get(CROSS_REGION_IN_FLIGHT),
         settings.get(CHANNEL_BREAKERS),
         settings.get(RETRY_CREDIT),
+        settings.get(REGION_DELAY),
+        settings.get(CATCH_UP_READS),
         durability);
   }
 }

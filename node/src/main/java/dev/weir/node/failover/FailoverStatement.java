@@ -8,18 +8,25 @@ import dev.weir.node.failover.Failover.FailoverContext;
 import dev.weir.node.failover.GuardedRegion.AttemptOutcome;
 import dev.weir.node.failover.RegionalWork.Failure;
 import dev.weir.node.failover.RegionalWork.Reach;
+import dev.weir.node.failover.StatementRoutes.Notice;
 import dev.weir.node.failover.StatementRoutes.Route;
+import dev.weir.node.failover.decision.Conditions;
+import dev.weir.node.failover.decision.JournalEntry;
 import dev.weir.node.failover.decision.RegionDecision;
 import dev.weir.node.failover.decision.Stance;
 import dev.weir.node.failover.decision.Term;
 import dev.weir.node.foundation.breaker.CrossRegionLimit;
+import dev.weir.topology.Region;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A write that may have run is sent again only if it is idempotent, and is never reported as
  *       not run.
  *   <li>An answer under a revoked {@link Term} is discarded, because the region may have moved.
+ *   <li>A write that only the failover region has is acknowledged after its journal entries, and
+ *       only under a lease.
  * </ul>
  *
  * <p>Each event is evaluated under the lock and yields the next step, which runs outside it.
@@ -60,6 +69,12 @@ final class FailoverStatement<T> {
   private static final String NO_ROUTE =
       "no region can serve this consistency level; see weir status";
 
+  /** It is never thrown, so one instance serves. */
+  private static final WeirException NOT_JOURNALED =
+      new WeirException(
+          ErrorCode.CONNECTION_LOST,
+          "the write has run, but its journal entry could not be stored");
+
   @SuppressWarnings("UnnecessaryLambda") // Names the step that does nothing.
   private static final Runnable WAIT = () -> {};
 
@@ -69,18 +84,24 @@ final class FailoverStatement<T> {
     /** Null unless the statement follows the region's decision. */
     final @Nullable Term term;
 
+    /** Gives the write of its journal entries once it has succeeded; null if it needs none. */
+    volatile @Nullable Supplier<CompletionStage<?>> journaled;
+
     Attempt(Route route, @Nullable Term term) {
       this.route = route;
       this.term = term;
     }
 
     boolean isRevoked() {
-      return term != null && term.isRevoked();
+      return term != null && (term.isRevoked() || (term.hasLapsed() && writesRemotely()));
     }
 
-    /** Whether it tries a suspect database while the region decides. */
-    boolean isTentative() {
-      return term != null && term.stance() == Stance.WAITING;
+    boolean writesRemotely() {
+      return work.isWrite() && !route.isHome() && !route.spanning();
+    }
+
+    Notice notice() {
+      return term != null && term.hasLapsed() ? Notice.FALLBACK : route.notice();
     }
 
     @Override
@@ -88,7 +109,16 @@ final class FailoverStatement<T> {
       if (!Work.MOVES.equals(error)) {
         record(route, error);
       }
-      onOutcome(this, answer, error).run();
+      Supplier<CompletionStage<?>> entries = journaled;
+      if (entries == null || error != null) {
+        onOutcome(this, answer, error).run();
+      } else {
+        var _ =
+            entries
+                .get()
+                .whenComplete((_, lost) ->
+                    onOutcome(this, answer, lost == null ? null : NOT_JOURNALED).run());
+      }
     }
   }
 
@@ -170,7 +200,7 @@ final class FailoverStatement<T> {
       return false;
     }
     Route best = best(shared.decision().current());
-    return best != null && !best.equals(route);
+    return best != null && !best.equals(route) && !(best.isHome() && route.isHome());
   }
 
   private synchronized Runnable onOutcome(
@@ -183,17 +213,21 @@ final class FailoverStatement<T> {
     end(attempt);
     if (error == null) {
       mayHaveRun = true;
-      return revoked ? next() : succeed(attempt.route, Objects.requireNonNull(answer));
+      return revoked ? next() : succeed(attempt, Objects.requireNonNull(answer));
     }
     Failure kind = work.judge(error);
     // A local Paxos round can succeed before its spanning commit finds too few replicas.
     mayHaveRun |= kind == Failure.REFUSED && attempt.route.spanning() && !work.isIdempotent();
     boolean inDoubt = kind == Failure.LOST || kind == Failure.REFUSED;
-    boolean awaitsSwitch = attempt.isTentative() && !Work.MOVES.equals(error);
-    if ((kind == Failure.FINAL && !awaitsSwitch) || (inDoubt && !work.isIdempotent())) {
+    boolean fallsBack =
+        attempt.route.spanning()
+            && shared.decision().allowsFallbacks()
+            && work.isIdempotent()
+            && isTimeout(error);
+    if ((kind == Failure.FINAL && !fallsBack) || (inDoubt && !work.isIdempotent())) {
       return fail(error);
     }
-    mayHaveRun |= kind == Failure.LOST;
+    mayHaveRun |= kind == Failure.LOST || fallsBack;
     mayHaveRunInPart |= kind == Failure.REFUSED;
     // The database's own error tells the driver more than a missing connection does.
     failure = failure != null && kind == Failure.UNREACHED ? failure : error;
@@ -225,17 +259,38 @@ final class FailoverStatement<T> {
       failed.clear();
       waitingNanos = now;
     }
+    if (work.isForwarded()
+        && (term.stance() == Stance.BOTH || term.stance() == Stance.FALLBACK)
+        && term.conditions() == Conditions.NOWHERE) {
+      return giveUp("this node does not know its region's decision, so the sender serves");
+    }
     Route route = best(term);
+    while (route != null && shared.routes().skips(route, work, term)) {
+      failed.add(route);
+      route = best(term);
+    }
     if (route != null) {
-      Term entered = shared.decision().enter();
-      if (entered.equals(term) && tryTake(route)) {
-        return start(new Attempt(route, term));
+      Term entered = shared.decision().enter(work.isWrite() && !route.isHome());
+      Route taken = entered.equals(term) ? take(route, term) : null;
+      if (taken != null) {
+        return start(new Attempt(taken, term));
       }
       entered.leave();
     } else if (work.reach() == Reach.CONDITION && shared.routes().isCutOffFromConditions(term)) {
       return giveUp("LOCAL_SERIAL stays in its region until weir region declare-lost");
+    } else if (failure != null && hasLackedReplicas(failure) && !context.local().failsProbes()) {
+      // Only a part of the ring has failed, so no switch will follow.
+      return giveUp(NO_ROUTE);
     }
     return term.stance() == Stance.WAITING ? WAIT : waitOrGiveUp(now);
+  }
+
+  private boolean hasLackedReplicas(Throwable error) {
+    return work.judge(error) == Failure.NOT_RUN || work.judge(error) == Failure.REFUSED;
+  }
+
+  private static boolean isTimeout(Throwable error) {
+    return TIMEOUTS.contains(WeirException.of(error).code());
   }
 
   private Runnable nextAnywhere(long now) {
@@ -252,11 +307,12 @@ final class FailoverStatement<T> {
       context.events().refusedByBudget();
       return giveUp(NO_ROUTE);
     }
-    if (tryTake(route)) {
+    Route taken = take(route, shared.decision().current());
+    if (taken != null) {
       if (extra) {
-        context.events().retried(route.region().region());
+        context.events().retried(taken.region().region());
       }
-      return start(new Attempt(route, null));
+      return start(new Attempt(taken, null));
     }
     return extra ? giveUp(NO_ROUTE) : waitOrGiveUp(now);
   }
@@ -272,6 +328,24 @@ final class FailoverStatement<T> {
       }
     }
     return null;
+  }
+
+  /**
+   * Takes a route's permit; null if the statement has to wait. In a stall it waits at the local
+   * database, as it would without Weir.
+   */
+  private @Nullable Route take(Route route, Term term) {
+    if (tryTake(route)) {
+      return route;
+    }
+    var local = new Route(context.local(), route.spanning(), Notice.NONE);
+    boolean stalls = context.local().isFailedOver() && !context.local().isDown();
+    return stalls
+            && !failed.contains(local)
+            && shared.routes().of(work, term).contains(local)
+            && tryTake(local)
+        ? local
+        : null;
   }
 
   private boolean tryTake(Route route) {
@@ -291,11 +365,41 @@ final class FailoverStatement<T> {
     }
     started = true;
     if (!route.isHome()) {
-      return () -> work.sendTo(route.region().region(), route.spanning(), attempt);
+      return () -> {
+        if (attempt.writesRemotely()) {
+          attempt.journaled = attempt.term == null ? this::journalIfAway : journal(attempt.term);
+        }
+        work.sendTo(route.region().region(), route.spanning(), attempt);
+      };
     }
     atHome = true;
     work.aimAtHome(route.spanning());
     return () -> rest.accept(attempt);
+  }
+
+  /**
+   * The entries travel beside the write. That of a whole table follows it, because an invalid key
+   * must cause no scan.
+   */
+  private Supplier<CompletionStage<?>> journal(Term term) {
+    List<JournalEntry> entries = work.journalEntries();
+    if (entries.isEmpty()) {
+      return () -> CompletableFuture.failedFuture(NOT_JOURNALED);
+    }
+    if (entries.stream().anyMatch(JournalEntry::isWholeTable)) {
+      return () -> term.journal().record(entries);
+    }
+    CompletionStage<?> stored = term.journal().record(entries);
+    return () -> stored;
+  }
+
+  /** A level such as ONE promises no local replica, so its answer does not wait for the journal. */
+  private CompletionStage<?> journalIfAway() {
+    if (shared.decision().current().stance() == Stance.AWAY) {
+      Term term = shared.decision().enter(true);
+      var _ = journal(term).get().whenComplete((_, _) -> term.leave());
+    }
+    return CompletableFuture.completedFuture(true);
   }
 
   /** Only a lost connection counts against a region. Probes judge the local database. */
@@ -309,11 +413,15 @@ final class FailoverStatement<T> {
           .region()
           .recordOutcome(RequestTraits.STATEMENT, outcome, 0, "a CQL connection was lost");
     }
+    boolean regionFailed =
+        error != null && (work.judge(error) != Failure.FINAL || isTimeout(error));
+    if (route.spanning() && (error == null || regionFailed)) {
+      shared.routes().recordSpanning(work, error == null);
+    }
     if (isDependent(route)) {
       if (error == null) {
         shared.dependent().onSuccess();
-      } else if (work.judge(error) != Failure.FINAL
-          || code.filter(TIMEOUTS::contains).isPresent()) {
+      } else if (regionFailed) {
         shared.dependent().onError();
       } else {
         shared.dependent().onNoVerdict();
@@ -321,9 +429,15 @@ final class FailoverStatement<T> {
     }
   }
 
-  private Runnable succeed(Route route, T answer) {
+  private Runnable succeed(Attempt attempt, T answer) {
+    Region region = attempt.route.region().region();
     return finish(
-        route.incomplete() ? work.markIncomplete(answer, route.region().region()) : answer, null);
+        switch (attempt.notice()) {
+          case NONE -> answer;
+          case INCOMPLETE -> work.markIncomplete(answer, region);
+          case FALLBACK -> work.markFallback(answer, region);
+        },
+        null);
   }
 
   private Runnable giveUp(String reason) {

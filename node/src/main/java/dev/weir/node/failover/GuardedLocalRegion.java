@@ -26,6 +26,7 @@ final class GuardedLocalRegion extends GuardedRegion {
   private final ChannelBreakers channels;
   private final TimedProbe probe;
   private final HealthProber prober;
+  private final OutageTimer outage;
   private final RecentReadLatencies latencies = new RecentReadLatencies();
 
   /** Whether no remote region is better. The breaker is then ignored. */
@@ -48,7 +49,8 @@ final class GuardedLocalRegion extends GuardedRegion {
     this.breaker = new RegionBreaker(target.region(), settings, clocks, timeline);
     this.channels = new ChannelBreakers(settings.channels(), ticker);
     this.probe = new TimedProbe(targets.probe(), ticker);
-    this.prober = new HealthProber(probe, breaker, settings, ticker);
+    this.outage = new OutageTimer(settings, ticker.nanos());
+    this.prober = new HealthProber(probe, breaker, outage, settings, ticker);
     this.renewNanos = ticker.nanos();
   }
 
@@ -72,6 +74,15 @@ final class GuardedLocalRegion extends GuardedRegion {
   /** Whether the breaker is open and a remote region could do better. */
   boolean isFailedOver() {
     return !singleRegion && !bestRegion && breaker.isOpen();
+  }
+
+  /** Whether the failure has lasted long enough for the whole region to leave. */
+  boolean isDown() {
+    return isFailedOver() && outage.hasExpired();
+  }
+
+  boolean failsProbes() {
+    return outage.isFailing();
   }
 
   /** Whether the local database serves all requests well. A single region ignores hold-downs. */

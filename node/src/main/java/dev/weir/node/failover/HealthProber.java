@@ -17,6 +17,7 @@ final class HealthProber {
 
   private final HealthProbe probe;
   private final RegionBreaker breaker;
+  private final OutageTimer outage;
   private final Ticker ticker;
   private final long everyNanos;
   private final long limitNanos;
@@ -27,9 +28,15 @@ final class HealthProber {
 
   private long nextNanos;
 
-  HealthProber(HealthProbe probe, RegionBreaker breaker, FailoverSettings settings, Ticker ticker) {
+  HealthProber(
+      HealthProbe probe,
+      RegionBreaker breaker,
+      OutageTimer outage,
+      FailoverSettings settings,
+      Ticker ticker) {
     this.probe = probe;
     this.breaker = breaker;
+    this.outage = outage;
     this.ticker = ticker;
     this.everyNanos = settings.probeEvery().toNanos();
     this.limitNanos = settings.slowCall().toNanos();
@@ -79,6 +86,9 @@ final class HealthProber {
     }
 
     void ended(@Nullable String failure) {
+      if (failure == null) {
+        outage.onPassed(ticker.nanos());
+      }
       if (!over.compareAndSet(false, true)) {
         if (failure == null) {
           breaker.answeredLate(ticker.nanos());
@@ -88,6 +98,9 @@ final class HealthProber {
       breaker.ended();
       long now = ticker.nanos();
       long took = now - beganNanos;
+      if (failure != null) {
+        outage.onFailed(took >= limitNanos, now);
+      }
       if (failure == null && took < limitNanos) {
         breaker.probed(took, now);
       } else {

@@ -2,7 +2,9 @@ package dev.weir.node.failover;
 
 import dev.weir.node.admission.Reply;
 import dev.weir.node.admission.Work;
+import dev.weir.node.failover.decision.JournalEntry;
 import dev.weir.topology.Region;
+import java.util.List;
 
 /**
  * A CQL statement that another region may serve. A <i>spanning</i> attempt asks a quorum in every
@@ -19,6 +21,11 @@ public interface RegionalWork<T> extends Work<T> {
 
     /** Its level means the same everywhere, and may need this region's replicas. */
     ANY_COORDINATOR,
+
+    /**
+     * It reads one local replica, which promises nothing that a higher level would have to keep.
+     */
+    LOCAL_REPLICA,
 
     /** Its level is local, so the node's stance decides. */
     STANCE,
@@ -71,6 +78,12 @@ public interface RegionalWork<T> extends Work<T> {
 
   /** Declares that an answer of this region may lack another region's last writes. */
   T markIncomplete(T answer, Region servedBy);
+
+  /** Adds the fallback mark, which exempts an answer from the region's guarantee. */
+  T markFallback(T answer, Region servedBy);
+
+  /** The partitions that it writes; empty if not even their tables are known. */
+  List<JournalEntry> journalEntries();
 
   /** Whether it has waited too long for a region. */
   default boolean isOverdue(long nowNanos) {

@@ -1,11 +1,15 @@
 package dev.weir.node.failover;
 
+import dev.weir.messages.Deadline;
+import dev.weir.messages.Ticker;
 import dev.weir.node.failover.Failover.FailoverContext;
 import dev.weir.node.failover.RegionalWork.Reach;
 import dev.weir.node.failover.decision.Conditions;
+import dev.weir.node.failover.decision.RegionDecision;
 import dev.weir.node.failover.decision.Stance;
 import dev.weir.node.failover.decision.Term;
 import dev.weir.topology.ChannelId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,12 +17,26 @@ import java.util.List;
 final class StatementRoutes {
 
   /**
+   * After a write has failed at a raised level, those that cannot be repeated avoid it for this
+   * long.
+   */
+  private static final Duration AVOIDED = Duration.ofSeconds(30);
+
+  /** What an answer tells its caller. */
+  enum Notice {
+    NONE,
+    /** The warning that it may lack another region's last writes. */
+    INCOMPLETE,
+    /** The fallback mark. */
+    FALLBACK
+  }
+
+  /**
    * One way to run a statement.
    *
    * @param spanning see {@link RegionalWork}
-   * @param incomplete whether the answer may lack another region's last writes
    */
-  record Route(GuardedRegion region, boolean spanning, boolean incomplete) {
+  record Route(GuardedRegion region, boolean spanning, Notice notice) {
     boolean isHome() {
       return region instanceof GuardedLocalRegion;
     }
@@ -27,13 +45,27 @@ final class StatementRoutes {
   private final GuardedLocalRegion home;
   private final List<GuardedRemoteRegion> remotes;
 
-  StatementRoutes(FailoverContext context) {
+  private final RegionDecision decision;
+
+  /** Reads have their own breaker, because on ScyllaDB they need every replica. */
+  private final AllRegionsBreaker spanningReads;
+
+  private final AllRegionsBreaker spanningWrites;
+  private final Ticker ticker;
+  private volatile long writeFailedNanos;
+
+  StatementRoutes(FailoverContext context, RegionDecision decision) {
+    this.decision = decision;
+    this.ticker = context.ticker();
+    this.writeFailedNanos = ticker.nanos() - AVOIDED.toNanos();
+    this.spanningReads = new AllRegionsBreaker(Deadline.MAX, context.ticker());
+    this.spanningWrites = new AllRegionsBreaker(Deadline.MAX, context.ticker());
     this.home = context.local();
     this.remotes = context.remotes();
   }
 
   static boolean followsDecision(RegionalWork<?> work) {
-    return work.reach() == Reach.STANCE || work.reach() == Reach.CONDITION;
+    return work.reach() != Reach.ANY_REPLICA && work.reach() != Reach.ANY_COORDINATOR;
   }
 
   /** Whether failover concerns the statement at all. */
@@ -43,28 +75,64 @@ final class StatementRoutes {
         .anyMatch(remote -> work.mayHaveReplicasIn(remote.region()));
   }
 
-  /** Returns the routes that keep the statement's promise, best first. */
+  /** Returns the routes that keep the statement's promise, best first, and then its fallbacks. */
   List<Route> of(RegionalWork<?> work, Term term) {
     return switch (work.reach()) {
       case ANY_REPLICA, ANY_COORDINATOR -> anywhere(work, false);
-      case STANCE ->
-          switch (term.stance()) {
-            case HOME -> List.of(new Route(home, false, false));
-            case WAITING -> whileWaiting(work);
-            case AWAY -> atRefuge(work, false, true);
-            case BOTH -> spanning(work);
-          };
+      case LOCAL_REPLICA -> withFallbacks(ofOneReplica(work, term), work, term);
+      case STANCE -> withFallbacks(ofStance(work, term.stance()), work, term);
       case CONDITION -> ofCondition(work, term);
     };
   }
 
+  private List<Route> ofStance(RegionalWork<?> work, Stance stance) {
+    return switch (stance) {
+      case HOME -> List.of(new Route(home, false, Notice.NONE));
+      case WAITING, FALLBACK -> List.of();
+      case AWAY -> atRefuge(work, false, Notice.INCOMPLETE);
+      case BOTH -> spanning(work);
+    };
+  }
+
+  private List<Route> ofOneReplica(RegionalWork<?> work, Term term) {
+    if (term.stance() != Stance.BOTH && term.stance() != Stance.WAITING) {
+      return ofStance(work, term.stance());
+    }
+    if (decision.isDeclaredLost() && term.isBehind()) {
+      return ofStance(work, Stance.AWAY);
+    }
+    return anywhere(work, false).stream()
+        .map(route -> route.isHome() ? new Route(home, false, noticeAtHome(term)) : route)
+        .toList();
+  }
+
   /**
-   * A quorum of every region is right whatever the region decides, so a read tries it at once. The
-   * local coordinator keeps the read off the other region's threads, which the switch needs. A
-   * write waits, because a dead database would leave its outcome unknown.
+   * A write never falls back to the failover region, because no journal would bring it home. A read
+   * starts in the region that most likely has the latest writes.
    */
-  private List<Route> whileWaiting(RegionalWork<?> work) {
-    return work.isWrite() ? List.of() : List.of(new Route(home, true, false));
+  private List<Route> withFallbacks(List<Route> regular, RegionalWork<?> work, Term term) {
+    if (!decision.allowsFallbacks()) {
+      return regular;
+    }
+    List<Route> routes = new ArrayList<>(regular);
+    if (term.stance() != Stance.HOME && mayFallBackHome(term)) {
+      routes.add(new Route(home, false, Notice.FALLBACK));
+    }
+    if (!work.isWrite() && term.stance() != Stance.AWAY && remotes.getFirst().isUsable()) {
+      boolean first = home.isDown() || (term.stance() == Stance.BOTH && term.isBehind());
+      routes.addAll(first ? regular.size() : routes.size(), atRefuge(work, false, Notice.FALLBACK));
+    }
+    return routes;
+  }
+
+  /**
+   * A dead database would leave a write's outcome unknown, so it gets one only if no switch can
+   * follow.
+   */
+  private boolean mayFallBackHome(Term term) {
+    return decision.allowsFallbacks()
+        && !decision.isDeclaredLost()
+        && (term.stance() == Stance.FALLBACK || !home.isDown());
   }
 
   /**
@@ -72,36 +140,74 @@ final class StatementRoutes {
    */
   private List<Route> spanning(RegionalWork<?> work) {
     List<Route> routes = anywhere(work, true);
-    return routes.getFirst().isHome() || home.isFailedOver() ? routes.subList(0, 1) : routes;
+    return routes.getFirst().isHome() || home.isDown() ? routes.subList(0, 1) : routes;
   }
 
   /** A condition reads only its own region's replicas, whatever the level of its write. */
   private List<Route> ofCondition(RegionalWork<?> work, Term term) {
-    boolean spanning = term.stance() == Stance.BOTH;
-    if (term.conditions() == Conditions.HOME
-        && !isCutOffFromConditions(term)
-        && (spanning || term.stance() == Stance.HOME)) {
-      return List.of(new Route(home, spanning, term.isBehind()));
+    if (term.stance() == Stance.WAITING
+        || term.conditions() == Conditions.NOWHERE
+        || isCutOffFromConditions(term)) {
+      return List.of();
     }
-    return term.conditions() == Conditions.REFUGE && (spanning || term.stance() == Stance.AWAY)
-        ? atRefuge(work, spanning, true)
-        : List.of();
+    if (term.conditions() == Conditions.REFUGE) {
+      return atRefuge(work, term.stance() != Stance.AWAY, Notice.INCOMPLETE);
+    }
+    var fallback = new Route(home, false, Notice.FALLBACK);
+    if (term.stance() == Stance.FALLBACK) {
+      return List.of(fallback);
+    }
+    var regular = new Route(home, term.stance() != Stance.HOME, noticeAtHome(term));
+    return regular.spanning() && mayFallBackHome(term)
+        ? List.of(regular, fallback)
+        : List.of(regular);
+  }
+
+  private static Notice noticeAtHome(Term term) {
+    return term.isBehind() ? Notice.INCOMPLETE : Notice.NONE;
   }
 
   /** Whether conditions stay at a database that this node has left. A peer may still reach it. */
   boolean isCutOffFromConditions(Term term) {
-    return switch (term.stance()) {
-      case AWAY -> term.conditions() != Conditions.REFUGE;
-      case BOTH ->
-          term.conditions() == Conditions.HOME && home.isFailedOver() && !home.mayBeLastResort();
-      case HOME, WAITING -> false;
-    };
+    return (term.stance() == Stance.AWAY || term.stance() == Stance.BOTH)
+        && term.conditions() != Conditions.REFUGE
+        && home.isDown();
   }
 
-  private List<Route> atRefuge(RegionalWork<?> work, boolean spanning, boolean incomplete) {
+  /**
+   * Whether a statement should skip a raised level that keeps failing, and take its fallback. A
+   * write that cannot be repeated has no second try, so one failure counts.
+   */
+  boolean skips(Route route, RegionalWork<?> work, Term term) {
+    if (!route.spanning() || of(work, term).getLast().notice() != Notice.FALLBACK) {
+
+      return false;
+    }
+    return work.isIdempotent()
+        ? !breakerOf(work).tryAcquire()
+        : ticker.nanos() - writeFailedNanos < AVOIDED.toNanos();
+  }
+
+  /** Reports whether a spanning attempt has found its replicas. */
+  void recordSpanning(RegionalWork<?> work, boolean found) {
+    if (found) {
+      breakerOf(work).answered(0);
+    } else {
+      breakerOf(work).failed(0);
+      if (work.isWrite()) {
+        writeFailedNanos = ticker.nanos();
+      }
+    }
+  }
+
+  private AllRegionsBreaker breakerOf(RegionalWork<?> work) {
+    return work.isWrite() ? spanningWrites : spanningReads;
+  }
+
+  private List<Route> atRefuge(RegionalWork<?> work, boolean spanning, Notice notice) {
     GuardedRemoteRegion refuge = remotes.getFirst();
     return work.isServedBy(refuge.region())
-        ? List.of(new Route(refuge, spanning, incomplete))
+        ? List.of(new Route(refuge, spanning, notice))
         : List.of();
   }
 
@@ -109,11 +215,11 @@ final class StatementRoutes {
     List<Route> routes = new ArrayList<>();
     for (GuardedRemoteRegion remote : remotes) {
       if (remote.isUsable() && !remote.isPassedOver() && work.isServedBy(remote.region())) {
-        routes.add(new Route(remote, spanning, !spanning));
+        routes.add(new Route(remote, spanning, spanning ? Notice.NONE : Notice.INCOMPLETE));
       }
     }
     boolean stays = home.serves(new ChannelId(work.key()).place());
-    routes.add(stays ? 0 : routes.size(), new Route(home, spanning, false));
+    routes.add(stays ? 0 : routes.size(), new Route(home, spanning, Notice.NONE));
     return routes;
   }
 }

@@ -3,8 +3,11 @@ package dev.weir.node.operations;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.DecisionView;
+import dev.weir.node.failover.catchup.CatchUp;
+import dev.weir.node.failover.catchup.CatchUpProgress;
 import dev.weir.node.failover.decision.Claim;
 import dev.weir.node.failover.decision.Claims;
+import dev.weir.node.failover.decision.Conditions;
 import dev.weir.node.failover.decision.RegionLock;
 import dev.weir.node.failover.decision.Stance;
 import dev.weir.node.failover.decision.Term;
@@ -12,24 +15,23 @@ import dev.weir.node.foundation.metrics.Metric;
 import dev.weir.node.foundation.metrics.MetricGroup;
 import dev.weir.node.foundation.text.ShellQuoting;
 import dev.weir.node.operations.advice.Rule;
+import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Shows operators the region's decision, and takes their word on repairs and dead nodes.
- *
- * @param isPresent whether a node of this name is in the region's cluster
- */
-public record DecisionOperations(
-    Region region, Region refuge, RegionLock lock, Predicate<String> isPresent) {
+/** Shows operators the region's decision, and takes their word on repairs and dead nodes. */
+public final class DecisionOperations {
 
   public static final MetricGroup METRICS = new MetricGroup("CQL failover of a whole region");
 
@@ -41,15 +43,64 @@ public record DecisionOperations(
   public static final Metric BEHIND =
       METRICS
           .gauge("weir.failover.behind")
-          .help("1 from the region's switch until an operator reports its repair, else 0.");
+          .help("1 from the region's switch until its catch-up or repair has ended, else 0.");
   public static final Metric BLOCKED =
       METRICS
           .gauge("weir.failover.blocked")
-          .help("1 if an absent node has a claim, or the node cannot read the claims, else 0.");
+          .help(
+              "1 if an absent node's claim is in the way, cql.failover differs between the nodes,"
+                  + " or the node cannot read the claims, else 0.");
 
   private static final int TIMEOUT_SECONDS = 3;
   private static final int MAX_NAMED = 3;
   private static final String STATUS = "weir region status";
+
+  private final String self;
+  private final Region region;
+  private final Region refuge;
+  private final RegionLock lock;
+  private final Supplier<Map<String, String>> endpoints;
+  private final CatchUp catchUp;
+
+  /**
+   * Creates the operations of one node.
+   *
+   * @param endpoints the {@code cql.failover} of each endpoint in the region's cluster; empty from
+   *     an older node
+   */
+  public DecisionOperations(
+      NodeId self,
+      Region region,
+      Region refuge,
+      RegionLock lock,
+      Supplier<Map<String, String>> endpoints) {
+    this.self = self.name();
+    this.region = region;
+    this.refuge = refuge;
+    this.lock = lock;
+    this.endpoints = endpoints;
+    this.catchUp = new CatchUp(self.name(), lock, this::isPresent);
+  }
+
+  public Region region() {
+    return region;
+  }
+
+  public Region refuge() {
+    return refuge;
+  }
+
+  public RegionLock lock() {
+    return lock;
+  }
+
+  public CatchUp catchUp() {
+    return catchUp;
+  }
+
+  private boolean isPresent(String node) {
+    return node.equals(self) || endpoints.get().containsKey(node);
+  }
 
   public void registerMetrics(MeterRegistry registry) {
     for (Stance stance : Stance.values()) {
@@ -78,10 +129,11 @@ public record DecisionOperations(
                     claim.node(),
                     Metric.labelValue(claim.stance()),
                     Metric.labelValue(claim.conditions()),
-                    isPresent.test(claim.node())))
+                    isPresent(claim.node())))
             .toList(),
         callers(status.term()),
-        Stream.concat(obstacles(status), wayHome(status).stream()).toList());
+        Stream.concat(obstacles(status), wayHome(status).stream()).toList(),
+        catchUp.progress().map(CatchUpProgress::describe));
   }
 
   private String callers(Term term) {
@@ -90,7 +142,10 @@ public record DecisionOperations(
           case HOME -> "run in " + region;
           case WAITING -> "wait for the switch to " + refuge;
           case AWAY -> "run in %s, and may miss %s's last writes".formatted(refuge, region);
-          case BOTH -> "need a quorum in every region";
+          case BOTH ->
+              "need a quorum in every region, except reads at LOCAL_ONE"
+                  + (lock.allowsFallbacks() ? ", or else get the fallback mark" : "");
+          case FALLBACK -> "run in %s, with the fallback mark".formatted(region);
         };
     String serial =
         switch (term.conditions()) {
@@ -116,14 +171,41 @@ public record DecisionOperations(
       String effect =
           status.term().stance() == Stance.HOME
               ? "its CQL traffic cannot fail over."
-              : "its LOCAL_* statements may fail. If %s is gone, declare it lost."
-                  .formatted(refuge);
+              : "its LOCAL_* statements %s. If %s is gone, declare it lost."
+                  .formatted(lock.allowsFallbacks() ? "get the fallback mark" : "may fail", refuge);
       String cause =
           "%s cannot read its claims in %s, so %s Last error: %s"
               .formatted(region, refuge, effect, status.problem().get());
       return Stream.of(step(Rule.REFUGE_UNREACHABLE, region.name(), cause, STATUS));
     }
-    return names(status.claims(), claim -> !isPresent.test(claim.node()))
+    return Stream.concat(absentNodes(status), otherSettings(status.claims()));
+  }
+
+  /** An older node names no setting, and has a claim exactly if that is {@code region}. */
+  private Stream<DecisionView.Step> otherSettings(Claims claims) {
+    String own = lock.allowsFallbacks() ? "auto" : "region";
+    Map<String, String> settings = new TreeMap<>(endpoints.get());
+    claims.active().stream()
+        .filter(claim -> !claim.isJournaled() && !claim.isLeased())
+        .forEach(claim -> settings.replace(claim.node(), "", "region"));
+    return settings.entrySet().stream()
+        .filter(each -> !each.getValue().equals(own))
+        .limit(MAX_NAMED)
+        .map(each ->
+            step(
+                Rule.FAILOVER_SETTING_DIFFERS,
+                each.getKey(),
+                ("%s has another cql.failover than %s, so the guarantee of %s does not cover its"
+                        + " drivers. Give all nodes one value.")
+                    .formatted(each.getKey(), self, own),
+                STATUS));
+  }
+
+  /** An expired claim is in the way only when lightweight transactions have to move. */
+  private Stream<DecisionView.Step> absentNodes(RegionLock.Status status) {
+    boolean expires = lock.allowsFallbacks() && status.term().conditions() != Conditions.NOWHERE;
+    return names(
+            status.claims(), claim -> !isPresent(claim.node()) && !(expires && claim.isLeased()))
         .map(node ->
             step(
                 Rule.ABSENT_NODE_CLAIMS,
@@ -144,18 +226,38 @@ public record DecisionOperations(
       String away =
           names(claims, claim -> claim.stance() == Stance.AWAY).collect(Collectors.joining(", "));
       String cause =
-          "%s serves CQL through %s, on %s. Bring its database back; a repair counts only after that."
+          "%s serves CQL through %s, on %s. Bring its database back; the catch-up or a repair follows."
               .formatted(region, refuge, away);
       return Optional.of(step(Rule.REGION_BEHIND, region.name(), cause, STATUS));
+    }
+    String lacks = "The database of %s may lack the outage's writes".formatted(region);
+    Optional<String> task = manualRepair(status);
+    if (task.isEmpty()) {
+      String cause =
+          "%s. %s runs the catch-up."
+              .formatted(
+                  lacks,
+                  CatchUp.workerOf(claims, this::isPresent)
+                      .orElse("The first node that reaches it"));
+      return Optional.of(step(Rule.REGION_BEHIND, region.name(), cause, "weir status"));
     }
     return Optional.of(
         step(
             Rule.REGION_BEHIND,
             region.name(),
-            ("The database of %s may lack the outage's writes. Note this command, repair every"
-                    + " keyspace that spans the regions, and then run it.")
-                .formatted(region),
+            lacks + ", and " + task.get(),
             "weir region restore %s --repaired %s".formatted(region, claims.outage().getAsInt())));
+  }
+
+  private Optional<String> manualRepair(RegionLock.Status status) {
+    String task = "%s. Note this command, repair %s, and then run it.";
+    return CatchUp.reasonForFullRepair(status)
+        .map(reason -> task.formatted(reason, "every keyspace that spans the regions"))
+        .or(() ->
+            catchUp
+                .progress()
+                .filter(progress -> progress.hasEnded() && !progress.needRepair().isEmpty())
+                .map(progress -> task.formatted(progress.describe(), "these tables")));
   }
 
   private static Stream<String> names(Claims claims, Predicate<Claim> test) {
@@ -183,7 +285,7 @@ public record DecisionOperations(
 
   /** Retires a dead node's claim. Blocks. */
   void forget(String node) {
-    if (isPresent.test(node)) {
+    if (isPresent(node)) {
       throw WeirException.invalid("%s is running; a clean stop retires its claim".formatted(node));
     }
     if (!await(lock.forget(node))) {

@@ -132,7 +132,8 @@ public final class RegionOperations {
               .formatted(identity.node(), identity.region(), region));
     }
     return decision.orElseThrow(() ->
-        WeirException.invalid("%s runs without cql.failover: region".formatted(identity.node())));
+        WeirException.invalid(
+            "%s runs without cql.failover: auto or region".formatted(identity.node())));
   }
 
   /** Checks a command's preconditions, and changes the claims. Returns a remark, or "". */
@@ -164,7 +165,7 @@ public final class RegionOperations {
       case RegionCommand.Restore _ -> {
         String behind =
             decision.filter(own -> own.region().equals(region) && own.view().behind()).isPresent()
-                ? "its CQL traffic returns only with --repaired: see weir region status"
+                ? "its CQL traffic returns after the catch-up or a repair: see weir region status"
                 : "";
         if (last.filter(override -> override.action() instanceof RegionOverride.Evacuate)
             .isEmpty()) {

@@ -69,6 +69,7 @@ final class MapCodec {
         write(out, record.cql().get());
       }
       out.writeUTF(record.rack());
+      out.writeUTF(record.failover());
     } catch (IOException e) {
       throw new UncheckedIOException("writing to memory failed", e);
     }
@@ -91,7 +92,9 @@ final class MapCodec {
       Optional<NodeAddress> cql =
           in.available() > 0 && in.readBoolean() ? Optional.of(address(in)) : Optional.empty();
       String rack = in.available() > 0 ? in.readUTF() : "";
-      return new MemberRecord(incarnation, member, admin, weight, phase, seen, cutOff, cql, rack);
+      String failover = in.available() > 0 ? in.readUTF() : "";
+      return new MemberRecord(
+          incarnation, member, admin, weight, phase, seen, cutOff, cql, rack, failover);
     } catch (IOException e) {
       throw new UncheckedIOException("a member record in the map is truncated", e);
     }

@@ -16,6 +16,7 @@ import java.util.UUID;
  * @param cutOff whether it is isolated from the database and therefore gives its ranges away
  * @param cql the IP address and port of its CQL endpoint, if it has one
  * @param rack that of its CQL endpoint; empty if it names none
+ * @param failover its {@code cql.failover}; empty from an older node
  */
 public record MemberRecord(
     UUID incarnation,
@@ -26,7 +27,8 @@ public record MemberRecord(
     Optional<Epoch> seen,
     boolean cutOff,
     Optional<NodeAddress> cql,
-    String rack) {
+    String rack,
+    String failover) {
 
   /** Creates the record of a node that reaches the database and has no CQL endpoint. */
   public MemberRecord(
@@ -36,24 +38,35 @@ public record MemberRecord(
       int weight,
       MemberPhase phase,
       Optional<Epoch> seen) {
-    this(incarnation, member, admin, weight, phase, seen, false, Optional.empty(), "");
+    this(incarnation, member, admin, weight, phase, seen, false, Optional.empty(), "", "");
   }
 
   MemberRecord withPhase(MemberPhase next) {
-    return new MemberRecord(incarnation, member, admin, weight, next, seen, cutOff, cql, rack);
+    return new MemberRecord(
+        incarnation, member, admin, weight, next, seen, cutOff, cql, rack, failover);
   }
 
   MemberRecord withSeenEpoch(Epoch epoch) {
     return new MemberRecord(
-        incarnation, member, admin, weight, phase, Optional.of(epoch), cutOff, cql, rack);
+        incarnation, member, admin, weight, phase, Optional.of(epoch), cutOff, cql, rack, failover);
   }
 
   MemberRecord cutOff(boolean now) {
-    return new MemberRecord(incarnation, member, admin, weight, phase, seen, now, cql, rack);
+    return new MemberRecord(
+        incarnation, member, admin, weight, phase, seen, now, cql, rack, failover);
   }
 
-  MemberRecord withCql(NodeAddress address, String inRack) {
+  MemberRecord withCql(NodeAddress address, String inRack, String mode) {
     return new MemberRecord(
-        incarnation, member, admin, weight, phase, seen, cutOff, Optional.of(address), inRack);
+        incarnation,
+        member,
+        admin,
+        weight,
+        phase,
+        seen,
+        cutOff,
+        Optional.of(address),
+        inRack,
+        mode);
   }
 }

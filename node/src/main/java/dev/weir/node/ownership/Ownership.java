@@ -57,6 +57,7 @@ public final class Ownership implements AutoCloseable {
       new OwnershipStatus(Optional.empty(), List.of(), false, false);
   private volatile Optional<NodeAddress> cql = Optional.empty();
   private volatile String rack = "";
+  private volatile String failover = "";
   private volatile Consumer<RangeTable> listener = adopted -> {};
 
   private Ownership(OwnershipMachine machine, int weight, Dependencies dependencies) {
@@ -133,11 +134,12 @@ public final class Ownership implements AutoCloseable {
             map.incarnation(), member, admin, weight, MemberPhase.SERVING, Optional.empty());
     submit(
         new OwnershipEvent.RecordChanged(
-            cql.map(address -> record.withCql(address, rack)).orElse(record)));
+            cql.map(address -> record.withCql(address, rack, failover)).orElse(record)));
   }
 
   /** Sets the address and rack of this node's CQL endpoint. Call it before {@link #announce}. */
-  public void setCqlEndpoint(NodeAddress address, String rack) {
+  public void setCqlEndpoint(NodeAddress address, String rack, String failover) {
+    this.failover = failover;
     this.rack = rack;
     cql = Optional.of(address);
   }

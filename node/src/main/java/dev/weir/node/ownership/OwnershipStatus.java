@@ -23,6 +23,7 @@ public record OwnershipStatus(
    *
    * @param cql the address of its CQL endpoint, if it has one
    * @param rack that of its CQL endpoint; empty if it names none
+   * @param failover its {@code cql.failover}; empty from an older node
    * @param present whether it is in the cluster view
    * @param owned the number of ranges that it owns
    * @param standby the number of ranges for which it is the standby
@@ -32,6 +33,7 @@ public record OwnershipStatus(
       NodeAddress admin,
       Optional<NodeAddress> cql,
       String rack,
+      String failover,
       int weight,
       MemberPhase phase,
       boolean present,
@@ -48,6 +50,7 @@ public record OwnershipStatus(
                   record.admin(),
                   record.cql(),
                   record.rack(),
+                  record.failover(),
                   record.weight(),
                   record.phase(),
                   machine.isPresent(record.member()),

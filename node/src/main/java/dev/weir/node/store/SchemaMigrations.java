@@ -58,7 +58,8 @@ final class SchemaMigrations {
           FORMAT_STEP,
           "010-late-writes.cql",
           "011-region-claims.cql",
-          "012-statement-rules.cql");
+          "012-statement-rules.cql",
+          "013-outage-journal.cql");
 
   /**
    * Later steps only add tables, and are recorded under negative versions. A node rejects a version

@@ -222,7 +222,7 @@ class OtherRegionIT {
   }
 
   @Test
-  void frozenDatabase_holdsNoNewRequest_andGetsItsDriversBack() throws IOException {
+  void frozenDatabase_holdsNoLogin_andGetsItsDriversBack() throws IOException {
     start(Map.of());
     RawDriver old = near.connect();
     near.relay.hold();
@@ -231,13 +231,12 @@ class OtherRegionIT {
       near.pass(Duration.ofMillis(20));
       return near.metric("database.nodes.left") == 1;
     });
-    assertThat(old.call(new Query(READ + " LIMIT 1")).errorCode())
-        .isEqualTo(ErrorCode.IS_BOOTSTRAPPING);
+    old.send(2, new Query(READ + " LIMIT 1"));
     RawDriver fresh = near.connect();
     assertThat(cell(fresh.query(DATACENTER))).isEqualTo("near");
 
     near.relay.release();
-    assertThat(cell(old.receive())).isEqualTo("abroad");
+    assertThat(List.of(cell(old.receive()), cell(old.receive()))).containsOnly("abroad");
     eventually(() -> fresh.call(new Query(READ)).opcode() == Opcode.RESULT);
     link.close();
     assertThat(cell(fresh.query(DATACENTER))).isEqualTo("near");

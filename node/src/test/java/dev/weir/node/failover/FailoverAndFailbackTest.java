@@ -78,6 +78,8 @@ class FailoverAndFailbackTest {
         usual.crossRegionInFlight(),
         usual.channels(),
         usual.retryCredit(),
+        usual.regionDelay(),
+        usual.catchUpReads(),
         usual.durability());
   }
 

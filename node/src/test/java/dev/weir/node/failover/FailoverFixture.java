@@ -145,6 +145,10 @@ final class FailoverFixture implements FailoverEvents, RegionDecision {
   ProbeBehaviour probeBehaviour = ProbeBehaviour.GOOD;
   LongSupplier slowMillis = () -> 900;
   int away;
+  boolean auto;
+  boolean replicated = true;
+  boolean lost;
+  boolean leaves;
   Term term = RegionDecision.atHome().current();
 
   /** Runs once, just before the next request's first attempt. */
@@ -283,7 +287,7 @@ final class FailoverFixture implements FailoverEvents, RegionDecision {
   }
 
   @Override
-  public Term enter() {
+  public Term enter(boolean writes) {
     return term;
   }
 
@@ -293,7 +297,19 @@ final class FailoverFixture implements FailoverEvents, RegionDecision {
   }
 
   @Override
-  public void tick(boolean failedOver, boolean healthy, boolean refugeReachable) {}
+  public void tick(boolean failedOver, boolean healthy, boolean refugeReachable) {
+    leaves = failedOver;
+  }
+
+  @Override
+  public boolean allowsFallbacks() {
+    return auto;
+  }
+
+  @Override
+  public boolean isDeclaredLost() {
+    return lost;
+  }
 
   @Override
   public boolean isIdle() {

@@ -4,21 +4,13 @@ import static dev.weir.node.failover.FailoverFixture.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.messages.ErrorCode;
-import dev.weir.messages.WeirException;
-import dev.weir.node.admission.GateKey;
-import dev.weir.node.admission.Port;
-import dev.weir.node.admission.Priority;
-import dev.weir.node.admission.Reply;
 import dev.weir.node.admission.Work;
+import dev.weir.node.failover.FakeStatement.Kind;
 import dev.weir.node.failover.RegionalWork.Reach;
 import dev.weir.node.failover.decision.Conditions;
 import dev.weir.node.failover.decision.Stance;
 import dev.weir.node.failover.decision.Term;
-import dev.weir.node.foundation.requests.DatabaseShard;
-import dev.weir.topology.Region;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -30,162 +22,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 class FailoverStatementTest {
 
   private final FailoverFixture node = new FailoverFixture("us");
-  private boolean replicated = true;
 
-  private enum Kind {
-    READ,
-    INSERT,
-    COUNTER
-  }
-
-  /** Starts at once, and records its attempts. */
-  private final class Statement implements RegionalWork<String> {
-    final List<String> routes = new ArrayList<>();
-    final List<Reply<String>> replies = new ArrayList<>();
-    final CompletableFuture<String> outcome;
-    private final Reach reach;
-    private final Kind kind;
-    private final long deadlineNanos = node.nowNanos + 10_000_000_000L;
-    private boolean spansFromHome;
-    boolean queued;
-
-    Statement(Reach reach, Kind kind) {
-      this.reach = reach;
-      this.kind = kind;
-      this.outcome =
-          Reply.<String>future(reply ->
-                  node.failover.run(
-                      this, later -> sendTo(node.eu.region, spansFromHome, later), reply))
-              .toCompletableFuture();
-    }
-
-    void answer() {
-      replies.getLast().accept("rows", null);
-    }
-
-    void fail(ErrorCode code) {
-      replies.getLast().accept(null, new WeirException(code, "planted"));
-    }
-
-    @Override
-    public void sendTo(Region region, boolean spanning, Reply<String> reply) {
-      routes.add(region + (spanning ? " spanning" : ""));
-      replies.add(reply);
-    }
-
-    @Override
-    public Failure judge(Throwable failure) {
-      return switch (WeirException.of(failure).code()) {
-        case NOT_CONNECTED -> Failure.UNREACHED;
-        case OUTCOME_UNKNOWN -> Failure.REFUSED;
-        case CONNECTION_LOST -> Failure.LOST;
-        case DRAINING -> Failure.REFUSED;
-        default -> Failure.FINAL;
-      };
-    }
-
-    @Override
-    public String markIncomplete(String answer, Region servedBy) {
-      return answer + " of " + servedBy;
-    }
-
-    @Override
-    public Reach reach() {
-      return reach;
-    }
-
-    @Override
-    public boolean mayHaveReplicasIn(Region region) {
-      return replicated;
-    }
-
-    @Override
-    public boolean isServedBy(Region region) {
-      return replicated;
-    }
-
-    @Override
-    public boolean isIdempotent() {
-      return kind != Kind.COUNTER;
-    }
-
-    @Override
-    public void aimAtHome(boolean spanning) {
-      spansFromHome = spanning;
-    }
-
-    @Override
-    public boolean withdrawFromHome() {
-      return queued;
-    }
-
-    @Override
-    public Port port() {
-      return Port.CQL;
-    }
-
-    @Override
-    public long key() {
-      return 1;
-    }
-
-    @Override
-    public Name name() {
-      return new Name("", "");
-    }
-
-    @Override
-    public boolean isWrite() {
-      return kind != Kind.READ;
-    }
-
-    @Override
-    public Priority priority() {
-      return Priority.HOME;
-    }
-
-    @Override
-    public Object caller() {
-      return this;
-    }
-
-    @Override
-    public String callerName() {
-      return "";
-    }
-
-    @Override
-    public long bytes() {
-      return 0;
-    }
-
-    @Override
-    public long bytesOf(String answer) {
-      return 0;
-    }
-
-    @Override
-    public long leftNanos(long nowNanos) {
-      return deadlineNanos - nowNanos;
-    }
-
-    @Override
-    public GateKey gate() {
-      return new GateKey(DatabaseShard.UNKNOWN, "", isWrite(), false);
-    }
-
-    @Override
-    public long fingerprint() {
-      return 0;
-    }
-
-    @Override
-    public boolean hasPartition() {
-      return true;
-    }
-
-    @Override
-    public void onQueued() {}
+  private FakeStatement start(Reach reach, Kind kind) {
+    return new FakeStatement(node, reach, kind);
   }
 
   private void switchTo(Stance stance) {
@@ -196,7 +35,9 @@ class FailoverStatementTest {
   @ParameterizedTest
   @CsvSource({
     "STANCE, HOME, HOME, eu, rows",
-    "STANCE, WAITING, HOME, eu spanning, rows",
+    "LOCAL_REPLICA, BOTH, HOME, eu, rows",
+    "LOCAL_REPLICA, AWAY, HOME, us, rows of us",
+    "CONDITION, AWAY, HOME, eu spanning, rows",
     "STANCE, AWAY, HOME, us, rows of us",
     "STANCE, BOTH, NOWHERE, eu spanning, rows",
     "CONDITION, HOME, HOME, eu, rows",
@@ -209,7 +50,7 @@ class FailoverStatementTest {
       Reach reach, Stance stance, Conditions conditions, String route, String answer) {
     node.term = new Term(stance, conditions, false);
 
-    Statement read = new Statement(reach, Kind.READ);
+    FakeStatement read = start(reach, Kind.READ);
     read.answer();
 
     assertThat(read.routes).containsExactly(route);
@@ -218,7 +59,7 @@ class FailoverStatementTest {
 
   @Test
   void moveToTheOwner_passesUnchanged_andCountsAsNoAnswer() {
-    Statement write = new Statement(Reach.ANY_REPLICA, Kind.COUNTER);
+    FakeStatement write = start(Reach.ANY_REPLICA, Kind.COUNTER);
 
     write.replies.getLast().accept(null, Work.MOVES);
 
@@ -231,21 +72,21 @@ class FailoverStatementTest {
   void nodeThatAloneLosesItsDatabase_movesNoLocalLevel() {
     node.stallLocalDatabase();
 
-    Statement local = new Statement(Reach.STANCE, Kind.READ);
+    FakeStatement local = start(Reach.STANCE, Kind.READ);
     local.fail(ErrorCode.NOT_CONNECTED);
     node.pass(FailoverStatement.PATIENCE.toMillis());
 
     assertThat(local.routes).containsExactly("eu");
     assertThat(failureOf(local.outcome)).isEqualTo(ErrorCode.NOT_CONNECTED);
-    assertThat(new Statement(Reach.ANY_REPLICA, Kind.READ).routes).containsExactly("us");
+    assertThat(start(Reach.ANY_REPLICA, Kind.READ).routes).containsExactly("us");
   }
 
   @ParameterizedTest
   @EnumSource(names = {"INSERT", "COUNTER"})
   void writeThatHasNotRun_waitsForTheSwitch(Kind kind) {
-    Statement refused = new Statement(Reach.STANCE, kind);
+    FakeStatement refused = start(Reach.STANCE, kind);
     refused.fail(ErrorCode.NOT_CONNECTED);
-    Statement queued = new Statement(Reach.STANCE, kind);
+    FakeStatement queued = start(Reach.STANCE, kind);
     queued.queued = true;
     switchTo(Stance.WAITING);
     node.pass(2_000);
@@ -255,36 +96,46 @@ class FailoverStatementTest {
     assertThat(refused.routes).isEqualTo(queued.routes).containsExactly("eu", "us");
   }
 
-  @Test
-  void readBehindAnOpenBreaker_isAnsweredWhileTheRegionDecides() {
-    node.stallLocalDatabase();
-    switchTo(Stance.WAITING);
-    Statement read = new Statement(Reach.STANCE, Kind.READ);
+  @ParameterizedTest
+  @CsvSource({"SILENT, 5000", "FAILING, 1000"})
+  void node_leavesOnlyAfterTheDelay_andNotDuringTheHoldDown(
+      FailoverFixture.ProbeBehaviour probes, int millis) {
+    node.pass(1_000);
+    for (int stall = 0; stall < 3; stall++) {
+      node.probeBehaviour = probes;
+      node.pass(millis - 200);
+      assertThat(node.leaves).isFalse();
+      node.probeBehaviour = FailoverFixture.ProbeBehaviour.GOOD;
+      node.pass(600);
+      assertThat(node.leaves).isFalse();
+    }
+    node.probeBehaviour = probes;
+    node.pass(millis + 200);
 
-    assertThat(read.routes).containsExactly("eu spanning");
-    read.answer();
-    assertThat(read.outcome).isCompletedWithValue("rows");
+    assertThat(node.leaves).isTrue();
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"NOT_CONNECTED", "OVERLOADED", "DEADLINE_EXCEEDED"})
-  void readThatFailsOrHangsWhileTheRegionDecides_followsTheSwitch(ErrorCode code) {
-    node.stallLocalDatabase();
-    switchTo(Stance.WAITING);
-    Statement hanging = new Statement(Reach.STANCE, Kind.READ);
-    Statement failed = new Statement(Reach.STANCE, Kind.READ);
-    failed.fail(code);
-    node.pass(900);
-    node.term = new Term(Stance.AWAY, Conditions.HOME, false);
-    node.pass(10);
+  @Test
+  void missingReplicasInAPartOfTheRing_failAtOnce() {
+    FakeStatement write = start(Reach.STANCE, Kind.INSERT);
+    write.fail(ErrorCode.DRAINING);
 
-    assertThat(failed.routes).isEqualTo(hanging.routes).containsExactly("eu spanning", "us");
+    assertThat(failureOf(write.outcome)).isEqualTo(ErrorCode.DRAINING);
+  }
+
+  @Test
+  void stall_keepsTheStatementsThatTheSurvivorCannotTake() {
+    node.stallLocalDatabase();
+
+    assertThat(many(Reach.ANY_COORDINATOR))
+        .filteredOn(each -> each.routes.equals(List.of("eu")))
+        .hasSize(84);
   }
 
   @Test
   void answerOfARevokedTerm_reachesNoCaller() {
-    Statement insert = new Statement(Reach.STANCE, Kind.INSERT);
-    Statement counter = new Statement(Reach.STANCE, Kind.COUNTER);
+    FakeStatement insert = start(Reach.STANCE, Kind.INSERT);
+    FakeStatement counter = start(Reach.STANCE, Kind.COUNTER);
     switchTo(Stance.AWAY);
 
     insert.answer();
@@ -298,8 +149,8 @@ class FailoverStatementTest {
 
   @Test
   void frozenDatabase_losesItsReads_andKeepsItsCounters() {
-    Statement read = new Statement(Reach.ANY_REPLICA, Kind.READ);
-    Statement counter = new Statement(Reach.ANY_REPLICA, Kind.COUNTER);
+    FakeStatement read = start(Reach.ANY_REPLICA, Kind.READ);
+    FakeStatement counter = start(Reach.ANY_REPLICA, Kind.COUNTER);
 
     node.stallLocalDatabase();
     counter.fail(ErrorCode.CONNECTION_LOST);
@@ -311,7 +162,7 @@ class FailoverStatementTest {
   @ParameterizedTest
   @EnumSource(names = {"NOT_CONNECTED", "OVERLOADED"})
   void writeThatMayHaveRun_isNeverReportedAsNotRun(ErrorCode second) {
-    Statement insert = new Statement(Reach.ANY_REPLICA, Kind.INSERT);
+    FakeStatement insert = start(Reach.ANY_REPLICA, Kind.INSERT);
 
     insert.fail(ErrorCode.CONNECTION_LOST);
     insert.fail(second);
@@ -327,7 +178,7 @@ class FailoverStatementTest {
     node.pass(5_000);
     switchTo(stance);
 
-    Statement lock = new Statement(Reach.CONDITION, Kind.COUNTER);
+    FakeStatement lock = start(Reach.CONDITION, Kind.COUNTER);
 
     assertThat(lock.routes).isEmpty();
     assertThat(FailoverFixture.exceptionOf(lock.outcome)).hasMessageContaining("declare-lost");
@@ -336,7 +187,7 @@ class FailoverStatementTest {
   @Test
   void lockWhoseSpanningCommitIsRefused_hasAnUnknownOutcome() {
     switchTo(Stance.BOTH);
-    Statement lock = new Statement(Reach.CONDITION, Kind.COUNTER);
+    FakeStatement lock = start(Reach.CONDITION, Kind.COUNTER);
 
     lock.fail(ErrorCode.DRAINING);
 
@@ -347,7 +198,7 @@ class FailoverStatementTest {
   void evacuation_fallsBackToTheHealthyDatabase() {
     node.away = 100;
     switchTo(Stance.BOTH);
-    Statement counter = new Statement(Reach.STANCE, Kind.COUNTER);
+    FakeStatement counter = start(Reach.STANCE, Kind.COUNTER);
 
     counter.fail(ErrorCode.NOT_CONNECTED);
 
@@ -356,15 +207,15 @@ class FailoverStatementTest {
 
   @Test
   void keyspaceWithoutRemoteReplicas_stays() {
-    replicated = false;
+    node.replicated = false;
     switchTo(Stance.AWAY);
 
-    assertThat(new Statement(Reach.STANCE, Kind.READ).routes).containsExactly("eu");
+    assertThat(start(Reach.STANCE, Kind.READ).routes).containsExactly("eu");
   }
 
   @Test
   void slowOrFailingStatements_openNoBreaker() {
-    List<Statement> scans = many(Reach.ANY_REPLICA);
+    List<FakeStatement> scans = many(Reach.ANY_REPLICA);
     node.pass(3_000);
     scans.forEach(scan -> scan.fail(ErrorCode.UNAVAILABLE));
 
@@ -375,14 +226,15 @@ class FailoverStatementTest {
   @Test
   void survivor_getsFewStatementsThatWaitForDeadReplicas() {
     node.stallLocalDatabase();
-    new Statement(Reach.ANY_COORDINATOR, Kind.READ).fail(ErrorCode.FORBIDDEN);
+    node.pass(5_000);
+    start(Reach.ANY_COORDINATOR, Kind.READ).fail(ErrorCode.FORBIDDEN);
 
     assertThat(many(Reach.ANY_COORDINATOR)).filteredOn(each -> !each.routes.isEmpty()).hasSize(16);
   }
 
   @Test
   void deadDatabase_costsNoBudget_beforeItsBreakerOpens() {
-    List<Statement> reads = many(Reach.ANY_REPLICA);
+    List<FakeStatement> reads = many(Reach.ANY_REPLICA);
     reads.forEach(read -> read.fail(ErrorCode.NOT_CONNECTED));
 
     assertThat(reads).allMatch(read -> read.routes.equals(List.of("eu", "us")));
@@ -395,7 +247,7 @@ class FailoverStatementTest {
     node.stallLocalDatabase();
     long before = node.budget.firstTries();
 
-    new Statement(Reach.ANY_REPLICA, Kind.READ).fail(ErrorCode.NOT_CONNECTED);
+    start(Reach.ANY_REPLICA, Kind.READ).fail(ErrorCode.NOT_CONNECTED);
 
     assertThat(node.budget.firstTries() - before).isOne();
   }
@@ -404,7 +256,7 @@ class FailoverStatementTest {
   void statements_earnATenthOfARetry() {
     IntStream.range(0, node.budget.left()).forEach(_ -> node.budget.tryWithdraw());
 
-    List<Statement> reads = many(Reach.ANY_REPLICA);
+    List<FakeStatement> reads = many(Reach.ANY_REPLICA);
     // As their calls to the local database do.
     reads.forEach(_ -> node.budget.deposit());
     reads.forEach(read -> read.fail(ErrorCode.CONNECTION_LOST));
@@ -421,7 +273,7 @@ class FailoverStatementTest {
   })
   void refusedBatch_keepsTheDatabasesError_andIsNeverCalledNotRun(
       ErrorCode second, ErrorCode reported) {
-    Statement batch = new Statement(Reach.ANY_COORDINATOR, Kind.INSERT);
+    FakeStatement batch = start(Reach.ANY_COORDINATOR, Kind.INSERT);
     batch.fail(ErrorCode.OUTCOME_UNKNOWN);
     batch.fail(second);
 
@@ -430,7 +282,7 @@ class FailoverStatementTest {
 
   @Test
   void switchThatEndsAtHome_triesHomeAgain() {
-    Statement write = new Statement(Reach.STANCE, Kind.INSERT);
+    FakeStatement write = start(Reach.STANCE, Kind.INSERT);
     write.fail(ErrorCode.NOT_CONNECTED);
     switchTo(Stance.WAITING);
     node.pass(2_000);
@@ -443,7 +295,7 @@ class FailoverStatementTest {
   @Test
   void conditionAtHome_warnsWhileTheRegionIsBehind() {
     node.term = new Term(Stance.BOTH, Conditions.HOME, true);
-    Statement read = new Statement(Reach.CONDITION, Kind.READ);
+    FakeStatement read = start(Reach.CONDITION, Kind.READ);
     read.answer();
 
     assertThat(read.outcome).isCompletedWithValue("rows of eu");
@@ -451,14 +303,14 @@ class FailoverStatementTest {
 
   @Test
   void refusedCounterBatch_isNotSentAgain() {
-    Statement batch = new Statement(Reach.ANY_COORDINATOR, Kind.COUNTER);
+    FakeStatement batch = start(Reach.ANY_COORDINATOR, Kind.COUNTER);
     batch.fail(ErrorCode.OUTCOME_UNKNOWN);
 
     assertThat(batch.routes).containsExactly("eu");
     assertThat(failureOf(batch.outcome)).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
   }
 
-  private List<Statement> many(Reach reach) {
-    return Stream.generate(() -> new Statement(reach, Kind.READ)).limit(100).toList();
+  private List<FakeStatement> many(Reach reach) {
+    return Stream.generate(() -> start(reach, Kind.READ)).limit(100).toList();
   }
 }

@@ -30,6 +30,8 @@ class FirstAttemptCountsTest {
           1,
           1_024,
           1_000,
+          Duration.ofSeconds(5),
+          32,
           Durability.REGION);
 
   private final FailoverFixture fixture = new FailoverFixture("us", "ap");

@@ -24,6 +24,8 @@ class GuardsTest {
         crossRegion,
         usual.channels(),
         usual.retryCredit(),
+        usual.regionDelay(),
+        usual.catchUpReads(),
         Durability.REGION);
   }
 

@@ -113,6 +113,7 @@ class OlderNodesTest {
             heap,
             format,
             format.map(_ -> true),
+            Optional.empty(),
             Optional.empty()));
   }
 }

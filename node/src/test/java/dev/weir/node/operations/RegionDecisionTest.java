@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.weir.node.admin.DecisionView;
 import dev.weir.node.failover.decision.Conditions;
 import dev.weir.node.failover.decision.InMemoryClaimTable;
+import dev.weir.node.failover.decision.InMemoryJournalTable;
 import dev.weir.node.failover.decision.Orders;
 import dev.weir.node.failover.decision.RegionLock;
 import dev.weir.node.failover.decision.Stance;
@@ -20,11 +21,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Two nodes and their operator, in virtual time. The simulator covers the races. */
+/**
+ * Two nodes without a journal and their operator, in virtual time. The simulator covers the races.
+ */
 class RegionDecisionTest {
 
   private final InMemoryClaimTable table = new InMemoryClaimTable();
@@ -35,7 +39,12 @@ class RegionDecisionTest {
   private final RegionLock first = start("eu-1");
   private final RegionLock second = start("eu-2");
   private final DecisionOperations operator =
-      new DecisionOperations(new Region("eu"), new Region("us"), first, running::containsKey);
+      new DecisionOperations(
+          new NodeId("eu-1"),
+          new Region("eu"),
+          new Region("us"),
+          first,
+          () -> running.keySet().stream().collect(Collectors.toMap(name -> name, _ -> "region")));
 
   @BeforeEach
   void comeHome() {
@@ -51,10 +60,11 @@ class RegionDecisionTest {
   }
 
   @Test
-  void outageWithoutStatements_needsNoRepair() {
-    Term old = first.enter();
+  void outageWithoutWrites_needsNoRepair() {
+    Term old = first.enter(true);
     assertThat(stancesWithout(first, second)).containsOnly(AWAY);
     assertThat(old.isRevoked()).isTrue();
+    first.enter(false).leave();
     assertThat(stancesWithout()).containsOnly(HOME);
   }
 
@@ -91,7 +101,7 @@ class RegionDecisionTest {
 
   @Test
   void wronglyForgottenNode_givesHomeUp() {
-    Term old = second.enter();
+    Term old = second.enter(true);
     running.remove("eu-2");
     operator.forget("eu-2");
     stancesWithout(first);
@@ -133,10 +143,10 @@ class RegionDecisionTest {
 
   @Test
   void evacuation_revokesNothing_andNeedsNoRepair() {
-    Term old = first.enter();
+    Term old = first.enter(true);
     orders = new Orders(true, false, false);
     assertThat(stancesWithout()).containsOnly(BOTH);
-    first.enter().leave();
+    first.enter(true).leave();
     orders = Orders.NONE;
     assertThat(stancesWithout()).containsOnly(HOME);
     assertThat(old.isRevoked()).isFalse();
@@ -145,7 +155,7 @@ class RegionDecisionTest {
   @Test
   void nodeThatCrashesWhileAway_leavesTheRegionBehind() {
     stancesWithout(first, second);
-    second.enter().leave();
+    second.enter(true).leave();
     start("eu-2");
     assertThat(stancesWithout()).containsOnly(BOTH);
     assertThat(operator.view().outage()).isPresent();
@@ -153,7 +163,7 @@ class RegionDecisionTest {
 
   private int outage() {
     assertThat(stancesWithout(first, second)).containsOnly(AWAY);
-    first.enter().leave();
+    first.enter(true).leave();
     assertThat(operator.view().outage()).isEmpty();
     assertThat(stancesWithout()).containsOnly(BOTH);
     return operator.view().outage().orElseThrow();
@@ -164,8 +174,10 @@ class RegionDecisionTest {
   }
 
   private RegionLock start(String name) {
-    RegionLock lock = new RegionLock(new NodeId(name), () -> orders, () -> nanos, random);
-    lock.connect(table);
+    RegionLock lock = new RegionLock(new NodeId(name), false, () -> orders, () -> nanos, random);
+    var journal = new InMemoryJournalTable();
+    journal.exists = false;
+    lock.connect(table, journal);
     running.put(name, lock);
     return lock;
   }

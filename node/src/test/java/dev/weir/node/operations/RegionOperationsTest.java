@@ -98,7 +98,8 @@ class RegionOperationsTest {
     assertRefused("us", new RegionCommand.DeclareLost(), "no region 'us'; known are eu");
     assertRefused("eu", new RegionCommand.DeclareLost(), "use a node of another region");
     assertRefused("eu", new RegionCommand.Restore(), "eu is not evacuated");
-    assertRefused("eu", new RegionCommand.Repaired(1), "eu-1 runs without cql.failover: region");
+    assertRefused(
+        "eu", new RegionCommand.Repaired(1), "eu-1 runs without cql.failover: auto or region");
     assertRefused("eu", new RegionCommand.DeclareBack(), "eu is not declared lost");
     assertRefused(
         "eu",

@@ -17,10 +17,11 @@ class MapCodecTest {
     var member = new Member(new NodeId("eu-1"), address);
     var record =
         new MemberRecord(new UUID(1, 2), member, address, 1, MemberPhase.SERVING, Optional.empty());
-    byte[] bytes = MapCodec.of(record.withCql(address, "a"));
-    byte[] older = Arrays.copyOf(bytes, bytes.length - Short.BYTES - "a".length());
+    byte[] bytes = MapCodec.of(record.withCql(address, "a", "auto"));
+    byte[] older =
+        Arrays.copyOf(bytes, bytes.length - 2 * Short.BYTES - "a".length() - "auto".length());
 
-    assertThat(MapCodec.record(bytes)).isEqualTo(record.withCql(address, "a"));
-    assertThat(MapCodec.record(older)).isEqualTo(record.withCql(address, ""));
+    assertThat(MapCodec.record(bytes)).isEqualTo(record.withCql(address, "a", "auto"));
+    assertThat(MapCodec.record(older)).isEqualTo(record.withCql(address, "", ""));
   }
 }

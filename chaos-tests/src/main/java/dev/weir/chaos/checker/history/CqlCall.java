@@ -6,6 +6,7 @@ package dev.weir.chaos.checker.history;
  * @param key names a register, a counter or a lock
  * @param value what was written, added or read; for a lock, its holder afterwards; 0 for no row
  * @param warned whether the answer had Weir's warning that it may lack writes
+ * @param marked whether it had the fallback mark
  * @param detail the endpoint that answered, or the driver's error
  */
 public record CqlCall(
@@ -15,6 +16,7 @@ public record CqlCall(
     TimeSpan span,
     Outcome outcome,
     boolean warned,
+    boolean marked,
     String detail) {
 
   /** The statements of the workload. */

@@ -34,12 +34,20 @@ record Plan(long seed, boolean scylla, int loops, double stragglers, Map<String,
         1 + random.nextInt(2),
         0.05 * random.nextInt(2),
         Map.of(
-            "cql.failover", pick(random, List.of("region", "region", "safe", "safe", "off")),
-            "cql.request-timeout", pick(random, List.of("1s", "2s", "3s")),
-            "cql.in-flight", pick(random, List.of("32", "4096", "4096")),
-            "limits.in-flight", pick(random, List.of("8", "64", "4096")),
-            "limits.least-in-flight", "8",
-            "failover.hold-down", "500ms"));
+            "cql.failover",
+            pick(random, List.of("auto", "region", "safe", "safe", "off")),
+            "cql.request-timeout",
+            pick(random, List.of("1s", "2s", "3s")),
+            "cql.in-flight",
+            pick(random, List.of("32", "4096", "4096")),
+            "limits.in-flight",
+            pick(random, List.of("8", "64", "4096")),
+            "limits.least-in-flight",
+            "8",
+            "failover.region-delay",
+            "500ms",
+            "failover.hold-down",
+            "500ms"));
   }
 
   static <T> T pick(RandomGenerator random, List<T> choices) {

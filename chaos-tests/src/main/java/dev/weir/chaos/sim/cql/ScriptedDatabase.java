@@ -119,8 +119,15 @@ final class ScriptedDatabase implements Ring {
         .orElse(List.of());
   }
 
-  /** Runs a statement of Weir's own. All tables but that of {@code CqlClaimTable} are empty. */
+  /**
+   * Runs a statement of Weir's own. Every table exists, and all but that of {@code CqlClaimTable}
+   * stay empty.
+   */
   Wire executeForWeir(String text, List<ByteBuffer> values) {
+    if (!text.contains("region_claims")) {
+      return Wire.rows(
+          text.contains("system_schema.tables") ? List.of(List.of(values.getLast())) : List.of());
+    }
     if (text.startsWith("INSERT")) {
       List<ByteBuffer> cells = new ArrayList<>(values.subList(1, values.size() - 1));
       cells.add(Wire.bigint(0)); // No operator reports a repair.

@@ -2,9 +2,11 @@ package dev.weir.chaos.sim.decision;
 
 import dev.weir.chaos.checker.Invariant;
 import dev.weir.chaos.sim.kernel.EventQueue;
+import dev.weir.node.failover.catchup.ReadRepair;
 import dev.weir.node.failover.decision.Conditions;
 import dev.weir.node.failover.decision.Stance;
 import dev.weir.node.failover.decision.Term;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -12,12 +14,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 
 /**
  * The applications' data, and the checks of every answer that reaches a caller. All hints are lost,
- * so only a repair brings the refuge's writes home.
+ * so only a repair or a catch-up brings the refuge's writes home.
  */
 final class DataCentres {
+
+  static final int KEYS = 40;
 
   private final EventQueue events;
   private final BiConsumer<Invariant, String> violated;
@@ -27,11 +32,14 @@ final class DataCentres {
   private final Set<Long> locksAtRefuge = new HashSet<>();
   private final Set<Long> granted = new HashSet<>();
 
-  /** Numbers the writes that only the refuge has. */
-  private long written;
+  /** For each key, the numbers of its latest writes at the refuge alone. */
+  private final long[] written = new long[KEYS];
 
-  private long acknowledged;
-  private long repaired;
+  private final long[] acknowledged = new long[KEYS];
+  private final long[] repaired = new long[KEYS];
+
+  /** Since when all nodes run, and reach the refuge. */
+  private long calmNanos = Long.MAX_VALUE;
 
   /** Whether a node has taken the region for lost since the last condition at home. */
   private boolean mayMove;
@@ -53,13 +61,18 @@ final class DataCentres {
     mayMove |= lost;
   }
 
-  /** Reads and writes in this stance. Run the result if the caller gets the answer. */
-  Runnable readAndWrite(Stance stance) {
+  /**
+   * Reads all keys and writes one in this stance. Run the result if the caller gets an answer
+   * without a mark.
+   */
+  Runnable readAndWrite(Stance stance, int key) {
     long startNanos = events.nanos();
-    long write = stance == Stance.AWAY ? ++written : 0;
-    boolean stale = stance == Stance.HOME && acknowledged > repaired;
+    long write = stance == Stance.AWAY ? ++written[key] : 0;
+    boolean stale =
+        stance == Stance.HOME
+            && IntStream.range(0, KEYS).anyMatch(each -> acknowledged[each] > repaired[each]);
     return () -> {
-      acknowledged = Math.max(acknowledged, write);
+      acknowledged[key] = Math.max(acknowledged[key], write);
       check(Invariant.CQL_STALE, stale, "a read at home misses a write of the outage");
       if (stance != Stance.BOTH) {
         Stance rival = stance == Stance.HOME ? Stance.AWAY : Stance.HOME;
@@ -93,12 +106,28 @@ final class DataCentres {
 
   /** Starts a repair, which covers the writes up to now. Run the result to end it. */
   Runnable repair() {
-    long covered = written;
+    long[] covered = written.clone();
     List<Long> locks = List.copyOf(locksAtRefuge);
     return () -> {
-      repaired = Math.max(repaired, covered);
+      Arrays.setAll(repaired, key -> Math.max(repaired[key], covered[key]));
       locksAtHome.addAll(locks);
     };
+  }
+
+  /** Reads one key from all replicas. */
+  ReadRepair.Result readRepair(int key) {
+    repaired[key] = written[key];
+    return new ReadRepair.Repaired();
+  }
+
+  void setCalm(boolean calm) {
+    calmNanos = calm ? events.nanos() : Long.MAX_VALUE;
+  }
+
+  void onFallbackMark(long startNanos) {
+    if (startNanos > calmNanos) {
+      violated.accept(Invariant.NEEDLESS, "an answer has the fallback mark in a calm period");
+    }
   }
 
   private boolean overlaps(Enum<?> place, Enum<?> rival, long startNanos) {

@@ -2,30 +2,63 @@ package dev.weir.chaos.sim.decision;
 
 import dev.weir.chaos.sim.kernel.EventQueue;
 import dev.weir.chaos.sim.kernel.SeededRandom;
+import dev.weir.messages.Ticker;
+import dev.weir.node.failover.catchup.CatchUp;
+import dev.weir.node.failover.catchup.ReadRepair;
 import dev.weir.node.failover.decision.Conditions;
+import dev.weir.node.failover.decision.JournalEntry;
+import dev.weir.node.failover.decision.JournalTable;
 import dev.weir.node.failover.decision.Orders;
 import dev.weir.node.failover.decision.RegionLock;
 import dev.weir.node.failover.decision.Stance;
 import dev.weir.node.failover.decision.Term;
 import dev.weir.topology.NodeId;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A node around the production {@link RegionLock}. Its breaker and its knowledge of the overrides
- * lag behind at random. Statements succeed whatever the breaker says, as on a slow database.
+ * A node around the production {@link RegionLock} and {@link CatchUp}. Its breaker and its
+ * knowledge of the overrides lag behind at random. Statements succeed whatever the breaker says, as
+ * on a slow database.
  */
 final class DecidingNode {
 
   private static final long MILLI = 1_000_000;
 
+  /** A clock runs up to this fraction too fast or too slow. */
+  private static final double MAX_DRIFT = 0.08;
+
+  /** How a process takes part. */
+  enum Kind {
+    /** A release without leases and without a journal. */
+    OLDER,
+    REGION,
+    AUTO
+  }
+
+  /** What all nodes share. */
+  record World(
+      SimClaimReplicas replicas,
+      SimJournal journal,
+      DataCentres data,
+      Supplier<Orders> orders,
+      Predicate<String> isRunning) {}
+
   private final NodeId id;
+  private final World world;
+  private final Ticker clock;
+  private Kind kind;
   private final EventQueue events;
   private final RandomGenerator random;
-  private final SimClaimReplicas replicas;
+
   private final DataCentres data;
-  private final Supplier<Orders> orders;
 
   private Optional<RegionLock> process = Optional.empty();
   private Orders known = Orders.NONE;
@@ -36,19 +69,20 @@ final class DecidingNode {
   private boolean healthy;
   private long pausedUntilNanos;
 
-  DecidingNode(
-      NodeId id,
-      EventQueue events,
-      RandomGenerator random,
-      SimClaimReplicas replicas,
-      DataCentres data,
-      Supplier<Orders> orders) {
+  DecidingNode(NodeId id, EventQueue events, RandomGenerator random, World world, Kind kind) {
     this.id = id;
     this.events = events;
     this.random = random;
-    this.replicas = replicas;
-    this.data = data;
-    this.orders = orders;
+    this.world = world;
+    this.data = world.data();
+    this.kind = kind;
+    double rate = 1 + random.nextDouble(-MAX_DRIFT, MAX_DRIFT);
+    this.clock = () -> (long) (rate * events.nanos());
+  }
+
+  /** Takes effect with the next process. */
+  void upgrade(Kind next) {
+    kind = next;
   }
 
   NodeId id() {
@@ -85,12 +119,29 @@ final class DecidingNode {
     if (process.isPresent()) {
       return;
     }
-    RegionLock lock = new RegionLock(id, () -> known, events.ticker(), random);
+    RegionLock lock = new RegionLock(id, kind == Kind.AUTO, () -> known, clock, random);
     process = Optional.of(lock);
     failedOver = false;
     healthy = true;
-    lock.connect(replicas.through(() -> linked, () -> writesLate, task -> after(0, lock, task)));
+    Executor thread = task -> after(0, lock, task);
+    JournalTable journal =
+        world.journal().through(kind != Kind.OLDER, () -> linked && !writesLate, thread);
+    lock.connect(world.replicas().through(() -> linked, () -> writesLate, thread), journal);
     tick(lock);
+    ReadRepair repair =
+        entry ->
+            world
+                .journal()
+                .call(() -> data.readRepair((int) entry.token()), () -> hasDatabase, thread);
+    catchUp(
+        lock,
+        new CatchUp(id.name(), lock, world.isRunning()),
+        new CatchUp.Dependencies(journal, repair, 2, thread, clock));
+  }
+
+  private void catchUp(RegionLock lock, CatchUp catchUp, CatchUp.Dependencies dependencies) {
+    catchUp.tick(dependencies);
+    after(CatchUp.TICK.toNanos(), lock, () -> catchUp(lock, catchUp, dependencies));
   }
 
   void stop(boolean cleanly) {
@@ -116,10 +167,10 @@ final class DecidingNode {
       failedOver = !hasDatabase;
     }
     if (random.nextInt(8) == 0) {
-      if (known.lost() != orders.get().lost()) {
+      if (known.lost() != world.orders().get().lost()) {
         data.learnedLost(!known.lost());
       }
-      known = orders.get();
+      known = world.orders().get();
     }
     lock.tick(failedOver, healthy, linked || random.nextBoolean());
     long sleepNanos = random.nextLong(20, lock.isIdle() ? 250 : 80) * MILLI;
@@ -129,26 +180,40 @@ final class DecidingNode {
     after(sleepNanos, lock, () -> tick(lock));
   }
 
+  /** Follows the rules of the production failover stage for terms, leases and the journal. */
   private void serve(RegionLock lock) {
-    Term term = lock.enter();
+    Term term = lock.enter(true);
     if (term.stance() == Stance.WAITING) {
       term.leave();
       return;
     }
-    long recentLock = events.nanos() / (200 * MILLI) - SeededRandom.logUniform(random, 1, 100);
+    long startNanos = events.nanos();
+    long recentLock = startNanos / (200 * MILLI) - SeededRandom.logUniform(random, 1, 100);
+    int key = random.nextInt(DataCentres.KEYS);
+    boolean locks = term.conditions() != Conditions.NOWHERE && random.nextBoolean();
     Runnable answer =
-        term.conditions() != Conditions.NOWHERE && random.nextBoolean()
-            ? data.takeLock(recentLock, term)
-            : data.readAndWrite(term.stance());
+        locks ? data.takeLock(recentLock, term) : data.readAndWrite(term.stance(), key);
+    CompletionStage<?> journaled =
+        term.journal().record(locks ? List.of() : List.of(new JournalEntry("app.rows", key)));
+    BiConsumer<Object, @Nullable Throwable> end =
+        (_, failure) -> {
+          boolean marked = term.hasLapsed() || term.stance() == Stance.FALLBACK;
+          if (marked) {
+            data.onFallbackMark(startNanos);
+          }
+          // The mark excuses no lock.
+          boolean counts = !marked || (locks && term.stance() != Stance.AWAY);
+          if (failure == null && !term.isRevoked() && counts) {
+            answer.run();
+          }
+          term.leave();
+        };
     long mostMillis = random.nextInt(10) == 0 ? 8_000 : 300;
     after(
         SeededRandom.logUniform(random, 1, mostMillis) * MILLI,
         lock,
         () -> {
-          if (!term.isRevoked()) {
-            answer.run();
-          }
-          term.leave();
+          var _ = journaled.whenComplete(end);
         });
   }
 }

@@ -4,8 +4,10 @@ import dev.weir.chaos.checker.Invariant;
 import dev.weir.chaos.checker.evidence.InvariantBreach;
 import dev.weir.chaos.sim.kernel.EventQueue;
 import dev.weir.chaos.sim.kernel.SeededRandom;
+import dev.weir.node.failover.catchup.CatchUp;
 import dev.weir.node.failover.decision.Conditions;
 import dev.weir.node.failover.decision.Orders;
+import dev.weir.node.failover.decision.RegionLock;
 import dev.weir.node.failover.decision.Stance;
 import dev.weir.topology.NodeId;
 import java.time.Duration;
@@ -20,7 +22,8 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * One seed's run of a region's decision, with an operator who follows the runbook.
+ * One seed's run of a region's decision. Half of the seeds have no operator who repairs. In the
+ * others, one repairs only after a declared loss or an older node's outage.
  *
  * <pre>
  *   one node loses the database ─► random faults ─► heal ─► home ─► outage ─► away ─► home
@@ -41,6 +44,9 @@ public final class DecisionRun {
 
   private static final int SWITCH_HOPS = 24;
 
+  /** Covers a claim's expiry on a slow clock, and a read before and after it. */
+  private static final long EXPIRY_NANOS = 8 * SECOND;
+
   /** The checked cases by invariant, and the first breach of each. */
   public record Result(
       long traceHash, Map<Invariant, Long> judged, List<InvariantBreach> breaches) {}
@@ -51,6 +57,8 @@ public final class DecisionRun {
   private final SimClaimReplicas replicas;
   private final DataCentres data;
   private final List<DecidingNode> nodes = new ArrayList<>();
+  private final DecidingNode.Kind kind;
+  private final boolean hasOperator;
   private Orders orders = Orders.NONE;
 
   private DecisionRun(long seed, Consumer<Throwable> failures) {
@@ -58,11 +66,30 @@ public final class DecisionRun {
     random = SeededRandom.of(seed, "decision");
     replicas = new SimClaimReplicas(events, random);
     data = new DataCentres(events, this::violated);
+    kind = random.nextInt(3) == 0 ? DecidingNode.Kind.REGION : DecidingNode.Kind.AUTO;
+    hasOperator = random.nextBoolean();
+    var world =
+        new DecidingNode.World(
+            replicas,
+            new SimJournal(events, random, replicas.hopNanos()),
+            data,
+            () -> orders,
+            this::isRunning);
     for (int number = SeededRandom.within(random, 2, 4); number > 0; number--) {
+      boolean older = hasOperator && random.nextInt(4) == 0;
       nodes.add(
           new DecidingNode(
-              new NodeId("eu-" + number), events, random, replicas, data, () -> orders));
+              new NodeId("eu-" + number),
+              events,
+              random,
+              world,
+              older ? DecidingNode.Kind.OLDER : kind));
     }
+  }
+
+  private boolean isRunning(String name) {
+    return nodes.stream()
+        .anyMatch(node -> node.id().name().equals(name) && node.process().isPresent());
   }
 
   /** Runs a seed on the calling thread. {@code failures} receives the exceptions of its tasks. */
@@ -73,27 +100,40 @@ public final class DecisionRun {
   private Result run() {
     nodes.forEach(DecidingNode::start);
     expect(Stance.HOME, 2 * SECOND, "after the start");
+    data.setCalm(true);
     anyNode().setDatabase(false);
     events.runUntil(events.nanos() + 2 * SECOND);
     setDatabase(true);
     expect(Stance.HOME, RETURN_NANOS, "after one has lost the database");
 
-    operate();
+    data.setCalm(false);
+    if (hasOperator) {
+      operate();
+    }
     replicas.setFlaky(random.nextBoolean());
     long meanNanos = SeededRandom.logUniform(random, SECOND / 2, 3 * SECOND);
     for (long end = events.nanos() + FAULTS_NANOS; events.nanos() < end; ) {
-      injectFault(SeededRandom.logUniform(random, SECOND / 5, 8 * SECOND));
+      injectFault(SeededRandom.logUniform(random, SECOND / 5, 16 * SECOND));
       events.runUntil(events.nanos() + SeededRandom.exponential(random, meanNanos));
     }
     replicas.setFlaky(false);
     events.runUntil(events.nanos() + HEALING_NANOS);
     expect(Stance.HOME, RETURN_NANOS, "after the faults");
-    loseNodeForGood();
-
+    for (DecidingNode node : nodes) {
+      node.stop(true);
+      node.upgrade(kind);
+      node.start();
+    }
+    expect(Stance.HOME, RETURN_NANOS, "after a restart");
+    data.setCalm(true);
+    long expiryNanos = loseNodeForGood();
     setDatabase(false);
     events.runUntil(
         () -> nodes.stream().allMatch(DecidingNode::hasFailedOver), events.nanos() + RETURN_NANOS);
-    expect(Stance.AWAY, SWITCH_NANOS + SWITCH_HOPS * replicas.hopNanos(), "after their breakers");
+    expect(
+        Stance.AWAY,
+        expiryNanos + SWITCH_NANOS + SWITCH_HOPS * replicas.hopNanos(),
+        "after their breakers");
     events.runUntil(events.nanos() + SECOND);
     setDatabase(true);
     expect(Stance.HOME, RETURN_NANOS, "after the last outage");
@@ -110,12 +150,15 @@ public final class DecisionRun {
       case 4 -> node.setPaused(nanos);
       case 5 -> {
         node.stop(random.nextInt(3) == 0);
+        if (random.nextBoolean()) {
+          node.upgrade(kind);
+        }
         events.after(nanos, node::start);
       }
       case 6 -> during(nanos, on -> orders = new Orders(on, false, false));
       case 7 -> {
         during(nanos, on -> setDatabase(!on));
-        during(nanos, on -> orders = new Orders(false, on, false));
+        during(nanos, on -> orders = new Orders(false, on && hasOperator, false));
       }
       case 8, 9 -> during(nanos, node::setWritesLate);
       default -> during(nanos, on -> setDatabase(!on));
@@ -127,14 +170,19 @@ public final class DecisionRun {
     events.after(nanos, () -> fault.accept(false));
   }
 
-  private void loseNodeForGood() {
+  /** Returns the time for which its claim stays in the way. */
+  private long loseNodeForGood() {
     DecidingNode dead = nodes.removeLast();
     boolean cleanly = random.nextBoolean();
     dead.stop(cleanly);
+    if (!cleanly && kind == DecidingNode.Kind.AUTO) {
+      return EXPIRY_NANOS;
+    }
     if (!cleanly) {
       var _ = anyNode().process().orElseThrow().forget(dead.id().name());
     }
     events.runUntil(events.nanos() + SECOND);
+    return 0;
   }
 
   /** Notes the outage number at one node, repairs, and reports that to another. */
@@ -143,7 +191,9 @@ public final class DecisionRun {
     OptionalInt outage =
         anyNode()
             .process()
-            .map(lock -> lock.status().claims().outage())
+            .map(RegionLock::status)
+            .filter(status -> CatchUp.reasonForFullRepair(status).isPresent())
+            .map(status -> status.claims().outage())
             .orElse(OptionalInt.empty());
     outage.ifPresent(number -> {
       Runnable repair = data.repair();

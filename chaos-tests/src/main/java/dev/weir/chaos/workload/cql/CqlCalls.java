@@ -15,6 +15,7 @@ import dev.weir.chaos.checker.history.CqlCall.Kind;
 import dev.weir.chaos.checker.history.Outcome;
 import dev.weir.chaos.checker.history.TimeSpan;
 import dev.weir.messages.Ticker;
+import dev.weir.node.cql.protocol.FallbackMark;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -70,6 +71,9 @@ final class CqlCalls {
           span,
           Outcome.OK,
           info.getWarnings().stream().anyMatch(warning -> warning.startsWith(WARNING)),
+          info.getIncomingPayload().containsKey(FallbackMark.KEY)
+              || info.getWarnings().stream()
+                  .anyMatch(each -> each.startsWith(FallbackMark.WARNING)),
           Objects.requireNonNull(info.getCoordinator()).getEndPoint().toString().intern());
     } catch (DriverException | IllegalStateException e) {
       Outcome outcome = isRefusal(kind, e) ? Outcome.FAILED : Outcome.UNKNOWN;
@@ -79,6 +83,7 @@ final class CqlCalls {
           value,
           new TimeSpan(started, ticker.nanos()),
           outcome,
+          false,
           false,
           e.toString().intern());
     }

@@ -212,14 +212,28 @@ public final class SampleRecordings {
   SampleRecordings withCql(long value, Outcome writes, boolean stuck) {
     var history = new CqlHistory();
     for (CqlCall.Kind kind : List.of(CqlCall.Kind.SET, CqlCall.Kind.LOCK)) {
-      history.add(new CqlCall(kind, 2, 1, new TimeSpan(FAULT, FAULT), writes, false, ""));
+      history.add(new CqlCall(kind, 2, 1, new TimeSpan(FAULT, FAULT), writes, false, false, ""));
     }
     history.add(
         new CqlCall(
-            CqlCall.Kind.COUNT, 0, value, new TimeSpan(FAULT, FAULT), Outcome.OK, false, ""));
+            CqlCall.Kind.COUNT,
+            0,
+            value,
+            new TimeSpan(FAULT, FAULT),
+            Outcome.OK,
+            false,
+            false,
+            ""));
     history.add(
         new CqlCall(
-            CqlCall.Kind.LOCK, 0, 1, new TimeSpan(FAULT, FAULT), Outcome.FAILED, false, "refused"));
+            CqlCall.Kind.LOCK,
+            0,
+            1,
+            new TimeSpan(FAULT, FAULT),
+            Outcome.FAILED,
+            false,
+            false,
+            "refused"));
     var times = new PhaseTimes(FAULT - 1, FAULT, FAULT + 1, FAULT + 1, FAULT + 2);
     cql = Optional.of(CqlFindings.of("eu", history, times, true, true, stuck));
     return this;

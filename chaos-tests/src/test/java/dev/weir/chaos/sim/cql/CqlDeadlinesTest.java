@@ -10,6 +10,7 @@ import dev.weir.chaos.sim.cql.ScriptedDriver.Kind;
 import dev.weir.chaos.sim.cql.ScriptedNode.Behaviour;
 import dev.weir.node.TestSeeds;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * How soon the endpoint gets over a fault, with its default timeouts. Faults hit the first region.
@@ -32,9 +34,6 @@ class CqlDeadlinesTest {
   private static final Duration DRIVERS_TIMEOUT = ofSeconds(2);
   private static final Duration PACE = ofMillis(20);
   private static final int KEYS = 30;
-
-  /** The breakers open after 400 ms of silence. Only an earlier increment may fail. */
-  private static final Duration NOTICED = ofMillis(440);
 
   private long seed;
   private Deployment deployment;
@@ -53,13 +52,44 @@ class CqlDeadlinesTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"DATABASE_KILLED", "DATABASE_FROZEN"})
-  void lostDatabase_failsNoRead_andIncrementsResumeWithinTwoSeconds(Outage outage) {
-    start(Map.of("cql.failover", "region"));
+  @ValueSource(strings = {"safe", "region", "auto"})
+  void stallOfThreeSeconds_failsNothing_andMovesNothing(String failover) {
+    start(Map.of("cql.failover", failover));
+    begin(Outage.DATABASE_FROZEN, 0);
+    List<Request> requests = new ArrayList<>(load(ofSeconds(3)));
+    heal();
+    requests.addAll(load(ofSeconds(3)));
+
+    assertServed(requests, ofMillis(3_200));
+    assertThat(share(requests, run -> run.sender().region() == 0)).isOne();
+  }
+
+  @Test
+  void deadEndpoint_delaysNoRead_andNoWriteBeyondEightSeconds() {
+    start(Map.of("cql.failover", "auto"));
+    Runnable restart = Outage.ENDPOINT_KILLED.begin(deployment, 0, 1);
+    drivers = List.of(drivers.getFirst());
+    begin(Outage.DATABASE_KILLED, 0);
+
+    assertServed(reads(load(ofSeconds(8))), ofMillis(500));
+    assertServed(load(ofSeconds(1)), ofMillis(500));
+    restart.run();
+  }
+
+  /** Only an increment that a dead or silent database has taken may fail. */
+  @ParameterizedTest
+  @CsvSource({
+    "DATABASE_KILLED, region, 100",
+    "DATABASE_FROZEN, region, 5200",
+    "DATABASE_FROZEN, auto, 5200"
+  })
+  void lostDatabase_failsNoRead_andIncrementsResumeAfterTheDelay(
+      Outage outage, String failover, int noticedMillis) {
+    start(Map.of("cql.failover", failover));
     begin(outage, 0);
-    List<Request> unnoticed = load(NOTICED);
-    List<Request> switching = load(DRIVERS_TIMEOUT.minus(NOTICED));
-    assertServed(reads(unnoticed), DRIVERS_TIMEOUT);
+    List<Request> unnoticed = load(ofMillis(noticedMillis));
+    List<Request> switching = load(DRIVERS_TIMEOUT);
+    assertServed(reads(unnoticed), ofMillis(1_500 + noticedMillis));
     assertServed(switching, DRIVERS_TIMEOUT);
     List<Request> later = load(ofSeconds(2));
     assertServed(later, ofMillis(500));
@@ -70,21 +100,18 @@ class CqlDeadlinesTest {
     assertThat(share(load(ofSeconds(1)), run -> run.sender().region() == 0)).isOne();
   }
 
-  /**
-   * A freeze is noticed within 1.5 s. A read can then still wait a second behind identical ones
-   * that hang.
-   */
   @ParameterizedTest
-  @CsvSource({"DATABASE_KILLED, 200", "DATABASE_FROZEN, 2500"})
-  void safeFailover_servesLevelOne_andRefusesLocalLevelsAtOnce(Outage outage, int noticedMillis) {
+  @EnumSource(names = {"DATABASE_KILLED", "DATABASE_FROZEN"})
+  void safeFailover_servesLevelOne_andRefusesLocalLevelsOnlyWithoutAConnection(Outage outage) {
     start(Map.of());
     begin(outage, 0);
     List<Request> atOne =
         drivers.stream().map(driver -> driver.send(Operation.READ, 0, Wire.ONE)).toList();
-    load(ofMillis(noticedMillis));
-    List<Request> local = load(ofSeconds(1));
     assertServed(atOne, DRIVERS_TIMEOUT);
-    assertEnded(local, Outcome.NOT_RUN, ofMillis(50));
+    List<Request> local = load(ofSeconds(2));
+
+    Outcome expected = outage == Outage.DATABASE_KILLED ? Outcome.NOT_RUN : Outcome.PENDING;
+    assertThat(local).allMatch(request -> request.outcome == expected);
   }
 
   @Test
@@ -103,11 +130,12 @@ class CqlDeadlinesTest {
     assertServed(load(ofSeconds(1)), ofMillis(500));
   }
 
-  @Test
-  void endpointWithoutItsDatabase_failsNoRead() {
-    start(Map.of("cql.failover", "region"));
+  @ParameterizedTest
+  @ValueSource(strings = {"region", "auto"})
+  void endpointWithoutItsDatabase_failsNoRead(String failover) {
+    start(Map.of("cql.failover", failover));
     begin(Outage.ENDPOINT_CUT_FROM_DATABASE, 0);
-    assertServed(reads(load(ofSeconds(3))), DRIVERS_TIMEOUT);
+    assertServed(reads(load(ofSeconds(7))), ofSeconds(7));
     assertServed(load(ofSeconds(1)), ofMillis(500));
   }
 

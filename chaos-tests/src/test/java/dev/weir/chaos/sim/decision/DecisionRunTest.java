@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import dev.weir.node.TestScale;
-import dev.weir.node.failover.decision.RegionLock;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,7 +18,7 @@ class DecisionRunTest {
   void seeds_keepTheInvariants() {
     long first = Long.getLong("weir.decision.first", 1);
     int count = Integer.getInteger("weir.decision.seeds", TestScale.pick(300, 2_000));
-    Logger log = (Logger) LoggerFactory.getLogger(RegionLock.class);
+    Logger log = (Logger) LoggerFactory.getLogger("dev.weir.node.failover");
     log.setLevel(Level.ERROR);
     try {
       for (long seed = first; seed < first + count; seed++) {

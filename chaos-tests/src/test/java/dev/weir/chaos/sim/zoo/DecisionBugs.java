@@ -7,6 +7,8 @@ import static dev.weir.chaos.mutation.BytecodeChange.returns;
 import dev.weir.chaos.checker.Invariant;
 import dev.weir.chaos.mutation.ReplacementValue;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Bugs in a region's decision where its {@code LOCAL_*} statements run. */
 final class DecisionBugs {
@@ -19,6 +21,13 @@ final class DecisionBugs {
 
   private DecisionBugs() {}
 
+  /** Planted code calls this. */
+  public interface Done {
+    static CompletableFuture<Boolean> future() {
+      return CompletableFuture.completedFuture(true);
+    }
+  }
+
   static List<PlantedBug> all() {
     return List.of(
         PlantedBug.of("return-at-once", "A region returns without a repair.", STALE)
@@ -29,6 +38,20 @@ final class DecisionBugs {
             .in(LOCK, "markRepaired", callGives("OptionalInt.equals", ReplacementValue.of(true))),
         PlantedBug.of("repair-too-early", "The outage has a number while a node is away.", STALE)
             .in(CLAIMS, "outage", callGives("Claims.has", ReplacementValue.of(false))),
+        PlantedBug.of("lease-not-checked", "An answer counts after its lease has lapsed.", STALE)
+            .in(DECISION + "Term", "hasLapsed", returns(ReplacementValue.of(false))),
+        PlantedBug.of("acknowledged-before-journal", "A write does not wait for its entry.", STALE)
+            .in(
+                DECISION + "JournalWriter",
+                "record",
+                callGives(
+                    "CompletableFuture.allOf",
+                    ReplacementValue.made(DecisionBugs.Done.class, "future"))),
+        PlantedBug.of("journal-entry-skipped", "A written partition is not journaled.", STALE)
+            .in(
+                DECISION + "JournalWriter",
+                "record",
+                callGives("List.stream", ReplacementValue.made(Stream.class, "empty"))),
         PlantedBug.of("term-not-revoked", "Answers outlive the right to give them.", STALE)
             .in(DECISION + "Term", "revoke", returns(ReplacementValue.none())),
         PlantedBug.of("absence-dies-with-node", "A retired claim loses its absence.", STALE)

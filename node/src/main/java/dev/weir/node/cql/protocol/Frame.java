@@ -64,10 +64,20 @@ public record Frame(int versionByte, int flags, int stream, int opcode, byte[] b
 
   /** Whether one of a response's warnings contains a word. */
   public boolean warnsOf(String word) {
-    return (flags & WARNINGS) != 0
-        && new BodyReader(body)
-            .at((flags & TRACING) == 0 ? 0 : TRACING_ID_BYTES).readStrings().stream()
-                .anyMatch(warning -> warning.contains(word));
+    return hasWarnings()
+        && afterTracingId().readStrings().stream().anyMatch(warning -> warning.contains(word));
+  }
+
+  boolean hasWarnings() {
+    return (flags & WARNINGS) != 0;
+  }
+
+  boolean hasPayload() {
+    return (flags & CUSTOM_PAYLOAD) != 0;
+  }
+
+  BodyReader afterTracingId() {
+    return new BodyReader(body).at((flags & TRACING) == 0 ? 0 : TRACING_ID_BYTES);
   }
 
   /** Whether this is a QUERY, EXECUTE or BATCH. */

@@ -69,7 +69,7 @@ public final class HopFrames {
       return request;
     }
     ByteBuffer rest = ByteBuffer.wrap(request.body());
-    int entries = hasPayload(request) ? rest.getChar() : 0;
+    int entries = request.hasPayload() ? rest.getChar() : 0;
     if (entries == Character.MAX_VALUE) {
       return request;
     }
@@ -97,7 +97,7 @@ public final class HopFrames {
    */
   public static Unwrapped unwrap(Frame request, Caller link) {
     var reader = new BodyReader(request.body());
-    int entries = hasPayload(request) ? reader.readShort() : 0;
+    int entries = request.hasPayload() ? reader.readShort() : 0;
     if (entries == 0 || !reader.readString().equals(CALLER)) {
       return new Unwrapped(request, link, Optional.empty());
     }
@@ -162,10 +162,6 @@ public final class HopFrames {
   public static Frame forDriver(Frame answer) {
     return ErrorFrames.received(
         with(answer, answer.flags() & ~(JOINED | THROTTLED), answer.body()));
-  }
-
-  private static boolean hasPayload(Frame request) {
-    return (request.flags() & Frame.CUSTOM_PAYLOAD) != 0;
   }
 
   private static Frame with(Frame frame, int flags, byte[] body) {

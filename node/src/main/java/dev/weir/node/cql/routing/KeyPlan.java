@@ -1,11 +1,16 @@
 package dev.weir.node.cql.routing;
 
+import com.datastax.oss.driver.api.core.ProtocolVersion;
 import com.datastax.oss.driver.api.core.metadata.schema.ColumnMetadata;
+import com.datastax.oss.driver.api.core.type.MapType;
+import com.datastax.oss.driver.api.core.type.SetType;
+import com.datastax.oss.driver.api.core.type.codec.TypeCodecs;
 import com.datastax.oss.driver.internal.core.metadata.token.Murmur3Token;
 import com.datastax.oss.driver.internal.core.metadata.token.Murmur3TokenFactory;
 import com.datastax.oss.driver.internal.core.util.RoutingKey;
 import com.datastax.oss.protocol.internal.ProtocolConstants.DataType;
 import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
+import com.datastax.oss.protocol.internal.response.result.RawType;
 import dev.weir.node.cql.protocol.StatementFrame.Value;
 import dev.weir.node.cql.statements.Effects;
 import dev.weir.node.cql.statements.PreparedStatements;
@@ -16,13 +21,15 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Where one statement has its partition key. A textual batch goes by its first statement.
  *
  * @param columns the table's partition key when the plan was made; empty if it was unknown
- * @param components one for each key column; empty unless the statement has one known partition
+ * @param components one for each key column; empty unless the statement names its partitions
  * @param json an {@code INSERT JSON}, whose document holds the key
+ * @param later the further statements of a textual batch
  */
 record KeyPlan(
     String keyspace,
@@ -30,12 +37,17 @@ record KeyPlan(
     List<ColumnMetadata> columns,
     List<Component> components,
     Optional<RowAccess> json,
-    Effects effects) {
+    Effects effects,
+    List<KeyPlan> later) {
+
   /**
    * A longer simple statement or JSON document stays unread, because parsing it would hold up the
    * event loop.
    */
   static final int MAX_TEXT = 65_536;
+
+  /** A statement on more partitions has no {@link #certainTokens}. */
+  private static final int MAX_PARTITIONS = 1_000;
 
   /** Parsing a number takes time quadratic in its length. */
   private static final int MAX_LITERAL = 4_096;
@@ -48,6 +60,38 @@ record KeyPlan(
   /** Finds the bytes of one key column. */
   interface Component {
     Optional<ByteBuffer> in(List<Value> values);
+
+    /** All values that the statement gives the column; empty if one is unknown. */
+    default List<ByteBuffer> allIn(List<Value> values) {
+      return in(values).map(List::of).orElse(List.of());
+    }
+  }
+
+  /** A key column with {@code IN (…)}. */
+  private record Listed(List<Component> elements) implements Component {
+    @Override
+    public Optional<ByteBuffer> in(List<Value> values) {
+      return elements.size() == 1 ? elements.getFirst().in(values) : Optional.empty();
+    }
+
+    @Override
+    public List<ByteBuffer> allIn(List<Value> values) {
+      List<ByteBuffer> all = elements.stream().flatMap(each -> each.in(values).stream()).toList();
+      return all.size() == elements.size() ? all : List.of();
+    }
+  }
+
+  /** A key column with {@code IN ?}. */
+  private record BoundList(Component list) implements Component {
+    @Override
+    public Optional<ByteBuffer> in(List<Value> values) {
+      return list.in(values).flatMap(KeyPlan::onlyElement);
+    }
+
+    @Override
+    public List<ByteBuffer> allIn(List<Value> values) {
+      return list.in(values).map(KeyPlan::elementsOf).orElse(List.of());
+    }
   }
 
   static KeyPlan of(
@@ -57,11 +101,23 @@ record KeyPlan(
         prepared.map(PreparedStatements.Entry::variables).orElse(List.of());
     Effects effects = Effects.of(all, variables);
     if (all.isEmpty()) {
-      return withoutKey(effects);
+      return withoutKey(effects, List.of());
     }
-    RowAccess first = all.getFirst();
+    List<KeyPlan> later =
+        all.stream().skip(1).map(each -> of(each, prepared, ring, effects, List.of())).toList();
+    return of(all.getFirst(), prepared, ring, effects, later);
+  }
+
+  private static KeyPlan of(
+      RowAccess first,
+      Optional<PreparedStatements.Entry> prepared,
+      Ring ring,
+      Effects effects,
+      List<KeyPlan> later) {
+    List<ColumnSpec> variables =
+        prepared.map(PreparedStatements.Entry::variables).orElse(List.of());
     if (first.table().endsWith(CDC_LOG) || Statement.isSystemTable(first.table())) {
-      return withoutKey(effects);
+      return withoutKey(effects, later);
     }
     String[] name = first.table().split("\\.", 2);
     List<ColumnMetadata> columns = ring.partitionKey(name[0], name[1]);
@@ -70,11 +126,17 @@ record KeyPlan(
             ? prepared.map(entry -> byIndices(first, entry)).orElse(List.of())
             : bySchema(first, columns, variables);
     return new KeyPlan(
-        name[0], name[1], columns, components, first.clauses().json().map(_ -> first), effects);
+        name[0],
+        name[1],
+        columns,
+        components,
+        first.clauses().json().map(_ -> first),
+        effects,
+        later);
   }
 
-  private static KeyPlan withoutKey(Effects effects) {
-    return new KeyPlan("", "", List.of(), List.of(), Optional.empty(), effects);
+  private static KeyPlan withoutKey(Effects effects, List<KeyPlan> later) {
+    return new KeyPlan("", "", List.of(), List.of(), Optional.empty(), effects, later);
   }
 
   boolean conditional() {
@@ -88,6 +150,38 @@ record KeyPlan(
 
   Optional<Long> token(List<Value> values) {
     return key(values).flatMap(KeyPlan::tokenOf);
+  }
+
+  /**
+   * Returns the tokens of all partitions; none where the database might compute another one. It can
+   * sort a set or a map before it hashes it.
+   */
+  List<Long> certainTokens(List<Value> values, Ring ring) {
+    boolean sorted =
+        columns.stream()
+            .flatMap(column -> CqlTypes.within(column.getType()))
+            .anyMatch(type -> type instanceof SetType || type instanceof MapType);
+    if (sorted || !fits(ring)) {
+      return List.of();
+    }
+    List<List<ByteBuffer>> keys = List.of(List.of());
+    for (Component source : sources(values)) {
+      List<ByteBuffer> choices = source.allIn(values);
+      if (choices.size() * keys.size() > MAX_PARTITIONS) {
+        return List.of();
+      }
+      keys =
+          keys.stream()
+              .flatMap(key ->
+                  choices.stream()
+                      .map(next -> Stream.concat(key.stream(), Stream.of(next)).toList()))
+              .toList();
+    }
+    return keys.stream().flatMap(key -> tokenOf(key.toArray(ByteBuffer[]::new)).stream()).toList();
+  }
+
+  private List<Component> sources(List<Value> values) {
+    return json.map(insert -> byDocument(insert, values)).orElse(components);
   }
 
   static Optional<Long> tokenOf(ByteBuffer[] parts) {
@@ -111,7 +205,7 @@ record KeyPlan(
   }
 
   private Optional<ByteBuffer[]> key(List<Value> values) {
-    List<Component> sources = json.map(insert -> byDocument(insert, values)).orElse(components);
+    List<Component> sources = sources(values);
     ByteBuffer[] parts = new ByteBuffer[sources.size()];
     for (int i = 0; i < parts.length; i++) {
       Optional<ByteBuffer> part = sources.get(i).in(values);
@@ -157,7 +251,8 @@ record KeyPlan(
       for (Term term : access.fixed().values()) {
         if (term instanceof Term.Marker marker
             && marker.index() == variable.index
-            && !marker.ambiguous()) {
+            && !marker.ambiguous()
+            && variable.type instanceof RawType.RawPrimitive) {
           found.add(bound(marker, variable.name, entry.variables()));
         }
       }
@@ -175,11 +270,16 @@ record KeyPlan(
               : Literals.serialize(column.getType(), text).map(KeyPlan::constant);
       case Term.Marker marker -> Optional.of(bound(marker, name, variables));
       case Term.AnyOf(List<Term> terms) ->
-          terms.size() == 1 ? component(terms.getFirst(), column, variables) : Optional.empty();
-      case Term.AnyIn(Term.Marker marker) -> {
-        Component list = bound(marker, "in(" + name + ")", variables);
-        yield Optional.of(values -> list.in(values).flatMap(KeyPlan::onlyElement));
-      }
+          terms.size() > MAX_PARTITIONS
+              ? Optional.empty()
+              : Optional.of(
+                  new Listed(
+                      terms.stream()
+                          .map(each ->
+                              component(each, column, variables).orElse(_ -> Optional.empty()))
+                          .toList()));
+      case Term.AnyIn(Term.Marker marker) ->
+          Optional.of(new BoundList(bound(marker, "in(" + name + ")", variables)));
       case Term.Computed _ -> Optional.empty();
     };
   }
@@ -207,5 +307,18 @@ record KeyPlan(
     return list.remaining() >= header && list.getInt(list.position()) == 1
         ? Optional.of(list.slice(list.position() + header, list.remaining() - header))
         : Optional.empty();
+  }
+
+  /** Returns none for a list that is malformed or too long. */
+  private static List<ByteBuffer> elementsOf(ByteBuffer list) {
+    try {
+      List<ByteBuffer> elements =
+          list.getInt(list.position()) > MAX_PARTITIONS
+              ? null
+              : TypeCodecs.listOf(TypeCodecs.BLOB).decode(list, ProtocolVersion.V4);
+      return elements == null ? List.of() : List.copyOf(elements);
+    } catch (RuntimeException _) {
+      return List.of();
+    }
   }
 }

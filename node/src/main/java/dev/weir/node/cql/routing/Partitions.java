@@ -21,8 +21,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds the partition of a request. A statement's text is parsed once, into a {@link KeyPlan}. */
 public final class Partitions {
@@ -107,6 +109,26 @@ public final class Partitions {
           .ifPresent(known::add);
     }
     return new Found(known, known.size() == parts.size());
+  }
+
+  /**
+   * Names each statement's {@code keyspace.table}, with its tokens; none if they are unknown.
+   *
+   * @return false if a statement is unknown, because it has just been evicted
+   */
+  public boolean forEachWritten(CqlRequest request, BiConsumer<String, List<Long>> written) {
+    for (Part part : statementsOf(request).orElseThrow().parts()) {
+      KeyPlan first = planOf(part, request).orElse(null);
+      if (first == null) {
+        return false;
+      }
+      Stream.concat(Stream.of(first), first.later().stream())
+          .filter(plan -> !plan.table().isEmpty())
+          .forEach(plan ->
+              written.accept(
+                  plan.keyspace() + "." + plan.table(), plan.certainTokens(part.values(), ring)));
+    }
+    return true;
   }
 
   /**

@@ -122,9 +122,17 @@ public final class Call extends DatabasePools.Running {
     sendOrFail(node, probe, "");
   }
 
-  /** Whether the request should end as not run, so that another node or region can serve it. */
+  /**
+   * Whether a request of the session should end as not run, so that another region can serve it.
+   * The failover stage moves the statements that may move, and the others wait.
+   */
   private boolean isHopeless() {
-    return pools.isReplaceable() && pools.isCutOff() && !pinned && !pool.isSealed();
+    return request.home()
+        && request.kind().isRepeatable()
+        && pools.isReplaceable()
+        && pools.isCutOff()
+        && !pinned
+        && !pool.isSealed();
   }
 
   private void open(Consumer<Frame> respond) {
@@ -392,8 +400,7 @@ public final class Call extends DatabasePools.Running {
     }
     if (!request.mayBeSent() && latest.withdraw()) {
       refuse(NOT_TAKEN);
-    } else if (isHopeless()
-        && ((request.home() && request.kind().isRepeatable()) || latest.withdraw())) {
+    } else if (isHopeless()) {
       giveUp(false, NONE_ANSWERS);
     } else if (pools.isClosed() || isOverdue()) {
       timeOut(latest);

@@ -180,7 +180,10 @@ public final class DatabasePools implements AutoCloseable {
     return link != Link.DATABASE;
   }
 
-  /** While another region can stand in, no request waits for a database that {@link #isCutOff}. */
+  /**
+   * While another region can stand in, no login or PREPARE waits for a database that {@link
+   * #isCutOff}.
+   */
   void setReplaceable(boolean now) {
     replaceable = now;
   }

@@ -42,7 +42,10 @@ public final class OtherRegions implements AutoCloseable {
       "SELECT keyspace_name, replication FROM system_schema.keyspaces";
   private static final Duration KEYSPACES_INTERVAL = Duration.ofSeconds(1);
 
-  /** Whether a keyspace has replicas both here and in another region's data centre. */
+  /**
+   * Whether a keyspace has replicas in another region's data centre. During a rebuild it has none
+   * here.
+   */
   public enum Replicas {
     YES,
     NO,
@@ -185,12 +188,13 @@ public final class OtherRegions implements AutoCloseable {
     if (replication.isEmpty()) {
       return Replicas.UNKNOWN;
     }
-    if (!namesDatacenters(replication) || !holds(replication, database.datacenter())) {
+    if (!namesDatacenters(replication)) {
       return Replicas.NO;
     }
     List<Database.Node> known = endpointsOf(region);
     if (known.isEmpty()) {
-      return replication.keySet().stream().filter(key -> holds(replication, key)).count() > 1
+      return replication.keySet().stream()
+              .anyMatch(key -> holds(replication, key) && !key.equals(database.datacenter()))
           ? Replicas.UNKNOWN
           : Replicas.NO;
     }

@@ -4,10 +4,11 @@ package dev.weir.node.failover.decision;
  * One process's row of the lock.
  *
  * @param holder a random number of the process
- * @param version rises with each write, and is its timestamp
+ * @param version rises with each write, and is its timestamp. Its high bits are flags, which an
+ *     older node takes for part of the number
  * @param absence the latest version up to which the process may have served at the refuge, or 0
  * @param moved the same for conditions that committed only there
- * @param repaired the latest absence that an operator has repaired, or 0
+ * @param repaired the latest absence that has been repaired, or 0
  */
 public record Claim(
     long holder,
@@ -18,6 +19,12 @@ public record Claim(
     long absence,
     long moved,
     long repaired) {
+
+  /** The flag of a claim whose stance expires. */
+  static final long LEASED = 1L << 32;
+
+  /** The flag of a process whose journal names all its unrepaired writes. */
+  static final long JOURNALED = 1L << 33;
 
   /** Above all versions of a running process. As a timestamp it lies in 1970. */
   private static final long RETIRED = 1L << 40;
@@ -38,9 +45,23 @@ public record Claim(
         repaired);
   }
 
-  /** Returns this row with the one cell that operators write. */
+  /** Returns this row with the one cell that other processes write. */
   public Claim withRepaired(long repairedAbsence) {
     return new Claim(holder, node, version, stance, conditions, absence, moved, repairedAbsence);
+  }
+
+  /** The right to run lightweight transactions never expires. */
+  Claim expired() {
+    return new Claim(holder, node, version, Stance.WAITING, conditions, absence, moved, repaired);
+  }
+
+  public boolean isLeased() {
+    return (version & LEASED) != 0;
+  }
+
+  /** Whether a catch-up can find the writes of this claim's outages. */
+  public boolean isJournaled() {
+    return (version & JOURNALED) != 0;
   }
 
   boolean isRetired() {

@@ -42,7 +42,7 @@ public record Claims(List<Claim> all) {
     return all.stream().filter(claim -> !claim.isRetired()).toList();
   }
 
-  List<Claim> unrepaired() {
+  public List<Claim> unrepaired() {
     return all.stream().filter(Claim::isBehind).toList();
   }
 
@@ -69,7 +69,7 @@ public record Claims(List<Claim> all) {
   }
 
   /** Whether only the refuge may know some conditional writes. */
-  boolean haveMovedConditions() {
+  public boolean haveMovedConditions() {
     return all.stream().anyMatch(claim -> claim.moved() > claim.repaired());
   }
 

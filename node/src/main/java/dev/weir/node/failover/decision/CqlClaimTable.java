@@ -1,7 +1,5 @@
 package dev.weir.node.failover.decision;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.weir.topology.Region;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
@@ -9,25 +7,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** The {@code region_claims} table. */
 public final class CqlClaimTable implements ClaimTable {
 
-  /** Runs a statement at {@code LOCAL_QUORUM} in the refuge, and returns the cells of its rows. */
-  @FunctionalInterface
-  public interface Refuge {
-    CompletionStage<List<List<ByteBuffer>>> query(String cql, List<ByteBuffer> values);
-  }
-
   private static final String COLUMNS = "holder, node, version, stance, conditions, absence, moved";
   private static final String ROW = " WHERE region = ? AND holder = ?";
 
-  private final Refuge refuge;
+  private final RemoteDatabase refuge;
   private final String table;
   private final String region;
 
-  public CqlClaimTable(Refuge refuge, String keyspace, Region region) {
+  public CqlClaimTable(RemoteDatabase refuge, String keyspace, Region region) {
     this.refuge = refuge;
     this.table = "\"" + keyspace + "\".region_claims";
     this.region = region.name();
@@ -39,11 +30,11 @@ public final class CqlClaimTable implements ClaimTable {
     return refuge
         .query(
             "SELECT " + COLUMNS + ", repaired FROM " + table + " WHERE region = ?",
-            List.of(cell(region)))
+            List.of(Cells.of(region)))
         .thenApply(rows ->
             new Claims(
                 rows.stream()
-                    .filter(row -> number(row.get(2)) > 0)
+                    .filter(row -> Cells.number(row.get(2)) > 0)
                     .map(CqlClaimTable::parse)
                     .toList()));
   }
@@ -54,15 +45,15 @@ public final class CqlClaimTable implements ClaimTable {
         "INSERT INTO %s (region, %s) VALUES (?, ?, ?, ?, ?, ?, ?, ?) USING TIMESTAMP ?"
             .formatted(table, COLUMNS),
         List.of(
-            cell(region),
-            cell(claim.holder()),
-            cell(claim.node()),
-            cell(claim.version()),
-            cell(claim.stance().name().toLowerCase(Locale.ROOT)),
-            cell(claim.conditions().name().toLowerCase(Locale.ROOT)),
-            cell(claim.absence()),
-            cell(claim.moved()),
-            cell(claim.version())));
+            Cells.of(region),
+            Cells.of(claim.holder()),
+            Cells.of(claim.node()),
+            Cells.of(claim.version()),
+            Cells.of(claim.stance().name().toLowerCase(Locale.ROOT)),
+            Cells.of(claim.conditions().name().toLowerCase(Locale.ROOT)),
+            Cells.of(claim.absence()),
+            Cells.of(claim.moved()),
+            Cells.of(claim.version())));
   }
 
   @Override
@@ -73,10 +64,10 @@ public final class CqlClaimTable implements ClaimTable {
         claims.stream()
             .flatMap(claim ->
                 Stream.of(
-                    cell(claim.absence()),
-                    cell(claim.absence()),
-                    cell(region),
-                    cell(claim.holder())))
+                    Cells.of(claim.absence()),
+                    Cells.of(claim.absence()),
+                    Cells.of(region),
+                    Cells.of(claim.holder())))
             .toList());
   }
 
@@ -84,35 +75,19 @@ public final class CqlClaimTable implements ClaimTable {
   public CompletionStage<?> delete(long holder) {
     return refuge.query(
         "DELETE FROM " + table + " USING TIMESTAMP ?" + ROW,
-        List.of(cell(Claim.DELETED), cell(region), cell(holder)));
+        List.of(Cells.of(Claim.DELETED), Cells.of(region), Cells.of(holder)));
   }
 
   private static Claim parse(List<ByteBuffer> row) {
     Iterator<ByteBuffer> cells = row.iterator();
     return new Claim(
-        number(cells.next()),
-        text(cells.next()),
-        number(cells.next()),
-        Stance.valueOf(text(cells.next()).toUpperCase(Locale.ROOT)),
-        Conditions.valueOf(text(cells.next()).toUpperCase(Locale.ROOT)),
-        number(cells.next()),
-        number(cells.next()),
-        number(cells.next()));
-  }
-
-  private static long number(@Nullable ByteBuffer cell) {
-    return cell == null || !cell.hasRemaining() ? 0 : cell.getLong(cell.position());
-  }
-
-  private static String text(ByteBuffer cell) {
-    return UTF_8.decode(cell.duplicate()).toString();
-  }
-
-  private static ByteBuffer cell(long number) {
-    return ByteBuffer.allocate(Long.BYTES).putLong(0, number);
-  }
-
-  private static ByteBuffer cell(String text) {
-    return ByteBuffer.wrap(text.getBytes(UTF_8));
+        Cells.number(cells.next()),
+        Cells.text(cells.next()),
+        Cells.number(cells.next()),
+        Stance.valueOf(Cells.text(cells.next()).toUpperCase(Locale.ROOT)),
+        Conditions.valueOf(Cells.text(cells.next()).toUpperCase(Locale.ROOT)),
+        Cells.number(cells.next()),
+        Cells.number(cells.next()),
+        Cells.number(cells.next()));
   }
 }

@@ -4,10 +4,10 @@ package dev.weir.node.failover.decision;
 public interface RegionDecision {
 
   /**
-   * Counts a statement until {@link Term#leave}. Lock-free. A statement that enters an AWAY term
-   * makes the region behind.
+   * Counts a statement until {@link Term#leave}. Lock-free. A write that enters an AWAY term makes
+   * the region behind.
    */
-  Term enter();
+  Term enter(boolean writes);
 
   /** Returns the term of new statements, which is a new object after each change. */
   Term current();
@@ -15,10 +15,20 @@ public interface RegionDecision {
   /**
    * Reports the node's breakers, every 20 to 250 ms.
    *
-   * @param failedOver whether the node has left the local database
+   * @param down whether the local database has failed for {@code failover.region-delay}
    * @param healthy whether the local database is fully back
    */
-  void tick(boolean failedOver, boolean healthy, boolean refugeReachable);
+  void tick(boolean down, boolean healthy, boolean refugeReachable);
+
+  /** Whether a statement that cannot keep its guarantee runs anyway, and gets the fallback mark. */
+  default boolean allowsFallbacks() {
+    return false;
+  }
+
+  /** Whether an operator has declared this region lost, so that its database may lack any data. */
+  default boolean isDeclaredLost() {
+    return false;
+  }
 
   /** Whether a tick every 250 ms is enough. */
   boolean isIdle();
@@ -28,7 +38,7 @@ public interface RegionDecision {
     Term home = new Term(Stance.HOME, Conditions.HOME, false);
     return new RegionDecision() {
       @Override
-      public Term enter() {
+      public Term enter(boolean writes) {
         return home;
       }
 
@@ -38,7 +48,7 @@ public interface RegionDecision {
       }
 
       @Override
-      public void tick(boolean failedOver, boolean healthy, boolean refugeReachable) {}
+      public void tick(boolean down, boolean healthy, boolean refugeReachable) {}
 
       @Override
       public boolean isIdle() {

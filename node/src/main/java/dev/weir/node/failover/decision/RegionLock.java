@@ -25,12 +25,18 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A node wants no new right that another claim excludes. It awaits one call of the table at a
  * time, so a read always starts after the write that it confirms. Statements take no monitor.
+ *
+ * <p>With {@code cql.failover: auto}, the stance lasts only as long as a {@link Lease}. The node
+ * renews it by the same write and read.
  */
 public final class RegionLock implements RegionDecision {
 
   private static final Logger log = LoggerFactory.getLogger(RegionLock.class);
 
-  /** How long writes wait for the other nodes' breakers. */
+  /**
+   * How long writes wait for the other nodes' probes. With leases it takes twice as long to tell a
+   * dead node.
+   */
   private static final long WAIT_NANOS = Duration.ofSeconds(1).toNanos();
 
   private static final long CALL_TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
@@ -50,14 +56,18 @@ public final class RegionLock implements RegionDecision {
    */
   public record Status(Term term, Claims claims, Orders orders, Optional<String> problem) {}
 
+  private record Tables(ClaimTable claims, JournalTable journal) {}
+
   private final String node;
+  private final boolean leased;
+  private final ClaimExpiry expiry = new ClaimExpiry();
   private final Supplier<Orders> overrides;
   private final Ticker ticker;
   private final RandomGenerator random;
-  private final Terms terms = new Terms();
+  private final Terms terms;
 
-  private Optional<ClaimTable> table = Optional.empty();
-  private Orders orders = Orders.NONE;
+  private Optional<Tables> tables = Optional.empty();
+  private volatile Orders orders = Orders.NONE;
   private boolean healthy;
   private boolean stopped;
 
@@ -70,6 +80,12 @@ public final class RegionLock implements RegionDecision {
   private long version;
   private long absence;
   private long moved;
+  private boolean journalExists;
+  private Lease lease;
+  private Lease termLease = Lease.ENDLESS;
+
+  /** When the latest write started. */
+  private long writtenNanos;
 
   /** The rights in the latest write. They include {@link #held}. */
   private Rights claimed = Rights.NONE;
@@ -92,9 +108,20 @@ public final class RegionLock implements RegionDecision {
 
   private long calledNanos;
 
-  /** Creates a node's part, which serves in BOTH until it is {@linkplain #connect connected}. */
+  /**
+   * Creates a node's part, which has no rights until it is {@linkplain #connect connected}.
+   *
+   * @param leased true for {@code cql.failover: auto}
+   */
   public RegionLock(
-      NodeId node, Supplier<Orders> overrides, Ticker ticker, RandomGenerator random) {
+      NodeId node,
+      boolean leased,
+      Supplier<Orders> overrides,
+      Ticker ticker,
+      RandomGenerator random) {
+    this.leased = leased;
+    this.lease = leased ? Lease.lapsed(ticker) : Lease.ENDLESS;
+    this.terms = new Terms(leased ? Stance.FALLBACK : Stance.BOTH);
     this.node = node.name();
     this.overrides = overrides;
     this.ticker = ticker;
@@ -104,13 +131,23 @@ public final class RegionLock implements RegionDecision {
   }
 
   /** Starts to take part, with the next tick. */
-  public synchronized void connect(ClaimTable refuge) {
-    table = Optional.of(refuge);
+  public synchronized void connect(ClaimTable claimTable, JournalTable journal) {
+    tables = Optional.of(new Tables(claimTable, journal));
   }
 
   @Override
-  public Term enter() {
-    return terms.enter();
+  public Term enter(boolean writes) {
+    return terms.enter(writes);
+  }
+
+  @Override
+  public boolean allowsFallbacks() {
+    return leased;
+  }
+
+  @Override
+  public boolean isDeclaredLost() {
+    return orders.lost();
   }
 
   @Override
@@ -119,14 +156,14 @@ public final class RegionLock implements RegionDecision {
   }
 
   @Override
-  public synchronized void tick(boolean failedOver, boolean isHealthy, boolean refugeReachable) {
-    boolean leaves = failedOver && refugeReachable;
+  public synchronized void tick(boolean down, boolean isHealthy, boolean refugeReachable) {
+    boolean leaves = down && refugeReachable;
     if (leaves && !leaving) {
       leavingSinceNanos = ticker.nanos();
       fresh = false;
     }
     leaving = leaves;
-    healthy = isHealthy && !failedOver;
+    healthy = isHealthy && !down;
     orders = overrides.get();
     if (calling && ticker.nanos() - calledNanos >= CALL_TIMEOUT_NANOS) {
       calls++;
@@ -145,23 +182,53 @@ public final class RegionLock implements RegionDecision {
     if (stopped) {
       return;
     }
+    if (!lease.isValid()) {
+      held = held.withoutStance();
+    }
     Rights wanted = wanted();
     serveWith(orders.refugeLost() ? Rights.HOME : held.and(wanted));
-    if (calling || table.isEmpty()) {
+    if (calling || tables.isEmpty()) {
       return;
     }
-    ClaimTable refuge = table.get();
     boolean changes = !stored || !wanted.equals(claimed);
     if (fresh && changes && terms.drainTo(wanted, isUrgent(), ticker.nanos())) {
       held = held.and(wanted);
-      claimed = wanted;
-      stored = false;
-      fresh = false;
-      call(refuge.write(nextClaim()), _ -> stored = true);
+      write(wanted);
+    } else if (fresh && leased && ticker.nanos() - writtenNanos >= Lease.RENEWAL.toNanos()) {
+      write(claimed);
     } else if ((!fresh && problem.isEmpty())
         || ticker.nanos() - calledNanos >= pollInterval().toNanos()) {
-      call(refuge.read(), seen -> learn(seen, refuge));
+      long startNanos = ticker.nanos();
+      call(read(), seen -> learn(seen, startNanos));
     }
+  }
+
+  private void write(Rights rights) {
+    if (journalExists && absence == 0 && claimed.stance() != Stance.AWAY) {
+      version |= Claim.JOURNALED;
+    }
+    version |= leased ? Claim.LEASED : 0;
+    claimed = rights;
+    stored = false;
+    fresh = false;
+    writtenNanos = ticker.nanos();
+    call(connected().claims().write(nextClaim()), _ -> stored = true);
+  }
+
+  /**
+   * Also looks for the journal's table until it is found, so that the first claim can promise a
+   * journal.
+   */
+  private CompletionStage<Claims> read() {
+    CompletionStage<Claims> read = connected().claims().read();
+    return journalExists
+        ? read
+        : read.thenCombine(
+            connected().journal().exists().thenAccept(this::noteJournal), (seen, _) -> seen);
+  }
+
+  private synchronized void noteJournal(boolean exists) {
+    journalExists |= exists;
   }
 
   /** Statements at a failed database may never end. */
@@ -214,11 +281,19 @@ public final class RegionLock implements RegionDecision {
     Conditions conditions = unmarked ? Conditions.NOWHERE : rights.conditions();
     boolean behind = stance != Stance.HOME && claims.isBehind();
     Term old = terms.current();
-    if (old.stance() == stance && old.conditions() == conditions && old.isBehind() == behind) {
+    if (old.stance() == stance
+        && old.conditions() == conditions
+        && old.isBehind() == behind
+        && leaseFor(stance).equals(termLease)) {
       return;
     }
-    terms.begin(new Term(stance, conditions, behind), ticker.nanos());
-    if (old.stance() == Stance.AWAY && old.wasUsed()) {
+    termLease = leaseFor(stance);
+    terms.begin(
+        new Term(stance, conditions, behind, termLease::isValid, journalFor(stance)),
+        ticker.nanos());
+    // A database that was declared lost may return empty, so it needs a repair even without writes.
+    if (old.stance() == Stance.AWAY
+        && (old.hadWrites() || orders.lost() || old.conditions() == Conditions.REFUGE)) {
       absence = version + 1;
       moved = old.conditions() == Conditions.REFUGE ? absence : moved;
     }
@@ -235,9 +310,22 @@ public final class RegionLock implements RegionDecision {
     }
   }
 
+  private Lease leaseFor(Stance stance) {
+    return stance.needsLock() && !orders.refugeLost() ? lease : Lease.ENDLESS;
+  }
+
+  private Term.Journal journalFor(Stance stance) {
+    return stance == Stance.AWAY && (version & Claim.JOURNALED) != 0
+        ? new JournalWriter(connected().journal(), holder, version)
+        : Term.Journal.NONE;
+  }
+
   private Stance stanceWith(Rights rights) {
     if (orders.refugeLost() || rights.stance() == Stance.AWAY) {
       return rights.stance();
+    }
+    if (!lease.isValid() && !orders.lost()) {
+      return Stance.FALLBACK;
     }
     // A node keeps HOME while it cannot reach the claims, so it has no switch to wait for.
     if (isWaiting() && (rights.stance() != Stance.HOME || problem.isEmpty())) {
@@ -246,8 +334,19 @@ public final class RegionLock implements RegionDecision {
     return rights.stance() == Stance.HOME && !orders.evacuated() ? Stance.HOME : Stance.BOTH;
   }
 
+  /**
+   * The node also waits for dead nodes' claims to expire, because a raised level would hang at the
+   * dead database.
+   */
   private boolean isWaiting() {
-    return leaving && ticker.nanos() - leavingSinceNanos < WAIT_NANOS;
+    if (!leaving) {
+      return false;
+    }
+    long now = ticker.nanos();
+    return now - leavingSinceNanos < (leased ? 2 : 1) * WAIT_NANOS
+        || (leased
+            && problem.isEmpty()
+            && expiry.forecast(claims.without(holder), now).allowAway());
   }
 
   private boolean isBlocked() {
@@ -256,9 +355,12 @@ public final class RegionLock implements RegionDecision {
 
   private Duration pollInterval() {
     if (isBlocked()) {
-      return isWaiting() ? POLL_WAITING : POLL_BLOCKED;
+      return terms.current().stance() == Stance.WAITING ? POLL_WAITING : POLL_BLOCKED;
     }
-    return held.equals(Rights.HOME) && !claims.isBehind() ? POLL_AT_HOME : POLL_BEHIND;
+    boolean losingLease = leased && problem.isPresent();
+    return held.equals(Rights.HOME) && !claims.isBehind() && !losingLease
+        ? POLL_AT_HOME
+        : POLL_BEHIND;
   }
 
   /** An AWAY claim counts as an absence in advance, because its holder may crash. */
@@ -275,8 +377,8 @@ public final class RegionLock implements RegionDecision {
         0);
   }
 
-  private void learn(Claims seen, ClaimTable refuge) {
-    claims = seen;
+  private void learn(Claims seen, long startNanos) {
+    claims = withExpiry(seen, startNanos);
     fresh = true;
     Optional<Claim> own = seen.activeOf(holder);
     if (own.isEmpty() && (stored || !held.equals(Rights.NONE))) {
@@ -284,13 +386,25 @@ public final class RegionLock implements RegionDecision {
       dropRights();
       holder = random.nextLong();
     } else if (stored) {
+      if (leased) {
+        renewLease();
+      }
       held = granted();
     }
     if (own.isPresent() && own.get().repaired() >= absence) {
       absence = 0;
       moved = 0;
     }
-    tidy(refuge);
+    tidy(connected().claims());
+  }
+
+  /** After a lapse, the node competes for its stance like a new one. */
+  private void renewLease() {
+    Lease renewed = lease.renewed(writtenNanos);
+    if (!renewed.equals(lease)) {
+      held = held.withoutStance();
+    }
+    lease = renewed;
   }
 
   /** Keeps the rights that are held, because their terms may still be draining. */
@@ -362,7 +476,7 @@ public final class RegionLock implements RegionDecision {
     dropRights();
     return version == 0
         ? CompletableFuture.completedFuture(true)
-        : connected().write(nextClaim().retired());
+        : connected().claims().write(nextClaim().retired());
   }
 
   public synchronized Status status() {
@@ -370,22 +484,40 @@ public final class RegionLock implements RegionDecision {
   }
 
   /**
-   * Takes an operator's word that a repair has run since {@link Claims#outage} showed this number.
+   * Records that a repair or a catch-up has run since {@link Claims#outage} showed this number.
    * Completes with false if the region is behind for another outage.
    */
   public CompletionStage<Boolean> markRepaired(int outage) {
-    ClaimTable refuge = connected();
+    ClaimTable refuge = connected().claims();
+    long startNanos = ticker.nanos();
     return refuge
         .read()
+        .thenApply(read -> withExpiry(read, startNanos))
         .thenCompose(seen ->
             seen.outage().equals(OptionalInt.of(outage))
-                ? refuge.markRepaired(seen.unrepaired()).thenApply(_ -> readAgain())
+                ? refuge
+                    .markRepaired(seen.unrepaired())
+                    .thenRun(() -> deleteJournals(seen))
+                    .thenApply(_ -> readAgain())
                 : CompletableFuture.completedFuture(!seen.isBehind()));
+  }
+
+  private synchronized Claims withExpiry(Claims read, long startNanos) {
+    return leased ? expiry.apply(read, startNanos, ticker.nanos()) : read;
+  }
+
+  /** An entry that survives a failed deletion costs only space, or one more read. */
+  private void deleteJournals(Claims repaired) {
+    for (Claim claim : repaired.unrepaired()) {
+      for (int bucket = 0; claim.isJournaled() && bucket < JournalEntry.BUCKETS; bucket++) {
+        var _ = connected().journal().delete(claim, bucket);
+      }
+    }
   }
 
   /** Takes an operator's word that a node is dead. Completes with false if it has no claim. */
   public CompletionStage<Boolean> forget(String dead) {
-    ClaimTable refuge = connected();
+    ClaimTable refuge = connected().claims();
     return refuge
         .read()
         .thenCompose(seen -> {
@@ -405,7 +537,7 @@ public final class RegionLock implements RegionDecision {
     return true;
   }
 
-  private synchronized ClaimTable connected() {
-    return table.orElseThrow();
+  private synchronized Tables connected() {
+    return tables.orElseThrow();
   }
 }

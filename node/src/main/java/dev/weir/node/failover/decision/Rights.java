@@ -18,4 +18,9 @@ record Rights(Stance stance, Conditions conditions, boolean moved) {
         conditions == other.conditions ? conditions : Conditions.NOWHERE,
         moved && other.moved);
   }
+
+  /** Returns the rights that outlast a lease. */
+  Rights withoutStance() {
+    return new Rights(Stance.WAITING, conditions, false);
+  }
 }

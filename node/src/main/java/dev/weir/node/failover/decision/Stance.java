@@ -12,5 +12,15 @@ public enum Stance {
   /** Unchanged, at the refuge. */
   AWAY,
   /** On a quorum of every region, which is safe whatever the other nodes do. */
-  BOTH
+  BOTH,
+
+  /**
+   * At the local database, with the fallback mark, because the node has no lease. No claim has this
+   * value.
+   */
+  FALLBACK;
+
+  boolean needsLock() {
+    return this == HOME || this == AWAY;
+  }
 }

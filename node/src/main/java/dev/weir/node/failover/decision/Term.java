@@ -1,18 +1,46 @@
 package dev.weir.node.failover.decision;
 
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 
 /** A period in which a node serves in one way. Counts the statements that rely on it. */
 public final class Term {
 
+  /** Remembers the partitions that are written in the failover region alone. */
+  @FunctionalInterface
+  public interface Journal {
+
+    /** For a term without such writes, or whose region will need a full repair. */
+    Journal NONE = _ -> CompletableFuture.completedFuture(true);
+
+    /** A write may be acknowledged only after this has succeeded. */
+    CompletionStage<?> record(List<JournalEntry> entries);
+  }
+
   private final Stance stance;
   private final Conditions conditions;
   private final boolean behind;
+  private final BooleanSupplier lease;
+  private final Journal journal;
   private final AtomicInteger statements = new AtomicInteger();
-  private volatile boolean used;
+  private volatile boolean written;
   private volatile boolean revoked;
 
   public Term(Stance stance, Conditions conditions, boolean behind) {
+    this(stance, conditions, behind, () -> true, Journal.NONE);
+  }
+
+  public Term(
+      Stance stance,
+      Conditions conditions,
+      boolean behind,
+      BooleanSupplier lease,
+      Journal journal) {
+    this.lease = lease;
+    this.journal = journal;
     this.stance = stance;
     this.conditions = conditions;
     this.behind = behind;
@@ -37,6 +65,18 @@ public final class Term {
     return revoked;
   }
 
+  /**
+   * Whether the other nodes may have stopped respecting the stance. Ask after an answer has
+   * arrived.
+   */
+  public boolean hasLapsed() {
+    return !lease.getAsBoolean();
+  }
+
+  public Journal journal() {
+    return journal;
+  }
+
   /** Voids the answers that are still to come. */
   public void revoke() {
     revoked = true;
@@ -47,15 +87,15 @@ public final class Term {
     statements.decrementAndGet();
   }
 
-  void enter() {
-    if (!used) {
-      used = true;
+  void enter(boolean writes) {
+    if (writes && !written) {
+      written = true;
     }
     statements.incrementAndGet();
   }
 
-  boolean wasUsed() {
-    return used;
+  boolean hadWrites() {
+    return written;
   }
 
   boolean isEmpty() {
@@ -64,7 +104,7 @@ public final class Term {
 
   /** Whether a node with these rights may pass the term's answers on. */
   boolean isCoveredBy(Rights rights) {
-    return (stance == rights.stance() || stance == Stance.BOTH || stance == Stance.WAITING)
+    return (stance == rights.stance() || !stance.needsLock() || hasLapsed())
         && (conditions == rights.conditions() || conditions == Conditions.NOWHERE);
   }
 }

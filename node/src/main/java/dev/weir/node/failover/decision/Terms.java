@@ -19,16 +19,20 @@ final class Terms {
   private record Ended(Term term, long atNanos) {}
 
   private final List<Ended> ended = new ArrayList<>();
-  private volatile Term current = new Term(Stance.BOTH, Conditions.NOWHERE, false);
+  private volatile Term current;
+
+  Terms(Stance first) {
+    current = new Term(first, Conditions.NOWHERE, false);
+  }
 
   Term current() {
     return current;
   }
 
-  Term enter() {
+  Term enter(boolean writes) {
     while (true) {
       Term term = current;
-      term.enter();
+      term.enter(writes);
       if (term.equals(current)) {
         return term;
       }

@@ -20,6 +20,7 @@ public enum Rule {
   REGION_SPLIT(CRITICAL, 5, 10),
   REFUGE_UNREACHABLE(WARNING, 15, 0),
   ABSENT_NODE_CLAIMS(WARNING, 10, 0),
+  FAILOVER_SETTING_DIFFERS(WARNING, 10, 0),
   REGION_BEHIND(WARNING, 2, 0),
   NODE_NOT_READY(WARNING, 5, 10),
   NODE_WITHOUT_DATABASE(WARNING, 4, 10),
@@ -76,7 +77,8 @@ public enum Rule {
       case DATABASE_UNAVAILABLE -> "a-database-is-down";
       case REGION_STALE -> "the-link-between-regions-is-cut";
       case REGION_SPLIT -> "a-region-is-split";
-      case REFUGE_UNREACHABLE, ABSENT_NODE_CLAIMS -> "cql-failover-is-blocked";
+      case REFUGE_UNREACHABLE, ABSENT_NODE_CLAIMS, FAILOVER_SETTING_DIFFERS ->
+          "cql-failover-is-blocked";
       case REGION_BEHIND -> "a-region-is-behind";
       case NODE_NOT_READY -> "check-a-node";
       case NODE_WITHOUT_DATABASE -> "one-node-has-lost-its-database";

@@ -230,7 +230,7 @@ public final class Alerts {
           new Alert(
               "WeirRegionBehind",
               TICKET,
-              "A region has served CQL through its refuge, and no repair is reported",
+              "A region has served CQL through its refuge, and has not caught up",
               "max by (home_region) (%s) == 1".formatted(Selector.of(DecisionOperations.BEHIND)),
               ofMinutes(5),
               new Response(
@@ -240,7 +240,8 @@ public final class Alerts {
           new Alert(
               "WeirCqlFailoverBlocked",
               TICKET,
-              "An absent node has a claim, or a node cannot read its region's claims",
+              "An absent node's claim, a different cql.failover or unreadable claims block a"
+                  + " region",
               "max by (home_region) (%s) == 1".formatted(Selector.of(DecisionOperations.BLOCKED)),
               ofMinutes(5),
               new Response(

@@ -58,6 +58,9 @@ public interface LocalNode {
   /** How it serves {@code LOCAL_*} statements; empty without {@code cql.failover: region}. */
   Optional<String> stance();
 
+  /** The progress of the catch-up, if this node runs one. */
+  Optional<String> catchUp();
+
   List<HeldView> held();
 
   /** Returns the steps of a copy that this node has recorded since the last call. */

@@ -12,8 +12,9 @@ import java.util.Optional;
  * @param limit the adaptive limit of requests at the database
  * @param storageFormat the highest storage format that it can use; empty from an older node
  * @param recordsLateWrites empty from an older node
- * @param stance how it serves {@code LOCAL_*} statements; empty without {@code cql.failover:
- *     region}
+ * @param stance how it serves {@code LOCAL_*} statements; empty without {@code cql.failover: auto}
+ *     or {@code region}
+ * @param catchUp the progress in words; empty unless this node runs a catch-up
  */
 public record NodeDetails(
     String version,
@@ -27,7 +28,8 @@ public record NodeDetails(
     Memory memory,
     Optional<Integer> storageFormat,
     Optional<Boolean> recordsLateWrites,
-    Optional<String> stance) {
+    Optional<String> stance,
+    Optional<String> catchUp) {
 
   /** The highest storage format of this version. */
   static final int STORAGE_FORMAT = 2;
@@ -45,6 +47,7 @@ public record NodeDetails(
     admin = BoundedText.sentence(admin);
     problem = BoundedText.sentence(problem);
     stance = stance.map(BoundedText::name);
+    catchUp = catchUp.map(BoundedText::sentence);
   }
 
   /** Whether the node passes all readiness checks. */

@@ -109,7 +109,8 @@ final class NodeSampler {
             memory,
             Optional.of(NodeDetails.STORAGE_FORMAT),
             Optional.of(true),
-            node.stance());
+            node.stance(),
+            node.catchUp());
     Optional<CqlActivity> activity = unsentCql;
     unsentCql = Optional.empty();
     return new NodeSample(

@@ -10,7 +10,8 @@ import { eventList } from './timeline.js';
 const NEARLY_FULL = 0.9;
 const LONG_GC_MILLIS = 200;
 const RANKS = { bad: 0, warning: 1, notice: 2, good: 3 };
-const STANCES = new Map([['waiting', 'CQL waits'], ['away', 'CQL away'], ['both', 'CQL in both regions']]);
+const STANCES = new Map([['waiting', 'CQL waits'], ['away', 'CQL away'], ['both', 'CQL in both regions'],
+  ['fallback', 'CQL answers are marked']]);
 const pager = new Pager('nodes', 15);
 
 /** Returns a level, words and, if a special one fits, a runbook. */
@@ -30,8 +31,9 @@ function state({ status, details }, isCurrent) {
 
 /** The stance stands beside a warning too, because it often explains the warning. */
 function withStance([level, text, runbook], details) {
-  const stance = STANCES.get(details?.stance);
-  return stance ? [level === 'good' ? 'notice' : level, `${text}, ${stance}`, runbook ?? 'a-region-is-behind'] : [level, text, runbook];
+  const stance = details?.catch_up ? `catch-up: ${plain(details.catch_up)}` : STANCES.get(details?.stance);
+  const help = details?.stance === 'fallback' ? 'cql-failover-is-blocked' : 'a-region-is-behind';
+  return stance ? [level === 'good' ? 'notice' : level, `${text}, ${stance}`, runbook ?? help] : [level, text, runbook];
 }
 
 /** Healthy nodes stay in the order of their names, so that rows do not jump. */

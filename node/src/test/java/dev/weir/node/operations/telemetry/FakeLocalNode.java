@@ -58,7 +58,7 @@ final class FakeLocalNode implements LocalNode {
             .map(name -> new Member(new NodeId(name), address))
             .map(member ->
                 new OwnershipStatus.MemberStatus(
-                    member, address, Optional.empty(), "", 1, MemberPhase.SERVING, true, 8, 8))
+                    member, address, Optional.empty(), "", "", 1, MemberPhase.SERVING, true, 8, 8))
             .toList(),
         false,
         false);
@@ -167,5 +167,10 @@ final class FakeLocalNode implements LocalNode {
   @Override
   public List<HeldView> held() {
     return List.of();
+  }
+
+  @Override
+  public Optional<String> catchUp() {
+    return Optional.empty();
   }
 }

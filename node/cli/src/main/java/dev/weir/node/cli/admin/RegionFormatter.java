@@ -78,6 +78,8 @@ final class RegionFormatter {
     output.line("");
     output.line("CQL stance of %s: %s".formatted(node, decision.stance()));
     output.line(decision.callers());
+    decision.outage().ifPresent(number -> output.line("Outage number: " + number));
+    decision.catchUp().ifPresent(progress -> output.line("Catch-up: " + progress));
     TextTable table = TextTable.of("NODE", "CLAIM", "CONDITIONS", "STATE");
     for (DecisionView.Holder claim : decision.claims()) {
       table.row(

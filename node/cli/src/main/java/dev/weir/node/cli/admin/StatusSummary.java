@@ -1,5 +1,6 @@
 package dev.weir.node.cli.admin;
 
+import dev.weir.node.admin.DecisionView;
 import dev.weir.node.admin.NodeView;
 import dev.weir.node.admin.RuleSavings;
 import dev.weir.node.admin.TrafficView;
@@ -39,6 +40,12 @@ record StatusSummary(List<NodeView> members) {
               : style.red("database  UNHEALTHY: " + problems()));
     }
     printStances(output);
+    members.forEach(member ->
+        member
+            .decision()
+            .flatMap(DecisionView::catchUp)
+            .ifPresent(
+                progress -> output.line("catch-up  on %s: %s".formatted(member.node(), progress))));
     if (traffic().isEmpty()) {
       return;
     }

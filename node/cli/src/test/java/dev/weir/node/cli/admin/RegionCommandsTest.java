@@ -132,12 +132,15 @@ class RegionCommandsTest {
                 Optional.empty(),
                 List.of(claim),
                 "Slower.",
-                List.of(step)));
+                List.of(step),
+                Optional.of("25 %")));
 
     fixture.run("status");
-    assertThat(fixture.out()).contains("stance    both on 1 of 2: Slower.", step.command());
+    assertThat(fixture.out())
+        .contains("stance    both on 1 of 2: Slower.", step.command(), "catch-up  on eu-1: 25 %");
     fixture.run("region", "status");
-    assertThat(fixture.out()).contains("CQL stance of eu-1: both", "ABSENT", step.command());
+    assertThat(fixture.out())
+        .contains("CQL stance of eu-1: both", "ABSENT", step.command(), "Catch-up: 25 %");
     fixture.run("region", "status", "-o", "json");
     assertThat(fixture.json().at("/decision/outage").asInt()).isEqualTo(7);
   }

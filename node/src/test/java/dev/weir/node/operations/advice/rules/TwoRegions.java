@@ -101,6 +101,7 @@ final class TwoRegions {
             heap,
             Optional.of(2),
             Optional.of(true),
+            Optional.empty(),
             Optional.empty());
     return new NodeState(region, region + "-" + number, status, 4_096, Optional.of(details));
   }

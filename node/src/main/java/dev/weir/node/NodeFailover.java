@@ -1,0 +1,96 @@
+package dev.weir.node;
+
+import dev.weir.messages.Call;
+import dev.weir.messages.Deadline;
+import dev.weir.messages.ReadLevel;
+import dev.weir.messages.Ticker;
+import dev.weir.node.admin.ReadinessCheck;
+import dev.weir.node.cql.CqlEndpoint;
+import dev.weir.node.failover.HealthProbe;
+import dev.weir.node.failover.catchup.CatchUp;
+import dev.weir.node.failover.catchup.DriverReadRepair;
+import dev.weir.node.failover.decision.CqlJournalTable;
+import dev.weir.node.failover.decision.RegionLock;
+import dev.weir.node.failover.decision.Stance;
+import dev.weir.node.foundation.eventloops.PeriodicTask;
+import dev.weir.node.foundation.metrics.Metric;
+import dev.weir.node.operations.DecisionOperations;
+import dev.weir.node.store.CqlStore;
+import dev.weir.node.store.PendingStore;
+import java.time.Duration;
+import java.util.concurrent.ScheduledExecutorService;
+
+/**
+ * Runs what the region's decision needs from the node's own database session: the catch-up, and a
+ * readiness check.
+ */
+final class NodeFailover {
+
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+
+  private final DecisionOperations decision;
+  private final PendingStore store;
+  private final Ticker ticker;
+  private volatile boolean probing;
+  private volatile boolean reachesAllRegions;
+
+  NodeFailover(DecisionOperations decision, PendingStore store, Ticker ticker) {
+    this.decision = decision;
+    this.store = store;
+    this.ticker = ticker;
+  }
+
+  /** Starts a thread, which the result stops. */
+  AutoCloseable start(CqlEndpointFactory factory, CqlEndpoint endpoint) {
+    CqlJournalTable journal = factory.journal(decision, endpoint);
+    ScheduledExecutorService thread = PeriodicTask.newThread("weir-catch-up");
+    var dependencies =
+        new CatchUp.Dependencies(
+            journal,
+            new DriverReadRepair(() -> store.opened().map(CqlStore::session), journal.database()),
+            factory.config().failover().catchUpReads(),
+            thread,
+            ticker);
+    PeriodicTask.schedule(
+        thread,
+        Duration.ZERO,
+        CatchUp.TICK,
+        () -> {
+          decision.catchUp().tick(dependencies);
+          probe();
+        });
+    return thread::shutdownNow;
+  }
+
+  /** With {@code region}, a node that cannot read the claims needs a quorum in every region. */
+  private boolean needsAllRegions() {
+    RegionLock.Status status = decision.lock().status();
+    return !decision.lock().allowsFallbacks()
+        && status.problem().isPresent()
+        && status.term().stance() == Stance.BOTH;
+  }
+
+  private void probe() {
+    if (!probing && needsAllRegions()) {
+      probing = true;
+      var _ =
+          HealthProbe.NOTHING
+              .ask(store, Call.by(Deadline.in(PROBE_TIMEOUT, ticker)).at(ReadLevel.STRONG))
+              .whenComplete((_, failure) -> {
+                reachesAllRegions = failure == null;
+                probing = false;
+              });
+    }
+  }
+
+  ReadinessCheck check() {
+    return needsAllRegions() && !reachesAllRegions
+        ? new ReadinessCheck(
+            "failover",
+            false,
+            "LOCAL_QUORUM fails, because %s is out of reach; see weir region status"
+                .formatted(decision.refuge()))
+        : new ReadinessCheck(
+            "failover", true, "stance " + Metric.labelValue(decision.lock().current().stance()));
+  }
+}

@@ -1,0 +1,29 @@
+package dev.weir.node.failover.decision;
+
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The journals of a region's processes, on a quorum of the failover region's database. Does not
+ * block. A failed write may take effect at any later time.
+ */
+public interface JournalTable {
+
+  /** The most entries of one read. */
+  int PAGE = 1_000;
+
+  /**
+   * Completes with false until a node of this release has reached its own database and created the
+   * table.
+   */
+  CompletionStage<Boolean> exists();
+
+  /** Stores an entry, with a version of its holder's claim as the timestamp. */
+  CompletionStage<?> add(long holder, long version, JournalEntry entry);
+
+  /** Returns a bucket's next entries in order. A page that is not full is the last. */
+  CompletionStage<List<JournalEntry>> read(long holder, int bucket, JournalEntry after);
+
+  /** Deletes a bucket's entries up to the claim's absence. Those of a later outage stay. */
+  CompletionStage<?> delete(Claim claim, int bucket);
+}

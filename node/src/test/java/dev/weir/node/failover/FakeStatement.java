@@ -1,0 +1,184 @@
+package dev.weir.node.failover;
+
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.WeirException;
+import dev.weir.node.admission.GateKey;
+import dev.weir.node.admission.Port;
+import dev.weir.node.admission.Priority;
+import dev.weir.node.admission.Reply;
+import dev.weir.node.failover.decision.JournalEntry;
+import dev.weir.node.foundation.requests.DatabaseShard;
+import dev.weir.topology.Region;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Starts at once, and records its attempts. */
+final class FakeStatement implements RegionalWork<String> {
+
+  enum Kind {
+    READ,
+    INSERT,
+    COUNTER
+  }
+
+  private final FailoverFixture node;
+  final List<String> routes = new ArrayList<>();
+  final List<Reply<String>> replies = new ArrayList<>();
+  final CompletableFuture<String> outcome;
+  private final Reach reach;
+  private final Kind kind;
+  private final long deadlineNanos;
+  private boolean spansFromHome;
+  boolean queued;
+
+  FakeStatement(FailoverFixture node, Reach reach, Kind kind) {
+    this.node = node;
+    this.deadlineNanos = node.nowNanos + 10_000_000_000L;
+    this.reach = reach;
+    this.kind = kind;
+    this.outcome =
+        Reply.<String>future(reply ->
+                node.failover.run(
+                    this, later -> sendTo(node.eu.region, spansFromHome, later), reply))
+            .toCompletableFuture();
+  }
+
+  void answer() {
+    replies.getLast().accept("rows", null);
+  }
+
+  void fail(ErrorCode code) {
+    replies.getLast().accept(null, new WeirException(code, "planted"));
+  }
+
+  @Override
+  public void sendTo(Region region, boolean spanning, Reply<String> reply) {
+    routes.add(region + (spanning ? " spanning" : ""));
+    replies.add(reply);
+  }
+
+  @Override
+  public Failure judge(Throwable failure) {
+    return switch (WeirException.of(failure).code()) {
+      case NOT_CONNECTED -> Failure.UNREACHED;
+      case OUTCOME_UNKNOWN -> Failure.REFUSED;
+      case CONNECTION_LOST -> Failure.LOST;
+      case DRAINING -> Failure.REFUSED;
+      default -> Failure.FINAL;
+    };
+  }
+
+  @Override
+  public String markIncomplete(String answer, Region servedBy) {
+    return answer + " of " + servedBy;
+  }
+
+  @Override
+  public String markFallback(String answer, Region servedBy) {
+    return "marked by " + servedBy;
+  }
+
+  @Override
+  public List<JournalEntry> journalEntries() {
+    return List.of(new JournalEntry("shop.orders", key()));
+  }
+
+  @Override
+  public Reach reach() {
+    return reach;
+  }
+
+  @Override
+  public boolean mayHaveReplicasIn(Region region) {
+    return node.replicated;
+  }
+
+  @Override
+  public boolean isServedBy(Region region) {
+    return node.replicated;
+  }
+
+  @Override
+  public boolean isIdempotent() {
+    return kind != Kind.COUNTER;
+  }
+
+  @Override
+  public void aimAtHome(boolean spanning) {
+    spansFromHome = spanning;
+  }
+
+  @Override
+  public boolean withdrawFromHome() {
+    return queued;
+  }
+
+  @Override
+  public Port port() {
+    return Port.CQL;
+  }
+
+  @Override
+  public long key() {
+    return 1;
+  }
+
+  @Override
+  public Name name() {
+    return new Name("", "");
+  }
+
+  @Override
+  public boolean isWrite() {
+    return kind != Kind.READ;
+  }
+
+  @Override
+  public Priority priority() {
+    return Priority.HOME;
+  }
+
+  @Override
+  public Object caller() {
+    return this;
+  }
+
+  @Override
+  public String callerName() {
+    return "";
+  }
+
+  @Override
+  public long bytes() {
+    return 0;
+  }
+
+  @Override
+  public long bytesOf(String answer) {
+    return 0;
+  }
+
+  @Override
+  public long leftNanos(long nowNanos) {
+    return deadlineNanos - nowNanos;
+  }
+
+  @Override
+  public GateKey gate() {
+    return new GateKey(DatabaseShard.UNKNOWN, "", isWrite(), false);
+  }
+
+  @Override
+  public long fingerprint() {
+    return 0;
+  }
+
+  @Override
+  public boolean hasPartition() {
+    return true;
+  }
+
+  @Override
+  public void onQueued() {}
+}

@@ -1,0 +1,126 @@
+package dev.weir.node.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.weir.messages.ErrorCode;
+import dev.weir.node.failover.FakeStatement.Kind;
+import dev.weir.node.failover.RegionalWork.Reach;
+import dev.weir.node.failover.decision.Conditions;
+import dev.weir.node.failover.decision.Stance;
+import dev.weir.node.failover.decision.Term;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What {@code cql.failover: auto} and the journal add to a statement's way. */
+class StatementFallbackTest {
+
+  private final FailoverFixture node = new FailoverFixture("us");
+  private final CompletableFuture<Boolean> entry = new CompletableFuture<>();
+  private boolean leased = true;
+
+  private void begin(Stance stance) {
+    node.auto = true;
+    node.term = new Term(stance, Conditions.HOME, stance == Stance.BOTH, () -> leased, _ -> entry);
+  }
+
+  private FakeStatement start(Kind kind) {
+    return new FakeStatement(node, Reach.STANCE, kind);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {
+        "HOME; READ; [eu, us]",
+        "HOME; INSERT; [eu]",
+        "FALLBACK; READ; [eu, us]",
+        "FALLBACK; INSERT; [eu]",
+        "AWAY; INSERT; [us, eu]",
+        "BOTH; READ; [eu spanning, us, eu]",
+        "BOTH; INSERT; [eu spanning, eu]",
+        "BOTH; COUNTER; [eu spanning]"
+      })
+  void statementWithoutReplicas_takesItsFallbacksInOrder(Stance stance, Kind kind, String routes) {
+    begin(stance);
+
+    assertThat(refusedEverywhere(kind).routes).hasToString(routes);
+  }
+
+  @Test
+  void regionThatIsDeclaredLost_getsNoFallback() {
+    begin(Stance.BOTH);
+    node.lost = true;
+
+    assertThat(refusedEverywhere(Kind.READ).routes).containsExactly("eu spanning", "us");
+  }
+
+  private FakeStatement refusedEverywhere(Kind kind) {
+    FakeStatement statement = start(kind);
+    for (int failed = 0; failed < statement.routes.size(); failed++) {
+      statement.fail(ErrorCode.DRAINING);
+    }
+    return statement;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"READ, 4, us, 1100", "INSERT, 4, eu, 1100", "COUNTER, 1, eu, 30100"})
+  void raisedLevelThatFails_isSkippedForAWhile(Kind kind, int failures, String region, int millis) {
+    begin(Stance.BOTH);
+    IntStream.range(0, failures).forEach(_ -> refusedEverywhere(kind));
+    node.pass(millis - 200);
+    FakeStatement skipping = start(kind);
+    skipping.answer();
+    assertThat(skipping.outcome).isCompletedWithValue("marked by " + region);
+
+    node.pass(200);
+
+    assertThat(start(kind).routes).containsExactly("eu spanning");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"HOME, READ, eu", "HOME, COUNTER, eu", "AWAY, READ, us"})
+  void answerAfterTheLease_isMarked(Stance stance, Kind kind, String region) {
+    begin(stance);
+    FakeStatement statement = start(kind);
+    leased = false;
+    statement.answer();
+
+    assertThat(statement.outcome).isCompletedWithValue("marked by " + region);
+  }
+
+  @Test
+  void remoteWrite_isAcknowledgedAfterItsJournalEntry() {
+    FakeStatement counter = answeredRemoteWrite();
+    entry.complete(true);
+
+    assertThat(counter.outcome).isCompletedWithValue("rows of us");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void remoteWrite_hasAnUnknownOutcome_withoutItsLeaseOrItsEntry(boolean lapses) {
+    FakeStatement counter = answeredRemoteWrite();
+    if (lapses) {
+      leased = false;
+      entry.complete(true);
+    } else {
+      entry.completeExceptionally(new IOException("lost"));
+    }
+
+    assertThat(FailoverFixture.failureOf(counter.outcome)).isEqualTo(ErrorCode.CONNECTION_LOST);
+    assertThat(counter.routes).containsExactly("us");
+  }
+
+  private FakeStatement answeredRemoteWrite() {
+    begin(Stance.AWAY);
+    FakeStatement counter = start(Kind.COUNTER);
+    counter.answer();
+    assertThat(counter.outcome).isNotDone();
+    return counter;
+  }
+}
