@@ -3,6 +3,7 @@ package dev.weir.chaos.demo;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.messages.WeirException;
+import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.foundation.text.ControlCharacters;
 import dev.weir.topology.NodeAddress;
 import java.time.Clock;
@@ -46,6 +47,11 @@ final class ControlSession implements AutoCloseable {
   private String answer(String line) {
     if (line.equals("sites")) {
       return sites();
+    }
+    for (RegionPlan region : demo.regions()) {
+      if (line.equals("database " + region.region())) {
+        return region.databaseAddress() + ":" + CassandraMember.CQL_PORT;
+      }
     }
     if (line.equals("check")) {
       return demo.faults().status();

@@ -119,7 +119,13 @@ final class DrillCluster implements AutoCloseable {
   DrillContext prepare(long firstChannel, boolean force, Path directory, Ticker ticker) {
     List<DrillRegion> sites = DrillRegion.of(targets, port, ticker);
     return new DrillContext(
-        spec, sites, port, injector(sites, firstChannel, force, directory, ticker), firstChannel);
+        spec,
+        sites,
+        port,
+        injector(sites, firstChannel, force, directory, ticker),
+        firstChannel,
+        Optional.ofNullable(demo)
+            .map(link -> NodeAddress.parse(link.send("database " + spec.scope().region()))));
   }
 
   private FaultInjector injector(

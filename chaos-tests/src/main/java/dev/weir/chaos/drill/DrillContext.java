@@ -5,21 +5,25 @@ import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.drill.injectors.FaultInjector;
 import dev.weir.chaos.drill.spec.DrillSpec;
 import dev.weir.chaos.drill.spec.RegionEndpoints;
+import dev.weir.topology.NodeAddress;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The specification, cluster and fault injector of one drill run.
  *
  * @param regions all regions, in failover order
  * @param firstChannel the first of the channels reserved for the drill
+ * @param demoDatabase the affected region's database, if the cluster is a demo
  */
 record DrillContext(
     DrillSpec spec,
     List<DrillRegion> regions,
     AdminHttpClient port,
     FaultInjector injector,
-    long firstChannel) {
+    long firstChannel,
+    Optional<NodeAddress> demoDatabase) {
 
   private static final long FIRST_CHANNEL = 1L << 40;
   private static final long CHANNELS_PER_DRILL = 10_000;

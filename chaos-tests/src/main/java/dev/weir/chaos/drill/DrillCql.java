@@ -20,7 +20,10 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A drill's CQL application, which knows only the affected region's endpoints. Blocking. */
+/**
+ * A drill's CQL application, which knows only the affected region's endpoints. The same application
+ * runs beside it, directly on that region's database. Blocking.
+ */
 final class DrillCql implements AutoCloseable {
   private static final Duration THINK = Duration.ofMillis(100);
 
@@ -32,6 +35,9 @@ final class DrillCql implements AutoCloseable {
   private final CqlHistory history = new CqlHistory();
   private @Nullable CqlApplication application;
   private @Nullable CqlLoad load;
+  private final CqlHistory directHistory = new CqlHistory();
+  private @Nullable CqlApplication direct;
+  private @Nullable CqlLoad directLoad;
   private boolean failsOver;
   private boolean stuck;
 
@@ -50,6 +56,36 @@ final class DrillCql implements AutoCloseable {
     }
     Eventually.untilAvailable(patience, this::connect, ticker)
         .ifPresent(connected -> prepare(connected, () -> newLoad(connected)));
+    if (load != null) {
+      Eventually.untilAvailable(patience, this::connectDirectly, ticker)
+          .ifPresent(this::prepareDirect);
+    }
+  }
+
+  private Optional<CqlApplication> connectDirectly() {
+    return spec.cql()
+        .directDriver()
+        .map(CqlApplication::connect)
+        .or(() ->
+            context
+                .demoDatabase()
+                .map(address ->
+                    CqlApplication.connect(List.of(address), context.affected().name())));
+  }
+
+  private void prepareDirect(CqlApplication connected) {
+    direct = connected;
+    directLoad =
+        Eventually.untilAvailable(
+            patience,
+            () ->
+                new CqlLoad(
+                    connected,
+                    context.firstChannel() + 1,
+                    directHistory::add,
+                    CqlLoad.RECORDED_CALLS,
+                    ticker),
+            ticker);
   }
 
   /** Takes over an application, and closes it in the end even if its load cannot be made. */
@@ -91,9 +127,14 @@ final class DrillCql implements AutoCloseable {
       }
       load.start(THINK);
     }
+    if (directLoad != null) {
+      directLoad.start(THINK);
+    }
   }
 
-  /** Brings the demo's CQL traffic home. Any other cluster needs its operator's repair. */
+  /**
+   * Waits until the demo's CQL traffic is home. On any other cluster, the catch-up may take long.
+   */
   void bringHome() {
     if (load == null) {
       return;
@@ -106,8 +147,7 @@ final class DrillCql implements AutoCloseable {
       } else if (operator(context.affected()).decision().filter(DecisionView::behind).isPresent()) {
         log.add(
             "cql",
-            "%1$s is behind: repair its database, then run weir region restore %1$s --repaired N"
-                .formatted(context.affected().name()));
+            "%s has not caught up yet: see weir status".formatted(context.affected().name()));
       }
     } catch (WeirException e) {
       stuck = spec.targetsDemo();
@@ -146,17 +186,23 @@ final class DrillCql implements AutoCloseable {
       close();
     }
     return Optional.of(
-        CqlFindings.of(context.affected().name(), history, times, failsOver, swept, stuck));
+        CqlFindings.of(context.affected().name(), history, times, failsOver, swept, stuck)
+            .beside(context.affected().name(), directHistory, times));
   }
 
   /** Closes the driver first, which ends the load's calls. A failure must not cost the report. */
   @Override
   public void close() {
-    if (application != null) {
-      application.close();
-    }
-    CqlLoad running = load;
+    close(application, load);
+    close(direct, directLoad);
     load = null;
+    directLoad = null;
+  }
+
+  private void close(@Nullable CqlApplication driver, @Nullable CqlLoad running) {
+    if (driver != null) {
+      driver.close();
+    }
     if (running != null) {
       try {
         running.close();

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -99,7 +100,8 @@ public final class DrillRun {
       throws InterruptedException {
     List<DrillRegion> regions = cluster.regions().stream().map(DrillRegion::of).toList();
     long channel = DrillContext.firstChannelAt(InstantSource.system().instant());
-    var context = new DrillContext(spec, regions, AdminHttpClient.PLAIN, injector, channel);
+    var context =
+        new DrillContext(spec, regions, AdminHttpClient.PLAIN, injector, channel, Optional.empty());
     var stop = new StopConditionMonitor(spec.stop(), RunningDrill.stopFile(cluster.directory()));
     return new DrillRun(context, ticker, stop, new DrillLog(ticker, progress), phase).run();
   }
@@ -222,7 +224,12 @@ public final class DrillRun {
       drillLoad.startScrollers();
     }
     enter("hold");
-    hold(spec.timing().away(spec.mode()));
+    Duration time = spec.timing().away(spec.mode());
+    if (spec.isBlip()) {
+      hold(time.minusNanos(ticker.nanos() - fault));
+      return;
+    }
+    hold(time);
     if (spec.mode() != FaultMode.GRACEFUL) {
       addEvidence("check", context.injector().check());
     }
@@ -244,7 +251,7 @@ public final class DrillRun {
     boolean isAway =
         spec.mode() == FaultMode.DATABASE_ONLY
             || ((spec.mode() == FaultMode.KILL || spec.mode() == FaultMode.PAUSE)
-                && (spec.scope().part() == Part.REGION || spec.scope().part() == Part.DATABASE));
+                && Set.of(Part.REGION, Part.DATABASE, Part.ZONE).contains(spec.scope().part()));
     if (isAway) {
       recorder.readSurvivor();
     }
@@ -370,7 +377,7 @@ public final class DrillRun {
     }
     OperationStats during =
         drillLoad.stats(context.affected().target().number(), times.fault(), times.heal());
-    if (during.operations() < StopConditionMonitor.MIN_REQUESTS) {
+    if (during.operations() < (spec.isBlip() ? 1 : StopConditionMonitor.MIN_REQUESTS)) {
       inconclusive.add("too little traffic during the fault: " + during);
     }
     if (spec.mode() == FaultMode.SURGE) {

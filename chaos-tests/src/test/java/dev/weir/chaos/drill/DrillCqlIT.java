@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
@@ -38,7 +39,13 @@ class DrillCqlIT {
         new DrillRegion(new RegionEndpoints(new Region("eu"), 0, database, database), List.of());
     DrillSpec spec = DrillSpec.read(ShippedDrills.file("database-loss"), Map.of());
     var context =
-        new DrillContext(spec, List.of(region), AdminHttpClient.PLAIN, new NoFaultInjector(), 1);
+        new DrillContext(
+            spec,
+            List.of(region),
+            AdminHttpClient.PLAIN,
+            new NoFaultInjector(),
+            1,
+            Optional.empty());
     List<String> progress = new ArrayList<>();
     var failed = new AtomicBoolean();
     Consumer<CqlCall> failing =

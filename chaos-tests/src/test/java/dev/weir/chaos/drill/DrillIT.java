@@ -69,7 +69,7 @@ class DrillIT {
     assertThat(report().resolve(ReportFiles.JUNIT)).exists();
     assertThat(orders.send("check")).isEqualTo(HEALTHY);
     assertThat(told.cql().orElseThrow().callers().get("reads").get(1).away()).isPositive();
-    assertThat(said()).contains("eu, CQL locks", "failed CQL reads");
+    assertThat(said()).contains("eu, CQL locks", "eu, CQL reads without Weir", "failed CQL reads");
     assertThat(told.events()).anyMatch(event -> event.what().equals("at home"));
   }
 

@@ -44,6 +44,7 @@ public record DemoCommands(DrillSpec spec, List<String> nodes, List<String> othe
               .toList();
       case NODES -> nodes.stream().map(node -> command + node).toList();
       case OWNER -> List.of(command + owner);
+      case ZONE -> List.of(command + owner, command + region + "-db");
     };
   }
 
@@ -52,7 +53,7 @@ public record DemoCommands(DrillSpec spec, List<String> nodes, List<String> othe
     return switch (spec.scope().part()) {
       case LINK -> cuts(" ");
       case OWNER -> List.of("cut %s %s-db".formatted(owner, spec.scope().region()));
-      case REGION, DATABASE, DATABASES, NODES -> cutsWithin();
+      case REGION, DATABASE, DATABASES, NODES, ZONE -> cutsWithin();
     };
   }
 

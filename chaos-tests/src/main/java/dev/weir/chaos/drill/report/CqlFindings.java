@@ -14,8 +14,9 @@ import java.util.function.Predicate;
 /**
  * What the affected region's CQL application saw.
  *
- * @param failsOver whether the region has {@code cql.failover: region}
- * @param callers the phases of {@code reads}, {@code writes} and {@code locks}
+ * @param failsOver whether the region has {@code cql.failover: auto} or {@code region}
+ * @param callers the phases of {@code reads}, {@code writes} and {@code locks}, and the same with
+ *     the suffix {@code without Weir}
  * @param swept whether every register and counter was read in the end
  * @param stuck whether the drill tried to bring the traffic home, and failed
  * @param failures the driver's first error for each key of {@code callers}
@@ -42,12 +43,22 @@ public record CqlFindings(
       boolean failsOver,
       boolean swept,
       boolean stuck) {
-    Map<String, List<CallerStats>> callers = new LinkedHashMap<>();
-    Map<String, String> failures = new LinkedHashMap<>();
+    return new CqlFindings(failsOver, Map.of(), CqlCheck.of(history), swept, stuck, Map.of())
+        .with("", region, history, times);
+  }
+
+  /** Adds the calls of a driver without Weir, if one has run. */
+  public CqlFindings beside(String region, CqlHistory direct, PhaseTimes times) {
+    return direct.calls().isEmpty() ? this : with(" without Weir", region, direct, times);
+  }
+
+  private CqlFindings with(String suffix, String region, CqlHistory history, PhaseTimes times) {
+    Map<String, List<CallerStats>> phases = new LinkedHashMap<>(callers);
+    Map<String, String> errors = new LinkedHashMap<>(failures);
     for (var job : JOBS) {
       Predicate<CqlCall> which = job.getValue();
-      callers.put(
-          job.getKey(),
+      phases.put(
+          job.getKey() + suffix,
           List.of(
               CallerStats.of(
                   region,
@@ -61,9 +72,9 @@ public record CqlFindings(
           .filter(which)
           .filter(call -> !call.isOk())
           .findFirst()
-          .ifPresent(call -> failures.put(job.getKey(), call.detail()));
+          .ifPresent(call -> errors.put(job.getKey() + suffix, call.detail()));
     }
-    return new CqlFindings(failsOver, callers, CqlCheck.of(history), swept, stuck, failures);
+    return new CqlFindings(failsOver, phases, verdict, swept, stuck, errors);
   }
 
   /** Returns the reasons why a verdict without violations proves nothing. */

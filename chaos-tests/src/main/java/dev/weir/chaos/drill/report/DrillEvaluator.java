@@ -117,6 +117,7 @@ public final class DrillEvaluator {
 
   private boolean losesDatabase() {
     return spec.mode() == FaultMode.DATABASE_ONLY
+        || spec.scope().part() == FaultScope.Part.ZONE
         || (spec.mode() == FaultMode.PAUSE && spec.scope().part() == FaultScope.Part.DATABASE);
   }
 
@@ -126,8 +127,13 @@ public final class DrillEvaluator {
     if (cql.stuck()) {
       behaviour("CQL traffic came home", "no", "yes", false);
     }
+    if (spec.isBlip()) {
+      none("CQL reads that left the region", cql.readsDuringFault().away());
+    }
+    // A silent database keeps its callers until failover.region-delay has passed.
+    boolean answersSoon = spec.mode() != FaultMode.PAUSE || spec.isBlip();
     // Other faults take the driver's endpoints away, or pass the database's errors on to it.
-    if (spec.mode() == FaultMode.PRACTICE || (cql.failsOver() && losesDatabase())) {
+    if (spec.mode() == FaultMode.PRACTICE || (cql.failsOver() && losesDatabase() && answersSoon)) {
       CallerStats reads = cql.readsDuringFault();
       percent(
           "failed CQL reads",

@@ -122,6 +122,9 @@ public final class DrillKeys {
   static final ConfigKey<String> CQL_DRIVER =
       KEYS.text("cluster.cql-driver", "")
           .help("A Java driver's configuration file for the affected region's CQL endpoints.");
+  static final ConfigKey<String> DIRECT_DRIVER =
+      KEYS.text("cluster.direct-driver", "")
+          .help("The same for that region's database, to compare with a driver without Weir.");
   static final ConfigKey<Duration> HOOK_TIMEOUT =
       KEYS.duration("hooks.timeout", "30s", "1s", "1h").help("Time limit of each hook.");
   static final List<ConfigKey<String>> HOOKS =

@@ -67,4 +67,11 @@ public record DrillSpec(
       throw new IllegalStateException("every Java platform has SHA-256", e);
     }
   }
+
+  /**
+   * Whether the fault ends within a driver's default timeout. Any check during it would prolong it.
+   */
+  public boolean isBlip() {
+    return mode == FaultMode.PAUSE && timing.away(mode).toSeconds() < 2;
+  }
 }

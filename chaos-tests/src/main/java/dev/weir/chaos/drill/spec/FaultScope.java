@@ -17,6 +17,9 @@ public record FaultScope(String region, Part part) {
     NODES,
     /** The node that owns most of the drill's channels. */
     OWNER,
+    /** That node together with the database, as in a zone whose loss costs the quorum. */
+    ZONE,
+
     /** The network link to the other regions. */
     LINK;
 
@@ -34,6 +37,7 @@ public record FaultScope(String region, Part part) {
       case DATABASES -> "the databases of all regions";
       case NODES -> "the nodes of " + region;
       case OWNER -> "the node of " + region + " that owns most of the drill's channels";
+      case ZONE -> "the database and one node of " + region;
       case LINK -> "the link between " + region + " and the other regions";
     };
   }

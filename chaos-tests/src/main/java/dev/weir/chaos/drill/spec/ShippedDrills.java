@@ -18,6 +18,8 @@ public final class ShippedDrills {
   public static final List<String> NAMES =
       List.of(
           "region-loss",
+          "blip",
+          "zone-loss",
           "region-evacuation",
           "database-loss",
           "gray-database",

@@ -74,12 +74,19 @@ final class SpecReader {
   }
 
   private CqlSpec cql(boolean isDemo) {
-    Optional<Path> driver =
-        Optional.of(get(DrillKeys.CQL_DRIVER)).filter(file -> !file.isEmpty()).map(Path::of);
-    if (isDemo && driver.isPresent()) {
-      settings.reject(DrillKeys.CQL_DRIVER, "nothing, unless cluster.regions names your cluster");
+    Optional<Path> driver = driverFile(DrillKeys.CQL_DRIVER, isDemo);
+    return new CqlSpec(
+        get(DrillKeys.CQL) && (isDemo || driver.isPresent()),
+        driver,
+        driverFile(DrillKeys.DIRECT_DRIVER, isDemo));
+  }
+
+  private Optional<Path> driverFile(ConfigKey<String> key, boolean isDemo) {
+    Optional<Path> file = Optional.of(get(key)).filter(name -> !name.isEmpty()).map(Path::of);
+    if (isDemo && file.isPresent()) {
+      settings.reject(key, "nothing, unless cluster.regions names your cluster");
     }
-    return new CqlSpec(get(DrillKeys.CQL) && (isDemo || driver.isPresent()), driver);
+    return file;
   }
 
   private PhaseDurations timing() {
