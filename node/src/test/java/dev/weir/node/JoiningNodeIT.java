@@ -24,11 +24,7 @@ import org.junit.jupiter.api.Test;
 class JoiningNodeIT {
 
   private static final ConditionFactory PATIENTLY =
-      await()
-          .atMost(Duration.ofMinutes(5))
-          .pollInSameThread()
-          .ignoreExceptions()
-          .dontCatchUncaughtExceptions();
+      await().atMost(Duration.ofMinutes(5)).pollInSameThread().ignoreExceptions();
 
   private static final String NODE_YAML =
       """

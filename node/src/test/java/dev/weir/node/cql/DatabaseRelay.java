@@ -6,6 +6,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -69,8 +70,8 @@ final class DatabaseRelay implements AutoCloseable {
         byte[] bytes = Arrays.copyOf(buffer, length);
         to.getOutputStream().write(answers ? rewrite.apply(bytes) : intercepted(bytes, from));
       }
-    } catch (IOException _) {
-      // One side has closed.
+    } catch (IOException | UncheckedIOException _) {
+      // One side has closed, or a test has ended the connection.
     }
     accepted.remove(from);
   }

@@ -20,6 +20,7 @@ import dev.weir.node.cql.upstream.PeerPools;
 import dev.weir.node.foundation.auth.TestCertificateAuthority;
 import dev.weir.topology.NodeId;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -133,7 +134,7 @@ class OtherRegionIT {
     link.replace(opcode -> {
       // The error tells this read's answer from those of the node's own reads.
       if (opcode == Opcode.ERROR && losses.getAndDecrement() > 0) {
-        throw new IllegalStateException("ends this connection");
+        throw new UncheckedIOException(new IOException("ends this connection"));
       }
       return Optional.empty();
     });
