@@ -275,7 +275,9 @@ class ConsolePageIT {
             .containsExactly("▲ requests fail, CQL away", "▲ no data", "▲ no data");
         assertThat(tab.text("#nodes .badge.notice").lines())
             .containsExactly(
-                "○ ready, CQL in both regions", "○ ready, CQL away", "○ ready, CQL waits");
+                "○ ready, CQL in both regions",
+                "○ ready, catch-up: 25 %, 12,000 partitions, about 18 s left",
+                "○ ready, CQL waits");
         Object edge =
             tab.page()
                 .locator("#nodes .badge")

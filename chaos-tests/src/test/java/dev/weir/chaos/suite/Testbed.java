@@ -129,17 +129,18 @@ public final class Testbed implements AutoCloseable {
   }
 
   /**
-   * Restarts the nodes of eu with a planted bug, and runs a schedule. The nodes are dead
-   * afterwards.
+   * Restarts the nodes with a planted bug, and runs a schedule. Both regions get it, because
+   * clients fail over. The nodes are dead afterwards.
    */
   ChaosRunResult runWith(PlantedBug bug, FaultSchedule schedule) throws Exception {
     LocalCluster cluster = regions.cluster();
+    List<RegionPlan> both = List.of(regions.eu(), regions.us());
     try (var _ = PlantedClasses.write(cluster.directory().resolve("patches"), bug.mutations())) {
-      cluster.faults().killNodes(regions.eu());
-      cluster.startNodes(regions.eu());
+      both.forEach(cluster.faults()::killNodes);
+      both.forEach(cluster::startNodes);
       return run(schedule);
     } finally {
-      cluster.faults().killNodes(regions.eu());
+      both.forEach(cluster.faults()::killNodes);
     }
   }
 

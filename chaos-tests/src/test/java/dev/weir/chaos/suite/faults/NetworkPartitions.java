@@ -9,6 +9,7 @@ import dev.weir.chaos.fault.Fault;
 import dev.weir.chaos.fault.PlannedFault;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.TestTimings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +30,7 @@ final class NetworkPartitions {
   /** F10, F11, F12: isolates one node from its peers. All nodes still reach their database. */
   static final class WithinRegion extends RealFault {
 
-    private static final Duration NOTICED = Duration.ofSeconds(10);
+    private static final Duration NOTICED = TestTimings.limit(Duration.ofSeconds(10));
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     private final NodePlan alone;

@@ -185,7 +185,10 @@ final class ProcessKills {
     @Override
     void inject() {
       List<RegionPlan> both = List.of(context.eu(), context.regions().us());
-      both.forEach(context.faults()::killRegion);
+      // If one region served on after the other's database had died, its last hints would die with
+      // it, and only a repair would bring those writes across. F23 kills a database under load.
+      both.forEach(context.faults()::killNodes);
+      both.forEach(context.faults()::killDatabase);
       recordEvidence(
           "kill everything",
           both.stream().noneMatch(context.cluster()::isDatabaseRunning)
