@@ -1,8 +1,5 @@
 package dev.weir.node.admission;
 
-import dev.weir.messages.ErrorCode;
-import dev.weir.messages.WeirException;
-
 /**
  * A request below the coalescers, as the stages that serve both ports see it. Any thread may call,
  * and no method blocks.
@@ -10,12 +7,6 @@ import dev.weir.messages.WeirException;
  * @param <T> its answer
  */
 public interface Work<T> {
-
-  /**
-   * The outcome of a request that leaves a queue for its key's owner. It says nothing about the
-   * database, and reaches no caller. It is never thrown, so one instance serves.
-   */
-  WeirException MOVES = new WeirException(ErrorCode.OVERLOADED, "the request moves to its owner");
 
   /**
    * A partition as operators read it.

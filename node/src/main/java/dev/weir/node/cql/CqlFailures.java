@@ -20,6 +20,7 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.RequestKind;
+import dev.weir.node.foundation.requests.Outcome;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +67,15 @@ final class CqlFailures {
     return ErrorFrames.isRefusedByRule(answer) ? RULED_OUT : of(answer.errorCode(), kind);
   }
 
+  /** Returns null if the statement has succeeded. */
+  static @Nullable WeirException of(Outcome<Frame> outcome, RequestKind kind) {
+    Frame answer = outcome.received().orElse(null);
+    if (answer != null) {
+      return of(answer.errorCode(), kind);
+    }
+    return outcome instanceof Outcome.NotRun ? NOT_RUN : failed(kind);
+  }
+
   /** Returns null for {@link Frame#NONE}, and for UNPREPARED, which is a step of the protocol. */
   static @Nullable WeirException of(int errorCode, RequestKind kind) {
     return switch (errorCode) {
@@ -87,8 +97,12 @@ final class CqlFailures {
         if (errorCode > UNPREPARED) {
           yield SHED;
         }
-        yield kind.isRepeatable() ? READ_FAILED : WRITE_FAILED;
+        yield failed(kind);
       }
     };
+  }
+
+  private static WeirException failed(RequestKind kind) {
+    return kind.isRepeatable() ? READ_FAILED : WRITE_FAILED;
   }
 }

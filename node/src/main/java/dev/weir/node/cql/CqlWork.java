@@ -13,11 +13,14 @@ import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.routing.PartitionKey;
-import dev.weir.node.cql.statements.CqlHandler;
 import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.statements.Partition;
+import dev.weir.node.cql.upstream.Outcomes;
 import dev.weir.node.cql.upstream.Upstream;
 import dev.weir.node.foundation.eventloops.EventLoops;
+import dev.weir.node.foundation.requests.Outcome;
+import dev.weir.node.foundation.requests.Outcome.Cause;
+import dev.weir.node.foundation.requests.OutcomeException;
 import dev.weir.node.ownership.route.RoutedWork;
 import dev.weir.topology.NodeId;
 import io.netty.channel.EventLoop;
@@ -48,18 +51,20 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
           ConsistencyLevel.LOCAL_QUORUM,
           ConsistencyLevel.LOCAL_SERIAL);
 
+  /** Its code keeps admission control from taking the time as a sample of the database. */
+  private static final WeirException REDIRECT =
+      new OutcomeException(
+          ErrorCode.OVERLOADED,
+          "redirected",
+          Outcome.notRun(Cause.REDIRECTED, "the request moves to its owner"));
+
   /** The connection that a statement came over. */
   record Origin(EndpointContext context, Upstream upstream, EventLoop loop, WriteClock clock) {}
 
-  /** An error frame as the stages see it. The driver gets the frame unchanged. */
-  @SuppressWarnings("serial") // It never leaves the process.
-  static final class ErrorAnswer extends WeirException {
-    final Frame frame;
-
-    ErrorAnswer(WeirException meaning, Frame frame) {
-      super(meaning.code(), meaning.getMessage());
-      this.frame = frame;
-    }
+  /** Sends a statement to the local database. */
+  @FunctionalInterface
+  interface Sender {
+    void send(CqlRequest request, Consumer<Outcome<Frame>> callback);
   }
 
   final Origin origin;
@@ -108,7 +113,7 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
   }
 
   /** Runs the stages, and then {@code next} unless one of them answers. */
-  void run(CqlHandler next, Consumer<Frame> respond) {
+  void run(Sender next, Consumer<Frame> respond) {
     origin
         .context()
         .stages()
@@ -129,10 +134,10 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
     return request;
   }
 
-  private void send(CqlHandler next, Reply<Frame> reply) {
+  private void send(Sender next, Reply<Frame> reply) {
     if (movesToOwner()) {
       onSending();
-      reply.accept(null, MOVES);
+      reply.accept(null, REDIRECT);
       return;
     }
     CqlRequest sent = takeForHome();
@@ -143,11 +148,11 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
     onSending();
     homeReply = reply;
     try {
-      next.handle(
+      next.send(
           sent,
-          frame -> {
+          outcome -> {
             if (tryEnd(reply)) {
-              complete(reply, frame);
+              complete(reply, outcome);
             }
           });
     } catch (RuntimeException e) {
@@ -181,12 +186,12 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
     left = true;
   }
 
-  final void complete(Reply<Frame> reply, Frame frame) {
-    WeirException meaning = CqlFailures.of(frame.errorCode(), request.kind());
+  final void complete(Reply<Frame> reply, Outcome<Frame> outcome) {
+    WeirException meaning = CqlFailures.of(outcome, request.kind());
     if (meaning == null) {
-      reply.accept(frame, null);
+      reply.accept(outcome.received().orElseThrow(), null);
     } else {
-      reply.accept(null, new ErrorAnswer(meaning, frame));
+      reply.accept(null, new OutcomeException(meaning.code(), meaning.getMessage(), outcome));
     }
   }
 
@@ -203,23 +208,17 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
     }
   }
 
+  /** Builds the driver's error, once no stage will try again. */
   private Frame frameOf(WeirException failure) {
-    if (failure instanceof ErrorAnswer error) {
-      return error.frame;
+    Outcome<Frame> outcome = Outcome.of(failure);
+    // The in-flight limit comes earlier and concerns this node alone, so the driver tries another.
+    if (outcome.isDueTo(Cause.SHED) && reachedAdmission) {
+      return ErrorFrames.shed(request.frame(), nameInOneLine(), failure.getMessage());
     }
-    if (failure.code() == ErrorCode.OVERLOADED) {
-      // The in-flight limit concerns this node alone, so the driver should try another.
-      return reachedAdmission
-          ? ErrorFrames.shed(request.frame(), nameInOneLine(), failure.getMessage())
-          : ErrorFrames.notRun(request.frame(), failure.getMessage());
-    }
-    if (failure.code() == ErrorCode.NOT_CONNECTED) {
-      return ErrorFrames.notRun(request.frame(), failure.getMessage());
-    }
-    if (failure.code() != ErrorCode.CONNECTION_LOST) {
+    if (outcome.isDueTo(Cause.OTHER) && outcome.received().isEmpty()) {
       log.error("a CQL request failed in the node", failure);
     }
-    return ErrorFrames.outcomeUnknown(request.frame(), failure.getMessage());
+    return ErrorFrames.answerTo(request.frame(), outcome);
   }
 
   private String nameInOneLine() {
@@ -265,7 +264,7 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
   @Override
   public CompletionStage<Frame> sendTo(NodeId peer, boolean throttled) {
     HopFrames.Caller sender = caller.withThrottled(throttled);
-    var answer = new CompletableFuture<Frame>();
+    var answer = new CompletableFuture<Outcome<Frame>>();
     EventLoops.runOn(
         origin.loop(),
         () -> {
@@ -282,7 +281,8 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
             owner = null;
           }
         });
-    return answer.thenApply(frame -> {
+    return answer.thenApply(outcome -> {
+      Frame frame = outcome.received().orElseThrow(() -> Outcomes.failureOfForward(outcome));
       request.progress().onSentToPeer(peer);
       throttledAtOwner = HopFrames.isThrottled(frame);
       if (HopFrames.isJoined(frame) && request.progress() instanceof SharedQuery query) {

@@ -1,11 +1,8 @@
 package dev.weir.node.cql;
 
-import com.datastax.oss.protocol.internal.ProtocolConstants;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ResultKind;
-import dev.weir.messages.WeirException;
 import dev.weir.node.admission.Reply;
-import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.FallbackMark;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.HopFrames;
@@ -15,9 +12,11 @@ import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.statements.Effects;
 import dev.weir.node.cql.upstream.OtherRegions;
 import dev.weir.node.cql.upstream.OtherRegions.Replicas;
+import dev.weir.node.cql.upstream.Outcomes;
 import dev.weir.node.failover.RegionalWork;
 import dev.weir.node.failover.decision.JournalEntry;
 import dev.weir.node.foundation.eventloops.EventLoops;
+import dev.weir.node.foundation.requests.Outcome;
 import dev.weir.topology.Region;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -167,13 +166,13 @@ final class RegionalStatement extends CqlWork implements RegionalWork<Frame> {
 
   @Override
   public void sendTo(Region region, boolean spanning, Reply<Frame> reply) {
-    var answer = new CompletableFuture<Frame>();
+    var answer = new CompletableFuture<Outcome<Frame>>();
     var _ =
-        answer.whenComplete((frame, failure) -> {
-          if (failure == null) {
-            complete(reply, HopFrames.forDriver(frame));
+        answer.thenAccept(outcome -> {
+          if (outcome.received().isPresent()) {
+            complete(reply, outcome.map(HopFrames::forDriver));
           } else {
-            reply.accept(null, failure);
+            reply.accept(null, Outcomes.failureOfForward(outcome));
           }
         });
     EventLoops.runOn(
@@ -183,33 +182,6 @@ final class RegionalStatement extends CqlWork implements RegionalWork<Frame> {
           request.progress().onSentToRegion(region, origin.context().ticker().nanos());
           origin.upstream().sendTo(region, spanning ? spanning() : request, caller, answer);
         });
-  }
-
-  @Override
-  public Failure judge(Throwable failure) {
-    WeirException known = WeirException.of(failure);
-    if (known instanceof ErrorAnswer error) {
-      return judge(error.frame);
-    }
-    return switch (known.code()) {
-      case NOT_CONNECTED -> Failure.UNREACHED;
-      case CONNECTION_LOST -> Failure.LOST;
-      default -> Failure.FINAL;
-    };
-  }
-
-  private Failure judge(Frame error) {
-    return switch (error.errorCode()) {
-      case ProtocolConstants.ErrorCode.IS_BOOTSTRAPPING ->
-          isIdempotent() || ErrorFrames.isFromWeir(error) ? Failure.UNREACHED : Failure.REFUSED;
-      // A later partition, or a later round of Paxos, can lack replicas after a first has run.
-      // ScyllaDB applies a counter update before it counts the live replicas.
-      case ProtocolConstants.ErrorCode.UNAVAILABLE ->
-          effects.single() && !effects.conditional() && isIdempotent()
-              ? Failure.NOT_RUN
-              : Failure.REFUSED;
-      default -> ErrorFrames.isOutcomeUnknown(error) ? Failure.LOST : Failure.FINAL;
-    };
   }
 
   @Override

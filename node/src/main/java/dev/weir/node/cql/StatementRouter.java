@@ -21,6 +21,7 @@ import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.cql.statements.Shape;
 import dev.weir.node.cql.statements.Statement;
 import dev.weir.node.cql.upstream.Upstream;
+import dev.weir.node.foundation.requests.Outcome;
 import dev.weir.node.foundation.requests.RequestSpan;
 import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
@@ -368,9 +369,9 @@ final class StatementRouter {
               ? RegionalStatement.of(origin, request, caller.get(), forwarded)
               : null;
       if (regional != null) {
-        regional.run(next, respond);
+        regional.run(this::attempt, respond);
       } else if (context.config().protect() != CqlConfig.Protect.OFF && request.isOnData()) {
-        new CqlWork(origin, request, caller.get(), forwarded).run(next, respond);
+        new CqlWork(origin, request, caller.get(), forwarded).run(this::attempt, respond);
       } else {
         next.handle(request, respond);
       }
@@ -378,30 +379,37 @@ final class StatementRouter {
   }
 
   private void send(CqlRequest request, Consumer<Frame> respond) {
+    attempt(request, outcome -> respond.accept(ErrorFrames.answerTo(request.frame(), outcome)));
+  }
+
+  /** Sends a request to the local database. */
+  private void attempt(CqlRequest request, Consumer<Outcome<Frame>> callback) {
     RequestSpan parent = request.progress().span();
-    Consumer<Frame> counted = request.isOnData() ? counted(request, respond) : respond;
+    Consumer<Outcome<Frame>> counted = request.isOnData() ? counted(request, callback) : callback;
     upstream.send(
         clock.stampIfLate(request), parent == null ? counted : traced(parent, request, counted));
   }
 
   /** Returns the callback that counts the database's time. */
-  private Consumer<Frame> counted(CqlRequest request, Consumer<Frame> respond) {
+  private Consumer<Outcome<Frame>> counted(CqlRequest request, Consumer<Outcome<Frame>> callback) {
     long sentNanos = context.ticker().nanos();
-    return answer -> {
-      context.statistics().countQuery(request, answer, context.ticker().nanos() - sentNanos);
-      respond.accept(answer);
+    return outcome -> {
+      context
+          .statistics()
+          .countQuery(request, outcome.received(), context.ticker().nanos() - sentNanos);
+      callback.accept(outcome);
     };
   }
 
   /** Starts the statement's span, and returns the callback that ends it. */
-  private Consumer<Frame> traced(RequestSpan parent, CqlRequest request, Consumer<Frame> respond) {
+  private Consumer<Outcome<Frame>> traced(
+      RequestSpan parent, CqlRequest request, Consumer<Outcome<Frame>> callback) {
     RequestSpan span =
         parent.startStatement(
             request.summary().orElse("CQL"), RequestStatements.consistencyName(request.frame()));
-    return answer -> {
-      span.endStatement(
-          upstream.latestCoordinator(), CqlFailures.of(answer.errorCode(), request.kind()));
-      respond.accept(answer);
+    return outcome -> {
+      span.endStatement(upstream.latestCoordinator(), CqlFailures.of(outcome, request.kind()));
+      callback.accept(outcome);
     };
   }
 

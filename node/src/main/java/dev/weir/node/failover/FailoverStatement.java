@@ -3,10 +3,8 @@ package dev.weir.node.failover;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admission.Reply;
-import dev.weir.node.admission.Work;
 import dev.weir.node.failover.Failover.FailoverContext;
 import dev.weir.node.failover.GuardedRegion.AttemptOutcome;
-import dev.weir.node.failover.RegionalWork.Failure;
 import dev.weir.node.failover.RegionalWork.Reach;
 import dev.weir.node.failover.StatementRoutes.Notice;
 import dev.weir.node.failover.StatementRoutes.Route;
@@ -16,6 +14,8 @@ import dev.weir.node.failover.decision.RegionDecision;
 import dev.weir.node.failover.decision.Stance;
 import dev.weir.node.failover.decision.Term;
 import dev.weir.node.foundation.breaker.CrossRegionLimit;
+import dev.weir.node.foundation.requests.Outcome;
+import dev.weir.node.foundation.requests.Outcome.Cause;
 import dev.weir.topology.Region;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -106,7 +106,7 @@ final class FailoverStatement<T> {
 
     @Override
     public void accept(@Nullable T answer, @Nullable Throwable error) {
-      if (!Work.MOVES.equals(error)) {
+      if (error == null || !Outcome.of(error).isDueTo(Cause.REDIRECTED)) {
         record(route, error);
       }
       Supplier<CompletionStage<?>> entries = journaled;
@@ -143,7 +143,7 @@ final class FailoverStatement<T> {
   /** Whether an attempt has ended without the database's error, and may have run. */
   private boolean mayHaveRun;
 
-  /** Whether an attempt was {@link Failure#REFUSED}. */
+  /** Whether the database has refused an attempt, perhaps after running a part. */
   private boolean mayHaveRunInPart;
 
   private boolean started;
@@ -215,22 +215,24 @@ final class FailoverStatement<T> {
       mayHaveRun = true;
       return revoked ? next() : succeed(attempt, Objects.requireNonNull(answer));
     }
-    Failure kind = work.judge(error);
+    Outcome<T> outcome = Outcome.of(error);
+    boolean refusedInPart = isRefusedInPart(outcome);
     // A local Paxos round can succeed before its spanning commit finds too few replicas.
-    mayHaveRun |= kind == Failure.REFUSED && attempt.route.spanning() && !work.isIdempotent();
-    boolean inDoubt = kind == Failure.LOST || kind == Failure.REFUSED;
+    mayHaveRun |= refusedInPart && attempt.route.spanning() && !work.isIdempotent();
+
     boolean fallsBack =
         attempt.route.spanning()
             && shared.decision().allowsFallbacks()
             && work.isIdempotent()
             && isTimeout(error);
-    if ((kind == Failure.FINAL && !fallsBack) || (inDoubt && !work.isIdempotent())) {
+    if ((!isRegionsFault(outcome) && !fallsBack)
+        || (outcome instanceof Outcome.MayHaveRun && !work.isIdempotent())) {
       return fail(error);
     }
-    mayHaveRun |= kind == Failure.LOST || fallsBack;
-    mayHaveRunInPart |= kind == Failure.REFUSED;
+    mayHaveRun |= isLost(outcome) || fallsBack;
+    mayHaveRunInPart |= refusedInPart;
     // The database's own error tells the driver more than a missing connection does.
-    failure = failure != null && kind == Failure.UNREACHED ? failure : error;
+    failure = failure != null && outcome.isDueTo(Cause.UNREACHED) ? failure : error;
     failed.add(attempt.route);
     return next();
   }
@@ -278,15 +280,27 @@ final class FailoverStatement<T> {
       entered.leave();
     } else if (work.reach() == Reach.CONDITION && shared.routes().isCutOffFromConditions(term)) {
       return giveUp("LOCAL_SERIAL stays in its region until weir region declare-lost");
-    } else if (failure != null && hasLackedReplicas(failure) && !context.local().failsProbes()) {
+    } else if (failure != null
+        && Outcome.of(failure).isDueTo(Cause.REFUSED)
+        && !context.local().failsProbes()) {
       // Only a part of the ring has failed, so no switch will follow.
       return giveUp(NO_ROUTE);
     }
     return term.stance() == Stance.WAITING ? WAIT : waitOrGiveUp(now);
   }
 
-  private boolean hasLackedReplicas(Throwable error) {
-    return work.judge(error) == Failure.NOT_RUN || work.judge(error) == Failure.REFUSED;
+  /** False for an error that the statement would get in any region. */
+  private static boolean isRegionsFault(Outcome<?> outcome) {
+    return outcome.isDueTo(Cause.UNREACHED) || outcome.isDueTo(Cause.REFUSED) || isLost(outcome);
+  }
+
+  private static boolean isLost(Outcome<?> outcome) {
+    return outcome.isDueTo(Cause.LOST) || outcome.isDueTo(Cause.DISCARDED);
+  }
+
+  /** Such an error stays true after an earlier one of its kind. */
+  private static boolean isRefusedInPart(Outcome<?> outcome) {
+    return outcome instanceof Outcome.MayHaveRun && outcome.isDueTo(Cause.REFUSED);
   }
 
   private static boolean isTimeout(Throwable error) {
@@ -301,7 +315,7 @@ final class FailoverStatement<T> {
     // A switch only moves load. A second try beside a healthy database adds to it.
     boolean extra =
         failure != null
-            && work.judge(failure) != Failure.UNREACHED
+            && !Outcome.of(failure).isDueTo(Cause.UNREACHED)
             && !context.local().isFailedOver();
     if (extra && !context.budget().tryWithdraw()) {
       context.events().refusedByBudget();
@@ -413,8 +427,7 @@ final class FailoverStatement<T> {
           .region()
           .recordOutcome(RequestTraits.STATEMENT, outcome, 0, "a CQL connection was lost");
     }
-    boolean regionFailed =
-        error != null && (work.judge(error) != Failure.FINAL || isTimeout(error));
+    boolean regionFailed = error != null && (isRegionsFault(Outcome.of(error)) || isTimeout(error));
     if (route.spanning() && (error == null || regionFailed)) {
       shared.routes().recordSpanning(work, error == null);
     }
@@ -445,7 +458,7 @@ final class FailoverStatement<T> {
   }
 
   private Runnable fail(Throwable error) {
-    boolean unknown = mayHaveRun || (mayHaveRunInPart && work.judge(error) != Failure.REFUSED);
+    boolean unknown = mayHaveRun || (mayHaveRunInPart && !isRefusedInPart(Outcome.of(error)));
     return finish(
         null,
         unknown && work.isWrite()

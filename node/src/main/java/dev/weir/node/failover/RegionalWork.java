@@ -34,27 +34,6 @@ public interface RegionalWork<T> extends Work<T> {
     CONDITION
   }
 
-  /** What a failed attempt allows. */
-  enum Failure {
-    /** No database node has taken it, so another try adds no load. */
-    UNREACHED,
-
-    /** The region has not run it. */
-    NOT_RUN,
-
-    /**
-     * The database has refused it, perhaps after running a part. Its error stays true after another
-     * such refusal.
-     */
-    REFUSED,
-
-    /** The region has failed, and may have run it. */
-    LOST,
-
-    /** It is the statement's own answer, and says nothing about the region. */
-    FINAL
-  }
-
   Reach reach();
 
   /** Whether any of its keyspaces has, or may have, replicas there. */
@@ -73,8 +52,6 @@ public interface RegionalWork<T> extends Work<T> {
   boolean withdrawFromHome();
 
   void sendTo(Region region, boolean spanning, Reply<T> reply);
-
-  Failure judge(Throwable failure);
 
   /** Declares that an answer of this region may lack another region's last writes. */
   T markIncomplete(T answer, Region servedBy);

@@ -10,8 +10,8 @@ import com.datastax.oss.protocol.internal.response.error.Unavailable;
 import dev.weir.node.admission.Work;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.RequestStatements;
-import dev.weir.node.failover.RegionalWork.Failure;
 import dev.weir.node.failover.RegionalWork.Reach;
+import dev.weir.node.foundation.requests.Outcome;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -95,21 +95,17 @@ class RegionalStatementIT {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "k = 1, NOT_RUN, true",
-    "'k IN (1, 2)', REFUSED, true",
-    "k = 1 IF EXISTS, REFUSED, false"
-  })
+  @CsvSource({"k = 1, true, true", "'k IN (1, 2)', false, true", "k = 1 IF EXISTS, false, false"})
   void missingReplicas_proveOnlyThatAPlainWriteHasNotRun(
-      String where, Failure verdict, boolean idempotent) throws IOException {
+      String where, boolean notRun, boolean idempotent) throws IOException {
     var write =
         (RegionalStatement)
             delete(safe, where, DefaultConsistencyLevel.ONE, DefaultConsistencyLevel.SERIAL);
     Frame error = RawDriver.frame(new Unavailable("", ConsistencyLevel.ONE, 1, 0));
-    var failure =
-        new CqlWork.ErrorAnswer(CqlFailures.of(error.errorCode(), write.request.kind()), error);
+    Outcome<Frame> outcome = TestEndpoint.classify(write, error);
 
-    assertThat(write.judge(failure)).isEqualTo(verdict);
+    assertThat(outcome).isInstanceOf(notRun ? Outcome.NotRun.class : Outcome.MayHaveRun.class);
+    assertThat(outcome.isDueTo(Outcome.Cause.REFUSED)).isTrue();
     assertThat(write.isIdempotent()).isEqualTo(idempotent);
   }
 }

@@ -20,9 +20,8 @@ import com.datastax.oss.protocol.internal.response.error.Unavailable;
 import com.datastax.oss.protocol.internal.response.error.WriteTimeout;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
-import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.protocol.RequestStatements;
-import dev.weir.node.failover.RegionalWork;
+import dev.weir.node.foundation.requests.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -81,9 +80,8 @@ class RetriesIT {
       assertThat(error.errorCode()).isEqualTo(ErrorCode.UNAVAILABLE);
       assertThat(rows(direct("SELECT n FROM again.c WHERE k = 7")).getFirst().getFirst().getLong())
           .isOne();
-      var failure = new CqlWork.ErrorAnswer(CqlFailures.of(error, RequestKind.WRITE), error);
-      assertThat(((RegionalStatement) weir.latest).judge(failure))
-          .isEqualTo(RegionalWork.Failure.REFUSED);
+      assertThat(TestEndpoint.classify((CqlWork) weir.latest, error))
+          .isInstanceOf(Outcome.MayHaveRun.class);
     }
   }
 

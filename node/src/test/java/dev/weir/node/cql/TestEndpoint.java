@@ -12,13 +12,17 @@ import dev.weir.node.admission.Work;
 import dev.weir.node.cql.discovery.CqlMember;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.routing.Ring;
+import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.upstream.Database;
 import dev.weir.node.cql.upstream.OtherRegions;
+import dev.weir.node.cql.upstream.Outcomes;
+import dev.weir.node.cql.upstream.UpstreamRequest;
 import dev.weir.node.embedded.SharedCassandra;
 import dev.weir.node.failover.RegionalWork;
 import dev.weir.node.foundation.auth.TestCertificateAuthority;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
+import dev.weir.node.foundation.requests.Outcome;
 import dev.weir.node.foundation.requests.RequestObservers;
 import dev.weir.node.foundation.requests.RetryBudget;
 import dev.weir.node.ownership.route.HotKeys;
@@ -352,5 +356,20 @@ final class TestEndpoint implements AutoCloseable {
       pass(Duration.ofMinutes(1));
       eventually(() -> relay.connections() + spare.connections() == 0);
     }
+  }
+
+  /** Classifies an error as the answer to a statement that has reached the stages. */
+  static Outcome<Frame> classify(CqlWork statement, Frame error) {
+    CqlRequest request = statement.request;
+    return Outcomes.classify(
+        new UpstreamRequest(
+            request.frame(),
+            request.kind(),
+            request.keyspace(),
+            request.partition(),
+            false,
+            () -> false),
+        error,
+        statement.origin.context().pools().partitions());
   }
 }

@@ -4,12 +4,14 @@ import static dev.weir.node.failover.FailoverFixture.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.messages.ErrorCode;
-import dev.weir.node.admission.Work;
 import dev.weir.node.failover.FakeStatement.Kind;
 import dev.weir.node.failover.RegionalWork.Reach;
 import dev.weir.node.failover.decision.Conditions;
 import dev.weir.node.failover.decision.Stance;
 import dev.weir.node.failover.decision.Term;
+import dev.weir.node.foundation.requests.Outcome;
+import dev.weir.node.foundation.requests.Outcome.Cause;
+import dev.weir.node.foundation.requests.OutcomeException;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -61,10 +63,12 @@ class FailoverStatementTest {
   void moveToTheOwner_passesUnchanged_andCountsAsNoAnswer() {
     FakeStatement write = start(Reach.ANY_REPLICA, Kind.COUNTER);
 
-    write.replies.getLast().accept(null, Work.MOVES);
+    var redirect =
+        new OutcomeException(ErrorCode.OVERLOADED, "", Outcome.notRun(Cause.REDIRECTED, ""));
+    write.replies.getLast().accept(null, redirect);
 
     assertThat(write.routes).containsExactly("eu");
-    assertThat(write.outcome.exceptionNow()).isSameAs(Work.MOVES);
+    assertThat(write.outcome.exceptionNow()).isSameAs(redirect);
     assertThat(node.answers).isZero();
   }
 

@@ -8,6 +8,9 @@ import dev.weir.node.admission.Priority;
 import dev.weir.node.admission.Reply;
 import dev.weir.node.failover.decision.JournalEntry;
 import dev.weir.node.foundation.requests.DatabaseShard;
+import dev.weir.node.foundation.requests.Outcome;
+import dev.weir.node.foundation.requests.Outcome.Cause;
+import dev.weir.node.foundation.requests.OutcomeException;
 import dev.weir.topology.Region;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,25 +51,23 @@ final class FakeStatement implements RegionalWork<String> {
     replies.getLast().accept("rows", null);
   }
 
+  /** DRAINING and OUTCOME_UNKNOWN stand for refusals after which a part may have run. */
   void fail(ErrorCode code) {
-    replies.getLast().accept(null, new WeirException(code, "planted"));
+    boolean refused = code == ErrorCode.DRAINING || code == ErrorCode.OUTCOME_UNKNOWN;
+    replies
+        .getLast()
+        .accept(
+            null,
+            refused
+                ? new OutcomeException(
+                    code, "planted", Outcome.mayHaveRun(Cause.REFUSED, "planted"))
+                : new WeirException(code, "planted"));
   }
 
   @Override
   public void sendTo(Region region, boolean spanning, Reply<String> reply) {
     routes.add(region + (spanning ? " spanning" : ""));
     replies.add(reply);
-  }
-
-  @Override
-  public Failure judge(Throwable failure) {
-    return switch (WeirException.of(failure).code()) {
-      case NOT_CONNECTED -> Failure.UNREACHED;
-      case OUTCOME_UNKNOWN -> Failure.REFUSED;
-      case CONNECTION_LOST -> Failure.LOST;
-      case DRAINING -> Failure.REFUSED;
-      default -> Failure.FINAL;
-    };
   }
 
   @Override

@@ -169,7 +169,8 @@ public final class MirroredWrites {
     target
         .orElseThrow()
         .call(original, request, write.keyspace())
-        .start(repeated -> {
+        .start(outcome -> {
+          Frame repeated = ErrorFrames.answerTo(original.frame(), outcome);
           if (repeated.opcode() == Opcode.RESULT) {
 
             mirror.mirrored.increment();

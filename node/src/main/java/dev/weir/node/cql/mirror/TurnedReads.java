@@ -1,6 +1,7 @@
 package dev.weir.node.cql.mirror;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.statements.CqlHandler;
@@ -111,10 +112,11 @@ public final class TurnedReads {
                   respond.accept(answer);
                 });
     Future<?> patience = loop.schedule(fallBack, PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
-    call.start(answer -> {
+    call.start(outcome -> {
       if (!patience.cancel(false)) {
         return;
       }
+      Frame answer = ErrorFrames.answerTo(request.frame(), outcome);
       if (answer.isLastPage()) {
 
         mirror.targetReads.increment();

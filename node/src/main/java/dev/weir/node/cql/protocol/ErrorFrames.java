@@ -8,6 +8,7 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.WriteType;
 import com.datastax.oss.protocol.internal.response.error.ReadTimeout;
 import com.datastax.oss.protocol.internal.response.error.Unprepared;
 import com.datastax.oss.protocol.internal.response.error.WriteTimeout;
+import dev.weir.node.foundation.requests.Outcome;
 import java.nio.ByteBuffer;
 
 /** The errors that the endpoint itself sends. The code decides what a driver does next. */
@@ -22,6 +23,17 @@ public final class ErrorFrames {
   private static final int NO_STREAM = Integer.MIN_VALUE;
 
   private ErrorFrames() {}
+
+  /** Returns the frame that tells a driver the outcome of its request. */
+  public static Frame answerTo(Frame request, Outcome<Frame> outcome) {
+    return switch (outcome) {
+      case Outcome.Answered<Frame>(Frame answer) -> answer;
+      case Outcome.NotRun<Frame>(_, String reason, var error) ->
+          error.orElseGet(() -> notRun(request, reason));
+      case Outcome.MayHaveRun<Frame>(_, String reason, var error) ->
+          error.orElseGet(() -> outcomeUnknown(request, reason));
+    };
+  }
 
   public static Frame unsupportedVersion(int version, int greatest) {
     return otherVersion("(%d)".formatted(version), greatest);

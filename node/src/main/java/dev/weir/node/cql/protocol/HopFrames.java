@@ -63,16 +63,20 @@ public final class HopFrames {
 
   private HopFrames() {}
 
-  /** Names the caller in the first entry of the custom payload. Version 3 has no such payload. */
+  /** Whether {@link #wrap} can name the caller. Version 3 has no custom payload. */
+  public static boolean hasRoomForCaller(Frame request) {
+    return request.version() != Frame.LOWEST_VERSION
+        && !(request.hasPayload()
+            && ByteBuffer.wrap(request.body()).getChar() == Character.MAX_VALUE);
+  }
+
+  /** Names the caller in the first entry of the custom payload, if that has room. */
   public static Frame wrap(Frame request, Caller caller, Duration left) {
-    if (request.version() == Frame.LOWEST_VERSION) {
+    if (!hasRoomForCaller(request)) {
       return request;
     }
     ByteBuffer rest = ByteBuffer.wrap(request.body());
     int entries = request.hasPayload() ? rest.getChar() : 0;
-    if (entries == Character.MAX_VALUE) {
-      return request;
-    }
     byte[] name = caller.name().getBytes(UTF_8);
     int valueBytes = 2 * Integer.BYTES + Short.BYTES + name.length + 3 * Byte.BYTES;
     ByteBuffer body =

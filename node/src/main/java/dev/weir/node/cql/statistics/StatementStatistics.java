@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -67,7 +68,7 @@ public final class StatementStatistics {
     tallyOf(request).countCall(request, outcome);
   }
 
-  public void countQuery(CqlRequest request, Frame answer, long nanos) {
+  public void countQuery(CqlRequest request, Optional<Frame> answer, long nanos) {
     tallyOf(request).countQuery(request, answer, nanos);
   }
 

@@ -8,9 +8,11 @@ import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.foundation.metrics.LatencyHistogram;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** The running counts behind {@link StatementCounts}. Each method takes this object's lock. */
 final class Tally {
@@ -58,15 +60,17 @@ final class Tally {
     }
   }
 
-  synchronized void countQuery(CqlRequest request, Frame answer, long nanos) {
-    learnText(request, answer);
+  synchronized void countQuery(CqlRequest request, Optional<Frame> answer, long nanos) {
+    learnText(request, answer.orElse(null));
     queries++;
     databaseNanos += nanos;
-    tombstoneWarnings += answer.warnsOf("tombstone") ? 1 : 0;
+    tombstoneWarnings += answer.filter(frame -> frame.warnsOf("tombstone")).isPresent() ? 1 : 0;
   }
 
-  private void learnText(CqlRequest request, Frame answer) {
-    if (text.isEmpty() && (request.prepared().isPresent() || ErrorFrames.provesParsed(answer))) {
+  private void learnText(CqlRequest request, @Nullable Frame answer) {
+    if (text.isEmpty()
+        && (request.prepared().isPresent()
+            || (answer != null && ErrorFrames.provesParsed(answer)))) {
       text = request.statement().shape().text();
       tables = request.statement().shape().tables();
     }

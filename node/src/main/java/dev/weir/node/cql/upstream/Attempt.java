@@ -9,6 +9,8 @@ import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.foundation.eventloops.EventLoops;
+import dev.weir.node.foundation.requests.Outcome;
+import dev.weir.node.foundation.requests.Outcome.Cause;
 import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -32,7 +34,7 @@ final class Attempt {
   private final LoginPool pool;
   private final UpstreamRequest request;
   private final EventLoop loop;
-  private final BiConsumer<Attempt, Exchange.Outcome> callback;
+  private final BiConsumer<Attempt, Outcome<Frame>> callback;
   private final boolean probe;
 
   private final List<ByteBuffer> preparedAgain = new ArrayList<>();
@@ -50,7 +52,7 @@ final class Attempt {
       UpstreamRequest request,
       boolean probe,
       EventLoop loop,
-      BiConsumer<Attempt, Exchange.Outcome> callback) {
+      BiConsumer<Attempt, Outcome<Frame>> callback) {
     this.pool = pool;
     this.connection = connection;
     this.request = request;
@@ -119,12 +121,12 @@ final class Attempt {
     }
   }
 
-  private void onOutcome(Exchange.Outcome outcome) {
-    if (outcome instanceof Exchange.Answered(Frame answer)
+  private void onOutcome(Outcome<Frame> outcome) {
+    if (outcome instanceof Outcome.Answered<Frame>(Frame answer)
         && answer.errorCode() == ErrorCode.UNPREPARED
         && request.frame().hasStatements()) {
       prepare(node().ids.missing(request.frame(), answer), answer);
-    } else if (outcome instanceof Exchange.NoRoom && request.kind().isRepeatable()) {
+    } else if (outcome.isDueTo(Cause.DISCARDED) && request.kind().isRepeatable()) {
       exchange = null;
       // The node's latency is measured from the end of the pause.
       startedNanos = pool.pools.nanos() + PAUSE.toNanos();
@@ -145,17 +147,18 @@ final class Attempt {
     var _ =
         pool.prepare(node(), id, entry)
             .thenAccept(
-                answer -> EventLoops.runOn(loop, () -> onPrepared(id, entry, answer, error)));
+                outcome -> EventLoops.runOn(loop, () -> onPrepared(id, entry, outcome, error)));
   }
 
   private void onPrepared(
-      ByteBuffer id, PreparedStatements.Entry entry, Frame answer, Frame error) {
+      ByteBuffer id, PreparedStatements.Entry entry, Outcome<Frame> prepared, Frame error) {
     if (!running) {
       return;
     }
-    if (answer.errorCode() == ErrorCode.IS_BOOTSTRAPPING) {
-      end(new Exchange.Unsent(answer.errorText()));
-    } else if (answer.resultKind() == ResultKind.PREPARED
+    if (prepared instanceof Outcome.NotRun<Frame> notRun) {
+      end(Outcome.notRun(Cause.UNREACHED, notRun.reason()));
+    } else if (prepared instanceof Outcome.Answered<Frame>(Frame answer)
+        && answer.resultKind() == ResultKind.PREPARED
         && isUnchanged(id, entry, MessageCodec.decode(answer, Prepared.class))) {
       send();
     } else {
@@ -177,10 +180,10 @@ final class Attempt {
   /** The Node.js driver shows the database's text if it cannot prepare the statement either. */
   private void leaveToDriver(ByteBuffer id, Frame error) {
     var renamed = new Unprepared(error.errorText(), BodyReader.bytesOf(id));
-    end(new Exchange.Answered(MessageCodec.encode(error.version(), renamed)));
+    end(new Outcome.Answered<>(MessageCodec.encode(error.version(), renamed)));
   }
 
-  private void end(Exchange.Outcome outcome) {
+  private void end(Outcome<Frame> outcome) {
     stop();
     callback.accept(this, outcome);
   }

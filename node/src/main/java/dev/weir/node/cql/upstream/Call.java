@@ -10,12 +10,15 @@ import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.protocol.TimeoutTerms;
 import dev.weir.node.cql.routing.Sharding;
 import dev.weir.node.cql.statements.TimeoutParser;
+import dev.weir.node.foundation.requests.Outcome;
+import dev.weir.node.foundation.requests.Outcome.Cause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -60,13 +63,16 @@ public final class Call extends DatabasePools.Running {
   private static final Set<Integer> REFUSALS =
       Set.of(ErrorCode.UNAVAILABLE, ErrorCode.IS_BOOTSTRAPPING);
 
+  /** Takes a call that has ended, and its outcome. */
+  interface Ending extends BiConsumer<Call, Outcome<Frame>> {}
+
   private final LoginPool pool;
   private final DatabasePools pools;
   private final DatabasePools.Local local;
   private final UpstreamRequest request;
   private final List<Coordinator> candidates;
   private final List<Attempt> attempts = new ArrayList<>(1);
-  private Consumer<Frame> callback = _ -> {};
+  private Consumer<Outcome<Frame>> callback = _ -> {};
   private long startedNanos;
   private boolean repeated;
   private boolean pinned;
@@ -78,8 +84,8 @@ public final class Call extends DatabasePools.Running {
   /** Parsed on first use. */
   private @Nullable TimeoutTerms terms;
 
-  /** The database's latest error, which is the answer unless another attempt brings one. */
-  private @Nullable Frame error;
+  /** The latest failed attempt, whose outcome stands unless another attempt brings an answer. */
+  private @Nullable Outcome<Frame> failure;
 
   public Call(LoginPool pool, UpstreamRequest request) {
     this.pool = pool;
@@ -91,9 +97,9 @@ public final class Call extends DatabasePools.Running {
   }
 
   /**
-   * Sends the request. The callback gets exactly one answer, possibly before this method returns.
+   * Sends the request. The callback gets exactly one outcome, possibly before this method returns.
    */
-  public void start(Consumer<Frame> respond) {
+  public void start(Consumer<Outcome<Frame>> respond) {
     open(respond);
     if (isHopeless()) {
       giveUp(false, NONE_ANSWERS);
@@ -116,7 +122,7 @@ public final class Call extends DatabasePools.Running {
   }
 
   /** Sends the request to one node, once. */
-  void startAt(Coordinator node, boolean probe, Consumer<Frame> respond) {
+  void startAt(Coordinator node, boolean probe, Consumer<Outcome<Frame>> respond) {
     pinned = true;
     open(respond);
     sendOrFail(node, probe, "");
@@ -135,7 +141,7 @@ public final class Call extends DatabasePools.Running {
         && !pool.isSealed();
   }
 
-  private void open(Consumer<Frame> respond) {
+  private void open(Consumer<Outcome<Frame>> respond) {
     callback = respond;
     local.calls().add(this);
     pools.retries().deposit();
@@ -160,7 +166,7 @@ public final class Call extends DatabasePools.Running {
    * error, whose delay may be a sign of load.
    */
   OptionalLong laterAttemptNanos() {
-    return answered == null || error != null || answered.equals(attempts.getFirst())
+    return answered == null || failure != null || answered.equals(attempts.getFirst())
         ? OptionalLong.empty()
         : OptionalLong.of(answered.startedNanos());
   }
@@ -246,31 +252,29 @@ public final class Call extends DatabasePools.Running {
     return attempts.stream().anyMatch(Attempt::isRunning);
   }
 
-  private void onOutcome(Attempt attempt, Exchange.Outcome outcome) {
+  private void onOutcome(Attempt attempt, Outcome<Frame> outcome) {
     switch (outcome) {
-      case Exchange.Answered(Frame frame) -> onAnswer(attempt, frame);
-      case Exchange.Lost(String reason) -> onLost(attempt, reason);
-      case Exchange.NoRoom() ->
-          finish(
-              ErrorFrames.outcomeUnknown(
-                  request.frame(), "too many large answers are arriving (cql.buffer)"));
-      case Exchange.Unsent(String reason) -> onUnsent(attempt, reason);
+      case Outcome.Answered<Frame>(Frame frame) -> onAnswer(attempt, frame);
+      case Outcome.NotRun<Frame> unsent -> onUnsent(attempt, unsent.reason());
+      case Outcome.MayHaveRun<Frame> lost when lost.cause() == Cause.LOST -> onLost(attempt, lost);
+      case Outcome.MayHaveRun<Frame> _ -> finish(outcome);
     }
   }
 
   private void onAnswer(Attempt attempt, Frame frame) {
     answered = attempt;
     Frame answer = pools.coordinators().tablets().learn(request.partition(), frame);
+    Outcome<Frame> outcome = Outcomes.classify(request, answer, pools.partitions());
     if (answer.opcode() != Opcode.ERROR) {
       onServed(attempt);
-      finish(answer);
+      finish(outcome);
       return;
     }
-    if (error != null
+    if (failure != null
         && request.kind() == RequestKind.WRITE
-        && (ErrorFrames.deniesEffect(answer) || ErrorFrames.isOutcomeUnknown(error))) {
+        && (ErrorFrames.deniesEffect(answer) || failure.isDueTo(Cause.LOST))) {
       // The first attempt may have had an effect, so its error stands.
-      finish(error);
+      finish(failure);
       return;
     }
     int code = answer.errorCode();
@@ -282,13 +286,13 @@ public final class Call extends DatabasePools.Running {
       attempt.judge(Coordinator::onFailure);
     }
     if (!mayRepeat) {
-      finish(answer);
+      finish(outcome);
       return;
     }
-    error = answer;
+    failure = outcome;
     if (!isWaiting()
         && !tryRepeat(another(), REFUSALS.contains(code) || !attempt.node().isHealthy())) {
-      finish(answer);
+      finish(outcome);
     }
   }
 
@@ -323,16 +327,17 @@ public final class Call extends DatabasePools.Running {
     }
   }
 
-  private void onLost(Attempt attempt, String reason) {
+  private void onLost(Attempt attempt, Outcome.MayHaveRun<Frame> loss) {
     if (!request.kind().isRepeatable()) {
       attempt.judge(Coordinator::onFailure);
-      error = ErrorFrames.outcomeUnknown(request.frame(), reason);
+      failure = loss;
       if (!(mayRunTwice() && tryRepeat(another(), true))) {
-        refuse(reason);
+        finish(loss);
       }
     } else if (!isWaiting() && !tryRepeat(another(), true) && !tryRepeat(choose(), false)) {
       lost = true;
-      refuse(reason);
+      // A read has no effect, so its driver may try another node.
+      refuse(loss.reason());
     }
   }
 
@@ -460,20 +465,22 @@ public final class Call extends DatabasePools.Running {
     if (request.kind() == RequestKind.WRITE) {
       latest.judge(Coordinator::onFailure);
     }
-    finish(ErrorFrames.timeout(request.frame(), request.kind(), terms()));
+    // The endpoint sends the timeout that the database has failed to send.
+    Frame timeout = ErrorFrames.timeout(request.frame(), request.kind(), terms());
+    finish(Outcomes.classify(request, timeout, pools.partitions()));
   }
 
   private void refuse(String reason) {
-    finish(error == null ? ErrorFrames.notRun(request.frame(), reason) : error);
+    finish(failure == null ? Outcome.notRun(Cause.UNREACHED, reason) : failure);
   }
 
-  private void finish(Frame answer) {
+  private void finish(Outcome<Frame> outcome) {
     done = true;
     local.calls().remove(this);
     for (Attempt attempt : attempts) {
       attempt.stop();
       attempt.judge(Coordinator::onNoVerdict);
     }
-    callback.accept(answer);
+    callback.accept(outcome);
   }
 }

@@ -10,6 +10,8 @@ import dev.weir.node.cql.protocol.FrameWriter;
 import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestKind;
+import dev.weir.node.foundation.requests.Outcome;
+import dev.weir.node.foundation.requests.Outcome.Cause;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -46,6 +48,9 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
 
   private static final int MAX_FAILED_HEARTBEATS = 3;
   private static final Duration IDLE_HEARTBEAT = Duration.ofSeconds(30);
+
+  private static final Outcome<Frame> DISCARDED =
+      Outcome.mayHaveRun(Cause.DISCARDED, "too many large answers are arriving (cql.buffer)");
 
   /** Receives what belongs to no single request. */
   interface Listener {
@@ -151,7 +156,7 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
             UpstreamRequest.atHome(frame, RequestKind.SESSION, ""),
             loop,
             outcome -> {
-              if (outcome instanceof Exchange.Answered(Frame answer)) {
+              if (outcome instanceof Outcome.Answered<Frame>(Frame answer)) {
                 callback.accept(answer);
               }
             });
@@ -228,7 +233,8 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
     List<Exchange> unanswered = inFlight.all();
     unanswered.forEach(exchange -> inFlight.remove(exchange.stream));
     listener.onClosed(reason);
-    unanswered.forEach(exchange -> exchange.end(new Exchange.Lost(node + ": " + reason)));
+    unanswered.forEach(
+        exchange -> exchange.end(Outcome.mayHaveRun(Cause.LOST, node + ": " + reason)));
   }
 
   /** The channel is connected already. */
@@ -265,7 +271,7 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
       return false;
     }
     if (!pools.arrivingBytes().tryAcquire((int) length)) {
-      finish(header.stream()).ifPresent(exchange -> exchange.end(new Exchange.NoRoom()));
+      finish(header.stream()).ifPresent(exchange -> exchange.end(DISCARDED));
       return false;
     }
     reservedBytes = (int) length;
@@ -279,8 +285,8 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
     // INVALID would claim that a write had no effect.
     exchange.end(
         exchange.kind() == RequestKind.WRITE
-            ? new Exchange.Lost(reason)
-            : new Exchange.Answered(ErrorFrames.invalid(header, reason)));
+            ? Outcome.mayHaveRun(Cause.LOST, reason)
+            : new Outcome.Answered<>(ErrorFrames.invalid(header, reason)));
   }
 
   @Override
@@ -296,7 +302,7 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
         // The database answers, so it may have dropped the heartbeat.
         dropHeartbeat();
       }
-      finish(frame.stream()).ifPresent(exchange -> exchange.end(new Exchange.Answered(frame)));
+      finish(frame.stream()).ifPresent(exchange -> exchange.answer(frame));
       return;
     }
     // The database may have shed the heartbeat, and is alive in any case.

@@ -3,6 +3,8 @@ package dev.weir.node.cql.upstream;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.foundation.eventloops.EventLoops;
+import dev.weir.node.foundation.requests.Outcome;
+import dev.weir.node.foundation.requests.Outcome.Cause;
 import io.netty.channel.EventLoop;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -19,30 +21,15 @@ final class Exchange {
 
   private static final Logger log = LoggerFactory.getLogger(Exchange.class);
 
-  /** How an exchange ends. */
-  sealed interface Outcome {}
-
-  /** The database has answered, or the endpoint in its place. */
-  record Answered(Frame frame) implements Outcome {}
-
-  /** The request was sent, and its answer will never arrive. */
-  record Lost(String reason) implements Outcome {}
-
-  /** The answer was skipped, because other arriving answers fill the buffer. */
-  record NoRoom() implements Outcome {}
-
-  /** The request has had no effect. */
-  record Unsent(String reason) implements Outcome {}
-
   /** 0 until it is sent. Only the loop of its connection uses it. */
   int stream;
 
   private final AtomicReference<@Nullable UpstreamRequest> unsent;
   private final RequestKind kind;
   private final EventLoop loop;
-  private volatile @Nullable Consumer<Outcome> callback;
+  private volatile @Nullable Consumer<Outcome<Frame>> callback;
 
-  Exchange(UpstreamRequest request, EventLoop loop, Consumer<Outcome> callback) {
+  Exchange(UpstreamRequest request, EventLoop loop, Consumer<Outcome<Frame>> callback) {
     this.unsent = new AtomicReference<>(request);
     this.kind = request.kind();
     this.loop = loop;
@@ -73,12 +60,21 @@ final class Exchange {
     return callback == null;
   }
 
-  void end(Outcome outcome) {
+  /** Ends the exchange with the frame that has arrived, which the sender then classifies. */
+  void answer(Frame frame) {
+    end(new Outcome.Answered<>(frame));
+  }
+
+  void endUnsent(String reason) {
+    end(Outcome.notRun(Cause.UNREACHED, reason));
+  }
+
+  void end(Outcome<Frame> outcome) {
     EventLoops.runOn(loop, () -> deliver(outcome));
   }
 
-  private void deliver(Outcome outcome) {
-    Consumer<Outcome> waiting = callback;
+  private void deliver(Outcome<Frame> outcome) {
+    Consumer<Outcome<Frame>> waiting = callback;
     if (waiting == null) {
       return;
     }

@@ -1,11 +1,8 @@
 package dev.weir.node.cql.upstream;
 
-import static com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode.IS_BOOTSTRAPPING;
-
-import dev.weir.messages.ErrorCode;
-import dev.weir.messages.WeirException;
-import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.foundation.requests.Outcome;
+import dev.weir.node.foundation.requests.Outcome.Cause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,16 +22,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class Hop extends DatabasePools.Running {
 
-  /** No failure is thrown, so one instance serves. */
-  static final WeirException NOT_RUN =
-      new WeirException(
-          ErrorCode.NOT_CONNECTED, "no CQL endpoint of another node took the request");
+  static final Outcome<Frame> NOT_RUN =
+      Outcome.notRun(Cause.UNREACHED, "no CQL endpoint of another node took the request");
 
-  private static final WeirException OWNER_LOST =
-      new WeirException(
-          ErrorCode.CONNECTION_LOST, "the connection to the partition's owner is lost");
-  private static final WeirException REGION_LOST =
-      new WeirException(ErrorCode.CONNECTION_LOST, "the connection to the other region is lost");
+  private static final Outcome<Frame> OWNER_LOST =
+      Outcome.mayHaveRun(Cause.LOST, "the connection to the partition's owner is lost");
+  private static final Outcome<Frame> REGION_LOST =
+      Outcome.mayHaveRun(Cause.LOST, "the connection to the other region is lost");
 
   /** A request that is still unsent after this time goes elsewhere. */
   private static final Duration UNSENT = Duration.ofMillis(500);
@@ -45,7 +39,7 @@ final class Hop extends DatabasePools.Running {
   private final LoginPool pool;
   private final DatabasePools.Local local;
   private final UpstreamRequest request;
-  private final CompletableFuture<Frame> answer;
+  private final CompletableFuture<Outcome<Frame>> answer;
   private final boolean regional;
   private final int lane;
 
@@ -61,7 +55,7 @@ final class Hop extends DatabasePools.Running {
       LoginPool pool,
       List<Coordinator> nodes,
       UpstreamRequest request,
-      CompletableFuture<Frame> answer) {
+      CompletableFuture<Outcome<Frame>> answer) {
     this.pool = pool;
     this.local = pool.pools.local();
     this.request = request;
@@ -73,7 +67,10 @@ final class Hop extends DatabasePools.Running {
   }
 
   static void toOwner(
-      LoginPool pool, UUID peer, UpstreamRequest request, CompletableFuture<Frame> answer) {
+      LoginPool pool,
+      UUID peer,
+      UpstreamRequest request,
+      CompletableFuture<Outcome<Frame>> answer) {
     new Hop(pool, only(pool, peer), request, answer).moveOn();
   }
 
@@ -88,7 +85,8 @@ final class Hop extends DatabasePools.Running {
   }
 
   /** All nodes prefer the same endpoint for a partition, where their reads can share a query. */
-  static void toRegion(LoginPool pool, UpstreamRequest request, CompletableFuture<Frame> answer) {
+  static void toRegion(
+      LoginPool pool, UpstreamRequest request, CompletableFuture<Outcome<Frame>> answer) {
     var hop = new Hop(pool, pool.pools.coordinators().all(), request, answer);
     Collections.rotate(
         hop.untried,
@@ -131,8 +129,8 @@ final class Hop extends DatabasePools.Running {
     PooledConnection connection = mayTry ? choose(regional) : null;
     if (connection == null) {
       local.calls().remove(this);
-      WeirException loss = regional ? REGION_LOST : OWNER_LOST;
-      answer.completeExceptionally(lost ? loss : NOT_RUN);
+      Outcome<Frame> loss = regional ? REGION_LOST : OWNER_LOST;
+      answer.complete(lost ? loss : NOT_RUN);
       return;
     }
     untried.remove(connection.node);
@@ -148,26 +146,24 @@ final class Hop extends DatabasePools.Running {
     attempt.send();
   }
 
-  private void onOutcome(Attempt ended, Exchange.Outcome outcome) {
+  private void onOutcome(Attempt ended, Outcome<Frame> outcome) {
     switch (outcome) {
-      case Exchange.Answered(Frame frame) when mayMoveAfter(frame) -> {
-        refusals++;
-        moveOn();
-      }
-      case Exchange.Answered(Frame frame) -> {
-        ended.judge(Coordinator::onSuccess);
-        local.calls().remove(this);
-        answer.complete(frame);
-      }
-      case Exchange.Unsent _ -> moveOn();
-      case Exchange.Lost _, Exchange.NoRoom _ -> onLost();
+      case Outcome.Answered<Frame>(Frame frame) ->
+          onAnswer(ended, Outcomes.classify(request, frame, pool.pools.partitions()));
+      case Outcome.NotRun<Frame> _ -> moveOn();
+      case Outcome.MayHaveRun<Frame> _ -> onLost();
     }
   }
 
-  /** A write that a database node has had moves only if it is idempotent. */
-  private boolean mayMoveAfter(Frame frame) {
-    return frame.errorCode() == IS_BOOTSTRAPPING
-        && (ErrorFrames.isFromWeir(frame) || pool.pools.isIdempotent(request));
+  private void onAnswer(Attempt ended, Outcome<Frame> outcome) {
+    if (outcome.isDueTo(Cause.UNREACHED)) {
+      refusals++;
+      moveOn();
+    } else {
+      ended.judge(Coordinator::onSuccess);
+      local.calls().remove(this);
+      answer.complete(outcome);
+    }
   }
 
   private void onLost() {

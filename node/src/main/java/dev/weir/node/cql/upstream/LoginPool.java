@@ -7,6 +7,7 @@ import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.routing.Sharding;
 import dev.weir.node.cql.statements.PreparedStatements;
+import dev.weir.node.foundation.requests.Outcome;
 import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -86,7 +87,8 @@ public final class LoginPool {
   private volatile boolean sealed;
   private volatile boolean closed;
 
-  private final Map<Preparing, CompletableFuture<Frame>> preparing = new ConcurrentHashMap<>();
+  private final Map<Preparing, CompletableFuture<Outcome<Frame>>> preparing =
+      new ConcurrentHashMap<>();
   private volatile @Nullable Coordinator home;
 
   LoginPool(DatabasePools pools, String key, Login login) {
@@ -298,11 +300,11 @@ public final class LoginPool {
   }
 
   /** Prepares a statement on one node. All requests that miss it meanwhile share the answer. */
-  CompletableFuture<Frame> prepare(
+  CompletableFuture<Outcome<Frame>> prepare(
       Coordinator node, ByteBuffer id, PreparedStatements.Entry entry) {
     var wanted = new Preparing(node, id);
-    var answer = new CompletableFuture<Frame>();
-    CompletableFuture<Frame> running = preparing.putIfAbsent(wanted, answer);
+    var answer = new CompletableFuture<Outcome<Frame>>();
+    CompletableFuture<Outcome<Frame>> running = preparing.putIfAbsent(wanted, answer);
     if (running != null) {
       return running;
     }
@@ -311,9 +313,9 @@ public final class LoginPool {
         .startAt(
             node,
             false,
-            frame -> {
+            outcome -> {
               preparing.remove(wanted);
-              answer.complete(frame);
+              answer.complete(outcome);
             });
     return answer;
   }

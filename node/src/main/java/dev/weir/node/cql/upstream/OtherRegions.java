@@ -15,6 +15,7 @@ import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.statements.Statement;
 import dev.weir.node.foundation.eventloops.EventLoops;
+import dev.weir.node.foundation.requests.Outcome;
 import dev.weir.topology.Region;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
@@ -266,7 +267,7 @@ public final class OtherRegions implements AutoCloseable {
   private CompletableFuture<List<List<ByteBuffer>>> query(
       PeerPools region, String cql, List<ByteBuffer> values) {
     if (local.isClosed()) {
-      return CompletableFuture.failedFuture(Hop.NOT_RUN);
+      return CompletableFuture.failedFuture(Outcomes.failureOfForward(Hop.NOT_RUN));
     }
     var options =
         new QueryOptions(
@@ -288,12 +289,13 @@ public final class OtherRegions implements AutoCloseable {
     var request =
         new UpstreamRequest(
             frame, Statement.of(cql, "").kind(), "", Optional.empty(), false, () -> false);
-    var answer = new CompletableFuture<Frame>();
+    var answer = new CompletableFuture<Outcome<Frame>>();
     EventLoops.runOn(loop, () -> Hop.toRegion(ownPool(region), request, answer));
     return answer.thenApply(OtherRegions::rowsOf);
   }
 
-  private static List<List<ByteBuffer>> rowsOf(Frame answer) {
+  private static List<List<ByteBuffer>> rowsOf(Outcome<Frame> outcome) {
+    Frame answer = outcome.received().orElseThrow(() -> Outcomes.failureOfForward(outcome));
     if (answer.errorCode() != Frame.NONE) {
       throw new WeirException(ErrorCode.UNAVAILABLE, answer.errorText());
     }

@@ -170,7 +170,7 @@ final class PooledConnection implements DatabaseConnection.Listener {
         loop,
         () -> {
           if (socket.isClosed()) {
-            exchange.end(new Exchange.Unsent(failure));
+            exchange.endUnsent(failure);
           } else {
             idle = false;
             waiting.add(exchange);
@@ -324,7 +324,7 @@ final class PooledConnection implements DatabaseConnection.Listener {
   private boolean sendFirst() {
     UpstreamRequest request = waiting.element().unsent();
     if (request == null || !request.mayBeSent()) {
-      waiting.remove().end(new Exchange.Unsent(Call.NOT_TAKEN));
+      waiting.remove().endUnsent(Call.NOT_TAKEN);
       return true;
     }
     boolean exclusive = request.kind().isExclusive();
@@ -345,12 +345,11 @@ final class PooledConnection implements DatabaseConnection.Listener {
       // No statement takes a connection out of its keyspace.
       waiting
           .remove()
-          .end(
-              new Exchange.Answered(
-                  ErrorFrames.invalid(
-                      request.frame(),
-                      "this login can open no database connection without a keyspace: run USE, or"
-                          + " log in again")));
+          .answer(
+              ErrorFrames.invalid(
+                  request.frame(),
+                  "this login can open no database connection without a keyspace: run USE, or"
+                      + " log in again"));
     } else if (change != null) {
       waiting.removeIf(this::tryWriteChange);
     } else {
@@ -411,7 +410,7 @@ final class PooledConnection implements DatabaseConnection.Listener {
         && (request.isQualified() || (keyspace.isEmpty() && request.isAdministrative()))) {
       write(waiting.remove(), request);
     } else {
-      waiting.remove().end(new Exchange.Answered(error));
+      waiting.remove().answer(error);
     }
   }
 
@@ -473,7 +472,7 @@ final class PooledConnection implements DatabaseConnection.Listener {
       timer.close();
     }
     while (!waiting.isEmpty()) {
-      waiting.remove().end(new Exchange.Unsent(failure));
+      waiting.remove().endUnsent(failure);
     }
   }
 }

@@ -1,45 +1,37 @@
 package dev.weir.node.cql.upstream;
 
-import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
-import com.datastax.oss.protocol.internal.ProtocolConstants.EventType;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Version;
 import com.datastax.oss.protocol.internal.request.Options;
-import com.datastax.oss.protocol.internal.request.Register;
+import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.statements.CqlRequest;
-import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.requests.DatabaseShard;
+import dev.weir.node.foundation.requests.Outcome;
+import dev.weir.node.foundation.requests.Outcome.Cause;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A driver connection's way to the database. The database judges the driver's login on a connection
- * of its own. The driver then joins that login's pool. Runs on the driver connection's event loop.
+ * Sends one driver connection's requests to the database, to a partition's owner, or to another
+ * region. Runs on the driver connection's event loop.
  *
- * <p>If the database does not run a request of the session, another region does: the login, USE,
- * REGISTER, PREPARE and reads of system tables. Each tries the database first, so the session comes
- * home by itself.
+ * <p>Some requests only keep the driver's session alive: the login, USE, REGISTER, PREPARE and
+ * reads of system tables. If the local database does not run one of them, another region does. Each
+ * tries the local database first, so the session returns there by itself.
  */
 public final class Upstream {
 
@@ -66,114 +58,173 @@ public final class Upstream {
     void onNoDatabaseNode(boolean rejected);
   }
 
-  /** Takes a call that has ended, and its answer. */
-  private interface Ending extends BiConsumer<Call, Frame> {}
+  /**
+   * Whether the driver can still be served.
+   *
+   * <pre>
+   *   SERVING ─► NO_CONNECTION or REJECTED ─► CLOSED
+   *      └────────────────────────────────────┘
+   * </pre>
+   */
+  private enum State {
+    SERVING,
+    /**
+     * No database node gives the login a connection, so the driver should use another Weir node.
+     */
+    NO_CONNECTION,
+    /** A database node has refused the login, for example after a change of its password. */
+    REJECTED,
+    CLOSED;
+
+    State after(Call call) {
+      if (this != SERVING || !call.isStranded()) {
+        return this;
+      }
+      return call.rejection().isPresent() ? REJECTED : NO_CONNECTION;
+    }
+  }
 
   private final DatabasePools pools;
   private final OtherRegions regions;
   private final Owner owner;
-  private final Consumer<Frame> subscriber;
-  private final List<Frame> steps = new ArrayList<>();
-
-  /** Null until the login has a connection to keep. */
-  private @Nullable LoginPool pool;
-
-  /** The same login's connections to other Weir nodes, each from its first use. */
-  private final Map<PeerPools, LoginPool> hops = new LinkedHashMap<>();
-
-  /** The connection that brings the driver's events, and the home node at its REGISTER. */
-  private @Nullable PooledConnection events;
-
-  private @Nullable Coordinator eventsHome;
-  private boolean registering;
+  private final DriverLogin login;
+  private final EventSubscription events;
+  private State state = State.SERVING;
   private boolean checking;
-  private Optional<Frame> supported = Optional.empty();
   private Optional<PooledConnection> latest = Optional.empty();
-  private boolean stranded;
-  private boolean rejected;
-  private boolean closed;
 
   public Upstream(DatabasePools pools, OtherRegions regions, EventLoop loop, Owner owner) {
     this.pools = pools;
     this.regions = regions;
     this.owner = owner;
-    this.subscriber = event -> EventLoops.runOn(loop, () -> owner.onDatabaseEvent(event));
+    this.login = new DriverLogin(pools, owner::isGone);
+    this.events = new EventSubscription(pools, login, loop, owner, this::callAnywhere);
   }
 
-  /** Sends a request. The callback gets exactly one answer, possibly before this method returns. */
-  public void send(CqlRequest request, Consumer<Frame> callback) {
+  /**
+   * Sends a request. The callback gets exactly one outcome, possibly before this method returns.
+   */
+  public void send(CqlRequest request, Consumer<Outcome<Frame>> callback) {
     Frame frame = request.frame();
     switch (frame.opcode()) {
       case Opcode.STARTUP, Opcode.AUTH_RESPONSE -> logIn(frame, callback);
-      case Opcode.REGISTER -> register(frame, callback);
-      default ->
-          call(
-              new UpstreamRequest(
-                  frame,
-                  request.kind(),
-                  pools.keyspaceFor(request, request.keyspace()),
-                  request.partition(),
-                  !request.isOnData(),
-                  senderOf(request, () -> false)),
-              request.progress()::onLaterAttempt,
-              callback);
+      case Opcode.REGISTER -> events.register(frame, callback);
+      default -> sendStatement(request, callback);
     }
+  }
+
+  private void logIn(Frame step, Consumer<Outcome<Frame>> callback) {
+    Call.Ending respond = (_, outcome) -> callback.accept(outcome);
+    if (login.hasPool()) {
+      callAnywhere(UpstreamRequest.atHome(step, RequestKind.SESSION, ""), respond);
+      return;
+    }
+    Frame challenge = login.answerFromMemory(step).orElse(null);
+    if (challenge != null) {
+      callback.accept(new Outcome.Answered<>(challenge));
+    } else if (login.isReplayableWith(step)) {
+      login.send(step, orElsewhere((region, next) -> login.sendTo(region, step, next), respond));
+    } else {
+      login.send(
+          step,
+          (call, outcome) -> {
+            updateState(call);
+            callback.accept(outcome);
+          });
+    }
+  }
+
+  /** Statements on data leave the region only through {@link #sendTo}, and schema changes never. */
+  private void sendStatement(CqlRequest statement, Consumer<Outcome<Frame>> callback) {
+    var request =
+        new UpstreamRequest(
+            statement.frame(),
+            statement.kind(),
+            pools.keyspaceFor(statement, statement.keyspace()),
+            statement.partition(),
+            !statement.isOnData(),
+            senderOf(statement, () -> false));
+    if (request.home() && request.kind().isRepeatable()) {
+      callAnywhere(request, (_, outcome) -> callback.accept(outcome));
+      return;
+    }
+    start(
+        login.pool(),
+        request,
+        (call, outcome) -> {
+          call.laterAttemptNanos().ifPresent(statement.progress()::onLaterAttempt);
+          boolean mayUseOtherRegion =
+              call.isStranded()
+                  && call.rejection().isEmpty()
+                  && mayHop()
+                  && !regions.standIns().isEmpty();
+          if (!mayUseOtherRegion) {
+            updateState(call);
+          } else if (!owner.isPeer()) {
+            // A peer hears of the loss, and closes its connection by itself.
+            checkConnected(request.keyspace());
+          }
+          callback.accept(outcome);
+        });
   }
 
   /** Whether the login can be replayed at a peer. */
   public boolean mayHop() {
-    return !joined().isSealed();
+    return !login.pool().isSealed();
   }
 
-  /** Whether a {@link #hop} would find a connection now. */
+  /** Whether {@link #hop} would find a connection now. */
   public boolean isReady(
       PeerPools peers, NodeId peer, CqlRequest request, HopFrames.Caller caller) {
-    UpstreamRequest wrapped = wrap(request, caller, new CompletableFuture<>());
-    return !closed
-        && !mustStay(request, caller, wrapped)
-        && Hop.findsOwner(joined(peers), PeerPools.hostId(peer), wrapped);
+    return state != State.CLOSED
+        && !mustStay(request, caller)
+        && Hop.findsOwner(
+            login.poolAt(peers),
+            PeerPools.hostId(peer),
+            wrap(request, caller, new CompletableFuture<>()));
   }
 
   /** Without its caller, another region's statement could fail over again at the owner. */
-  private static boolean mustStay(
-      CqlRequest request, HopFrames.Caller caller, UpstreamRequest wrapped) {
-    return caller.regional() && wrapped.frame().body().length == request.frame().body().length;
+  private static boolean mustStay(CqlRequest request, HopFrames.Caller caller) {
+    return caller.regional() && !HopFrames.hasRoomForCaller(request.frame());
   }
 
-  /** Lets a peer serve a request. The answer fails as {@code RoutedWork.sendTo} describes. */
+  /** Lets another node of this region serve a request. */
   public void hop(
       PeerPools peers,
       NodeId peer,
       CqlRequest request,
       HopFrames.Caller caller,
-      CompletableFuture<Frame> answer) {
-    UpstreamRequest wrapped = wrap(request, caller, answer);
-    if (mustStay(request, caller, wrapped)) {
-      answer.completeExceptionally(Hop.NOT_RUN);
+      CompletableFuture<Outcome<Frame>> answer) {
+    if (mustStay(request, caller)) {
+      answer.complete(Hop.NOT_RUN);
     } else {
       // This node pays for the statement's retry in another region.
       pools.retries().deposit();
-      Hop.toOwner(poolFor(peers, answer), PeerPools.hostId(peer), wrapped, answer);
+      Hop.toOwner(
+          poolFor(peers, answer), PeerPools.hostId(peer), wrap(request, caller, answer), answer);
     }
   }
 
   /**
-   * Lets another region serve a request. The answer fails with NOT_CONNECTED if the request surely
-   * has not run, and else with CONNECTION_LOST. A caller that completes the answer itself withdraws
-   * a write that is still unsent.
+   * Lets another region serve a request. A caller that completes the answer itself withdraws a
+   * write that is still unsent.
    */
   public void sendTo(
-      Region region, CqlRequest request, HopFrames.Caller caller, CompletableFuture<Frame> answer) {
+      Region region,
+      CqlRequest request,
+      HopFrames.Caller caller,
+      CompletableFuture<Outcome<Frame>> answer) {
     regions
         .poolsOf(region)
         .filter(_ -> mayHop())
         .ifPresentOrElse(
-            way -> Hop.toRegion(poolFor(way, answer), wrap(request, caller, answer), answer),
-            () -> answer.completeExceptionally(Hop.NOT_RUN));
+            peers -> Hop.toRegion(poolFor(peers, answer), wrap(request, caller, answer), answer),
+            () -> answer.complete(Hop.NOT_RUN));
   }
 
   private UpstreamRequest wrap(
-      CqlRequest request, HopFrames.Caller caller, CompletableFuture<Frame> answer) {
+      CqlRequest request, HopFrames.Caller caller, CompletableFuture<?> answer) {
     return new UpstreamRequest(
         HopFrames.wrap(
             request.frame(), caller, Duration.ofNanos(request.progress().leftNanos(pools.nanos()))),
@@ -184,12 +235,12 @@ public final class Upstream {
         senderOf(request, answer::isDone));
   }
 
-  /** A shared query can outlive its leader's connection, and then holds the pool by itself. */
-  private LoginPool poolFor(PeerPools way, CompletableFuture<Frame> answer) {
-    if (!closed) {
-      return joined(way);
+  /** A coalesced query can outlive its leader's connection, and then holds the pool by itself. */
+  private LoginPool poolFor(PeerPools peers, CompletableFuture<?> answer) {
+    if (state != State.CLOSED) {
+      return login.poolAt(peers);
     }
-    LoginPool held = way.join(joined().login);
+    LoginPool held = peers.join(login.pool().login);
     var _ = answer.whenComplete((_, _) -> held.pools.leave(held));
     return held;
   }
@@ -215,31 +266,35 @@ public final class Upstream {
     };
   }
 
-  /** Sends a read that names its keyspace to the home node. */
+  /** Sends a read that names its keyspace to the control node. */
   public CompletableFuture<Frame> read(Frame frame) {
     return read(frame, "");
   }
 
-  /** Sends a read or a PREPARE to the home node. */
+  /** Sends a read or a PREPARE to the control node. */
   public CompletableFuture<Frame> read(Frame frame, String keyspace) {
     var answer = new CompletableFuture<Frame>();
-    call(UpstreamRequest.atHome(frame, RequestKind.READ, keyspace), answer::complete);
+    callAnywhere(
+        UpstreamRequest.atHome(frame, RequestKind.READ, keyspace),
+        answering(frame, answer::complete));
     return answer;
   }
 
   /** Runs a USE without changing the driver's keyspace. */
   public void tryKeyspace(String keyspace, Consumer<Frame> callback) {
-    call(UpstreamRequest.use(joined().login.version(), keyspace), callback);
+    UpstreamRequest use = UpstreamRequest.use(login.version(), keyspace);
+    callAnywhere(use, answering(use.frame(), callback));
   }
 
   /** Answers OPTIONS, from memory if it can. The answer may have another version. */
   public CompletableFuture<Frame> supported(Frame options) {
-    if (pool != null && pool.isEmpty()) {
+    if (login.hasPool() && login.pool().isEmpty()) {
       // A heartbeat must not hide that the database is gone.
       checkConnected("");
     }
     var answer = new CompletableFuture<Frame>();
-    supported
+    login
+        .supported()
         .or(pools::supported)
         .ifPresentOrElse(answer::complete, () -> askSupported(options, answer::complete));
     return answer;
@@ -250,277 +305,108 @@ public final class Upstream {
    * databases would call each other without end.
    */
   private void askSupported(Frame options, Consumer<Frame> callback) {
-    var shared =
+    var remote =
         UpstreamRequest.atHome(
             MessageCodec.encode(Version.V4, Options.INSTANCE), RequestKind.READ, "");
-    callAlone(
-        pools,
+    login.askSupported(
         options,
-        (_, _) -> {},
-        orElsewhere((way, next) -> start(regions.ownPool(way), shared, next), callback));
+        orElsewhere(
+            (region, next) -> start(regions.ownPool(region), remote, next),
+            answering(options, callback)));
   }
 
-  /** Strands the driver unless its login has a connection in some region, or gets one. */
+  private static Call.Ending answering(Frame request, Consumer<Frame> callback) {
+    return (_, outcome) -> callback.accept(ErrorFrames.answerTo(request, outcome));
+  }
+
+  /** Leaves {@link State#SERVING} unless the login has a connection in some region, or gets one. */
   private void checkConnected(String keyspace) {
-    if (!checking
-        && !closed
-        && standIns().stream().map(hops::get).allMatch(far -> far == null || far.isEmpty())) {
+    if (!checking && state != State.CLOSED && standIns().stream().noneMatch(login::isConnectedTo)) {
       checking = true;
       var _ =
-          read(MessageCodec.encode(joined().login.version(), Options.INSTANCE), keyspace)
+          read(MessageCodec.encode(login.version(), Options.INSTANCE), keyspace)
               .thenRun(() -> checking = false);
     }
   }
 
-  /**
-   * A driver holds no connection between STARTUP and its credentials, so a slow one delays no
-   * other.
-   */
-  private void logIn(Frame step, Consumer<Frame> callback) {
-    Frame challenge = steps.isEmpty() ? pools.challenges().get(step.version()) : null;
-    if (pool != null) {
-      call(UpstreamRequest.atHome(step, RequestKind.SESSION, ""), callback);
-    } else if (challenge != null) {
-      steps.add(step);
-      callback.accept(challenge);
-    } else {
-      callAlone(
-          pools,
-          step,
-          (alone, answer) -> {
-            steps.add(step);
-            onAccepted(alone, latest.orElseThrow(), answer);
-          },
-          isReplayableWith(step)
-              ? orElsewhere((way, next) -> logInAt(way, step, next), callback)
-              : (call, answer) -> finish(call, answer, callback));
-    }
-  }
-
-  private boolean isReplayableWith(Frame step) {
-    return new Login(step.version(), Stream.concat(steps.stream(), Stream.of(step)).toList(), true)
-        .isReplayable();
-  }
-
-  /** Another region's database judges the login. The local one does when its pool connects. */
-  private void logInAt(PeerPools way, Frame step, Ending ending) {
-    callAlone(
-        way.started(),
-        step,
-        (alone, answer) -> {
-          PooledConnection connection = latest.orElseThrow();
-          steps.add(step);
-          supported = connection.supported();
-          if (answer.opcode() == Opcode.READY || answer.opcode() == Opcode.AUTH_SUCCESS) {
-            pool = pools.join(new Login(answer.version(), List.copyOf(steps), true));
-            if (joined(way).adopt(connection)) {
-              keep(alone, connection);
-            }
-          }
-        },
-        ending);
-  }
-
-  private void onAccepted(LoginPool alone, PooledConnection connection, Frame answer) {
-    supported = connection.supported();
-    if (answer.opcode() == Opcode.AUTHENTICATE) {
-      pools.challenges().put(answer.version(), answer);
-      return;
-    }
-    var login = new Login(answer.version(), List.copyOf(steps), true);
-    if (answer.opcode() != Opcode.AUTH_CHALLENGE && login.isReplayable()) {
-      pool = pools.join(login);
-      if (!pool.adopt(connection)) {
-        return;
-      }
-    } else {
-      pool = pools.privatePool(login);
-      pool.seal(connection);
-    }
-    keep(alone, connection);
-  }
-
-  private static void keep(LoginPool alone, PooledConnection connection) {
-    alone.remove(connection);
-    connection.node.handshakes.remove(connection);
-  }
-
-  /**
-   * Runs a step of the handshake on a new connection, which closes unless {@code accepted} takes
-   * it.
-   */
-  private void callAlone(
-      DatabasePools target, Frame step, BiConsumer<LoginPool, Frame> accepted, Ending ending) {
-    List<Frame> before = step.opcode() == Opcode.OPTIONS ? List.of() : steps;
-    LoginPool alone =
-        target.privatePool(new Login(step.version(), before, false).over(target.link()));
-    start(
-        alone,
-        new UpstreamRequest(
-            Login.marked(step, target.link()),
-            RequestKind.SESSION,
-            "",
-            Optional.empty(),
-            true,
-            owner::isGone),
-        (call, answer) -> {
-          if (answer.opcode() != Opcode.ERROR) {
-            accepted.accept(alone, answer);
-          }
-          ending.accept(call, answer);
-          alone.close();
-        });
-  }
-
-  private void register(Frame register, Consumer<Frame> callback) {
-    registering = true;
-    call(
-        UpstreamRequest.atHome(register, RequestKind.SESSION, ""),
-        answer -> {
-          registering = false;
-          if (answer.opcode() == Opcode.READY && !closed) {
-            unsubscribe();
-            eventsHome = joined().home();
-            events = latest.orElseThrow();
-            events.subscribers.add(subscriber);
-          }
-          callback.accept(answer);
-        });
-  }
-
-  private void unsubscribe() {
-    if (events != null) {
-      events.subscribers.remove(subscriber);
-    }
-  }
-
-  /** Keeps the events coming from the home node, where the driver reads the changed schema. */
+  /** Keeps the database's events coming. Call it regularly. */
   public void tick() {
-    if (events == null || registering || stranded) {
-      return;
-    }
-    PooledConnection before = events;
-    Coordinator home = joined().home();
-    boolean misplaced =
-        before.link() == Link.REGION
-            ? before.isFrozen() || !pools.isCutOff()
-            : home == null || !home.equals(eventsHome);
-    if (before.isRetired() || misplaced) {
-      var again = new Register(List.of(EventType.SCHEMA_CHANGE));
-      register(
-          MessageCodec.encode(steps.getFirst().version(), again),
-          _ -> {
-            if (!before.equals(events)) {
-              owner.onEventGap();
-            }
-          });
+    if (state == State.SERVING) {
+      events.tick();
     }
   }
 
-  private void call(UpstreamRequest request, Consumer<Frame> callback) {
-    call(request, _ -> {}, callback);
+  /** Sends a request of the session to the local database, or else to another region. */
+  private void callAnywhere(UpstreamRequest request, Call.Ending ending) {
+    start(
+        login.pool(),
+        request,
+        orElsewhere((region, next) -> start(login.poolAt(region), request, next), ending));
   }
 
-  /**
-   * Statements on data leave the region only through {@link #sendTo}, and schema changes never.
-   *
-   * @param later gets {@link Call#laterAttemptNanos} before the answer
-   */
-  private void call(UpstreamRequest request, LongConsumer later, Consumer<Frame> callback) {
-    if (request.home() && request.kind().isRepeatable()) {
-      start(
-          joined(),
-          request,
-          orElsewhere((way, next) -> start(joined(way), request, next), callback));
-      return;
-    }
-    var call = new Call(joined(), request);
-    call.start(answer -> {
+  private void start(LoginPool pool, UpstreamRequest request, Call.Ending ending) {
+    var call = new Call(pool, request);
+    call.start(outcome -> {
       latest = call.connection();
-      call.laterAttemptNanos().ifPresent(later);
-      if (call.isStranded()
-          && call.rejection().isEmpty()
-          && mayHop()
-          && !regions.standIns().isEmpty()) {
-        // A peer hears of the loss, and closes its connection by itself.
-        if (!owner.isPeer()) {
-          checkConnected(request.keyspace());
-        }
-        callback.accept(answer);
-      } else {
-        finish(call, answer, callback);
-      }
-    });
-  }
-
-  private void start(LoginPool through, UpstreamRequest request, Ending ending) {
-    var call = new Call(through, request);
-    call.start(answer -> {
-      latest = call.connection();
-      ending.accept(call, answer);
+      ending.accept(call, outcome);
     });
   }
 
   private List<PeerPools> standIns() {
-    return owner.isPeer() || (pool != null && pool.isSealed()) ? List.of() : regions.standIns();
+    return owner.isPeer() || (login.hasPool() && !mayHop()) ? List.of() : regions.standIns();
   }
 
   /** Returns the ending of a local call, which tries the other regions if the call has not run. */
-  private Ending orElsewhere(BiConsumer<PeerPools, Ending> remote, Consumer<Frame> callback) {
-    return (local, refusal) -> {
-      boolean leaves = isNotRun(refusal) && local.rejection().isEmpty();
+  private Call.Ending orElsewhere(BiConsumer<PeerPools, Call.Ending> remote, Call.Ending ending) {
+    return (local, outcome) -> {
+      boolean leaves = outcome.isDueTo(Cause.UNREACHED) && local.rejection().isEmpty();
       tryRegions(
           leaves ? standIns() : List.of(),
           remote,
-          callback,
-          () -> finish(local, refusal, callback));
+          ending,
+          () -> {
+            updateState(local);
+            ending.accept(local, outcome);
+          });
     };
   }
 
   private void tryRegions(
-      List<PeerPools> left,
-      BiConsumer<PeerPools, Ending> remote,
-      Consumer<Frame> callback,
+      List<PeerPools> untried,
+      BiConsumer<PeerPools, Call.Ending> remote,
+      Call.Ending ending,
       Runnable otherwise) {
-    if (left.isEmpty() || closed) {
+    if (untried.isEmpty() || state == State.CLOSED) {
       otherwise.run();
       return;
     }
     remote.accept(
-        left.getFirst(),
-        (call, answer) -> {
+        untried.getFirst(),
+        (call, outcome) -> {
           boolean silent = call.connection().isEmpty();
-          if (silent || isNotRun(answer)) {
-            // One lost connection does not strand a driver that has logged in.
+          if (silent || outcome.isDueTo(Cause.UNREACHED)) {
+            // One lost connection is no reason to disconnect a driver that has logged in.
             Runnable last =
-                call.isLost() && pool != null ? () -> callback.accept(answer) : otherwise;
-            tryRegions(left.subList(1, left.size()), remote, callback, last);
+                call.isLost() && login.hasPool() ? () -> ending.accept(call, outcome) : otherwise;
+            tryRegions(untried.subList(1, untried.size()), remote, ending, last);
           } else {
-            callback.accept(answer);
+            ending.accept(call, outcome);
           }
         });
   }
 
-  private static boolean isNotRun(Frame answer) {
-    return answer.errorCode() == ErrorCode.IS_BOOTSTRAPPING;
-  }
-
-  private void finish(Call call, Frame answer, Consumer<Frame> callback) {
-    if (call.isStranded() && !stranded) {
-      stranded = true;
-      rejected = call.rejection().isPresent();
-      call.rejection().ifPresent(_ -> log.info("closing a CQL connection: {}", answer.errorText()));
-      owner.onNoDatabaseNode(rejected);
+  private void updateState(Call ended) {
+    State before = state;
+    state = state.after(ended);
+    if (state != before) {
+      ended
+          .rejection()
+          .ifPresent(text ->
+              log.info(
+                  "closing a CQL connection: the database rejects this connection's login: {}",
+                  text));
+      owner.onNoDatabaseNode(state == State.REJECTED);
     }
-    callback.accept(answer);
-  }
-
-  private LoginPool joined(PeerPools way) {
-    return hops.computeIfAbsent(way, _ -> way.join(joined().login));
-  }
-
-  private LoginPool joined() {
-    return Objects.requireNonNull(pool, "the login comes first");
   }
 
   /** The shard of the first replica of a request's partition. */
@@ -533,7 +419,7 @@ public final class Upstream {
 
   /** Equal for two drivers exactly if they use one pool. */
   public String loginKey() {
-    return joined().key;
+    return login.pool().key;
   }
 
   /** The host that gave the latest answer; empty if the endpoint itself gave it. */
@@ -543,21 +429,18 @@ public final class Upstream {
 
   /** Whether {@link Owner#onNoDatabaseNode} has been called. */
   public boolean isStranded() {
-    return stranded;
+    return state == State.NO_CONNECTION || state == State.REJECTED;
   }
 
-  /** Whether it is stranded because the database refuses the login. */
+  /** Whether the database refuses the login. */
   public boolean isRejected() {
-    return rejected;
+    return state == State.REJECTED;
   }
 
-  /** Leaves the pool. Call it once, after the driver's last answer. */
+  /** Leaves the pools. Call it once, after the driver's last answer. */
   public void close() {
-    closed = true;
-    unsubscribe();
-    if (pool != null) {
-      pools.leave(pool);
-    }
-    hops.values().forEach(far -> far.pools.leave(far));
+    state = State.CLOSED;
+    events.close();
+    login.close();
   }
 }

@@ -10,6 +10,7 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.admission.Reply;
 import dev.weir.node.admission.SharedStage;
 import dev.weir.node.admission.Work;
+import dev.weir.node.foundation.requests.Outcome;
 import dev.weir.node.foundation.requests.QueuedCaller;
 import dev.weir.node.foundation.requests.RequestProgress;
 import dev.weir.node.foundation.requests.RetryBudget;
@@ -157,7 +158,7 @@ public final class OwnerRouting implements RequestHandler, SharedStage {
         now.ownerOf(range).node(), work.isWrite() ? hotKeys::isThrottled : hotKeys::isHot);
     Reply<T> movable =
         (answer, failure) -> {
-          if (failure != null && Work.MOVES.equals(WeirException.of(failure))) {
+          if (failure != null && Outcome.of(failure).isDueTo(Outcome.Cause.REDIRECTED)) {
             counted.await(() -> tryOwner(now, range, tripOf(routed, rest)));
           } else {
             counted.accept(answer, failure);
@@ -229,11 +230,11 @@ public final class OwnerRouting implements RequestHandler, SharedStage {
             outcomes.accept(outcome);
             return CompletableFuture.completedStage(answer);
           }
-          ErrorCode code = WeirException.of(failure).code();
-          if (!isUnreached(code) || !(code.isUndone() || trip.repeatable())) {
+          boolean notRun = Outcome.of(failure) instanceof Outcome.NotRun;
+          if (!isUnreached(WeirException.of(failure).code()) || !(notRun || trip.repeatable())) {
             return CompletableFuture.<T>failedStage(failure);
           }
-          return code.isUndone() || !trip.write() ? otherwise.get() : afterUnknown(otherwise.get());
+          return notRun || !trip.write() ? otherwise.get() : afterUnknown(otherwise.get());
         })
         .thenCompose(stage -> stage);
   }
@@ -283,7 +284,7 @@ public final class OwnerRouting implements RequestHandler, SharedStage {
             : send(standby.get(), request, call);
     return retry.exceptionallyCompose(second ->
         CompletableFuture.failedStage(
-            request.isWrite() && !WeirException.of(second).code().isUndone()
+            request.isWrite() && Outcome.of(second) instanceof Outcome.MayHaveRun
                 ? failure.afterUnknown()
                 : failure));
   }

@@ -1,6 +1,7 @@
 package dev.weir.node.ownership.route;
 
 import dev.weir.node.admission.Work;
+import dev.weir.node.foundation.requests.Outcome;
 import dev.weir.topology.NodeId;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongPredicate;
@@ -18,8 +19,7 @@ public interface RoutedWork<T> extends Work<T> {
   int requests();
 
   /**
-   * Lets a peer serve it. Fails with {@code NOT_CONNECTED} if it has not run there, and with {@code
-   * CONNECTION_LOST} if it may have.
+   * Lets a peer serve it. If no answer arrives, the failure has an {@link Outcome}.
    *
    * @param throttled becomes its {@link #isThrottledAtSender} there
    */
@@ -33,8 +33,8 @@ public interface RoutedWork<T> extends Work<T> {
 
   /**
    * Lets it leave a local queue for the owner. If its key is hot and the owner takes hops when its
-   * turn comes, it does not run, and the later stages fail with {@link #MOVES}. That happens at
-   * most once, and never after another node has had it.
+   * turn comes, it does not run, and the later stages fail with {@link Outcome.Cause#REDIRECTED}.
+   * That happens at most once, and never after another node has had it.
    */
   void moveWhenDequeued(NodeId owner, LongPredicate hot);
 }

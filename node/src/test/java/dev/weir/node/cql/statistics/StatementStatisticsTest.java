@@ -11,6 +11,7 @@ import dev.weir.node.cql.statements.Shape;
 import dev.weir.node.cql.statements.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +28,7 @@ class StatementStatisticsTest {
   private void query(String column, long tookNanos) {
     Shape shape = Statement.of("SELECT " + column + " FROM t", "ks").shape();
     statistics.countQuery(
-        CqlRequest.other(DONE, RequestKind.READ, shape, "", null), answer, tookNanos);
+        CqlRequest.other(DONE, RequestKind.READ, shape, "", null), Optional.of(answer), tookNanos);
   }
 
   @Test

@@ -1,0 +1,77 @@
+package dev.weir.node.cql.upstream;
+
+import static dev.weir.messages.ErrorCode.CONNECTION_LOST;
+import static dev.weir.messages.ErrorCode.NOT_CONNECTED;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
+import dev.weir.messages.WeirException;
+import dev.weir.node.cql.protocol.ErrorFrames;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.RequestKind;
+import dev.weir.node.cql.protocol.RequestStatements;
+import dev.weir.node.cql.routing.Partitions;
+import dev.weir.node.cql.statements.Effects;
+import dev.weir.node.foundation.requests.Outcome;
+import dev.weir.node.foundation.requests.Outcome.Cause;
+import dev.weir.node.foundation.requests.OutcomeException;
+import java.util.Optional;
+
+/** Reads from an error of the database, or of another Weir node, whether the statement has run. */
+public final class Outcomes {
+  private Outcomes() {}
+
+  /** Classifies an answer. Only a refusal costs an analysis of the statement. */
+  public static Outcome<Frame> classify(
+      UpstreamRequest request, Frame answer, Partitions partitions) {
+    return switch (answer.errorCode()) {
+      case ErrorCode.IS_BOOTSTRAPPING ->
+          ErrorFrames.isFromWeir(answer)
+                  || partitions.isIdempotent(request.frame(), request.kind(), request.keyspace())
+              ? notRun(Cause.UNREACHED, answer)
+              : mayHaveRun(Cause.REFUSED, answer);
+      case ErrorCode.UNAVAILABLE ->
+          countsReplicasFirst(request, partitions)
+              ? notRun(Cause.REFUSED, answer)
+              : mayHaveRun(Cause.REFUSED, answer);
+      case ErrorCode.READ_TIMEOUT, ErrorCode.WRITE_TIMEOUT -> mayHaveRun(Cause.TIMED_OUT, answer);
+      case ErrorCode.SERVER_ERROR ->
+          mayHaveRun(ErrorFrames.isFromWeir(answer) ? Cause.LOST : Cause.OTHER, answer);
+      case ErrorCode.WRITE_FAILURE, ErrorCode.OVERLOADED -> mayHaveRun(Cause.OTHER, answer);
+      default -> new Outcome.Answered<>(answer);
+    };
+  }
+
+  /** Returns the failure of a statement that has brought no answer from another Weir node. */
+  public static WeirException failureOfForward(Outcome<Frame> unanswered) {
+    return switch (unanswered) {
+      case Outcome.NotRun<Frame> unsent ->
+          new OutcomeException(NOT_CONNECTED, unsent.reason(), unsent);
+      case Outcome.MayHaveRun<Frame> lost ->
+          new OutcomeException(CONNECTION_LOST, lost.reason(), lost);
+      case Outcome.Answered<Frame> _ -> throw new IllegalArgumentException("it has an answer");
+    };
+  }
+
+  /**
+   * A later partition, or a later round of Paxos, can lack replicas after a first one has run.
+   * ScyllaDB applies a counter update before it counts the live replicas.
+   */
+  private static boolean countsReplicasFirst(UpstreamRequest request, Partitions partitions) {
+    if (!request.frame().hasStatements()) {
+      return false;
+    }
+    Effects effects =
+        partitions.effectsOf(new RequestStatements(request.frame()), request.keyspace());
+    return effects.single()
+        && !effects.conditional()
+        && (request.kind() == RequestKind.READ || effects.idempotent());
+  }
+
+  private static Outcome<Frame> notRun(Cause cause, Frame error) {
+    return new Outcome.NotRun<>(cause, error.errorText(), Optional.of(error));
+  }
+
+  private static Outcome<Frame> mayHaveRun(Cause cause, Frame error) {
+    return new Outcome.MayHaveRun<>(cause, error.errorText(), Optional.of(error));
+  }
+}
