@@ -1,5 +1,6 @@
 package dev.weir.node;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -114,6 +116,22 @@ class ArchitectureTest {
             SplittableRandom.class,
             Random.class)
         .check(classes);
+  }
+
+  /** More flags than that are a state, which needs a type. */
+  @Test
+  void classOfTheEndpoint_hasAtMostThreeMutableBooleans() {
+    assertThat(classes.that(resideInAPackage("dev.weir.node.cql..")))
+        .allSatisfy(type ->
+            assertThat(type.getFields())
+                .filteredOn(ArchitectureTest::isMutableBoolean)
+                .hasSizeLessThanOrEqualTo(3));
+  }
+
+  private static boolean isMutableBoolean(JavaField field) {
+    return field.getRawType().isEquivalentTo(AtomicBoolean.class)
+        || (field.getRawType().isEquivalentTo(boolean.class)
+            && !field.getModifiers().contains(JavaModifier.FINAL));
   }
 
   @Test

@@ -61,6 +61,14 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
   /** The connection that a statement came over. */
   record Origin(EndpointContext context, Upstream upstream, EventLoop loop, WriteClock clock) {}
 
+  private enum State {
+    NEW,
+    /** It waits in admission control, where reads may still join it. */
+    QUEUED,
+    /** It has been sent or answered. */
+    LEFT
+  }
+
   /** Sends a statement to the local database. */
   @FunctionalInterface
   interface Sender {
@@ -78,10 +86,7 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
   private volatile boolean reachedAdmission;
   private volatile boolean throttledAtOwner;
 
-  /** Whether it has been sent or answered. */
-  private boolean left;
-
-  private boolean waited;
+  private State state = State.NEW;
 
   /** The node to which it may move from a local queue; null if there is none. */
   private volatile @Nullable NodeId owner;
@@ -123,8 +128,8 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
             (answer, failure) ->
                 EventLoops.runOn(origin.loop(), () -> respond(answer, failure, respond)));
     // Only here is it certain that no node has the statement yet, so that reads may still join it.
-    if (reachedAdmission && !left) {
-      waited = true;
+    if (reachedAdmission && state != State.LEFT) {
+      state = State.QUEUED;
       request.progress().onQueued();
     }
   }
@@ -166,7 +171,7 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
     NodeId peer = owner;
     return peer != null
         && reachedAdmission
-        && !left
+        && state != State.LEFT
         && hot.test(key)
         && origin.upstream().isReady(origin.context().peers(), peer, request, caller);
   }
@@ -180,10 +185,10 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
 
   /** Call this before any node gets the statement, because no read may join it afterwards. */
   final void onSending() {
-    if (waited && !left) {
+    if (state == State.QUEUED) {
       request.progress().onStarted(origin.context().ticker().nanos());
     }
-    left = true;
+    state = State.LEFT;
   }
 
   final void complete(Reply<Frame> reply, Outcome<Frame> outcome) {
@@ -197,7 +202,7 @@ sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
 
   private void respond(
       @Nullable Frame answer, @Nullable Throwable failure, Consumer<Frame> respond) {
-    left = true;
+    state = State.LEFT;
     try {
       Frame frame =
           failure == null ? Objects.requireNonNull(answer) : frameOf(WeirException.of(failure));

@@ -65,6 +65,18 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
 
   private static final int LIGHT_HANDSHAKE_BYTES = 1_024;
 
+  private enum State {
+    OPEN,
+    /** New requests are refused, and the socket closes after the last answer. */
+    CLOSING,
+    /** The socket is closed, and all requests are answered. */
+    ENDED;
+
+    State closing() {
+      return this == OPEN ? CLOSING : this;
+    }
+  }
+
   private final EndpointContext context;
   private final Channel channel;
   private final Consumer<DriverConnection> ended;
@@ -105,10 +117,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   /** Ticks without a request since the node began to leave. */
   private int unusedTicks;
 
-  /** New requests are refused, and the socket closes after the last answer. */
-  private boolean closing;
-
-  private boolean finished;
+  private State state = State.OPEN;
 
   DriverConnection(
       EndpointContext context,
@@ -246,7 +255,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     context.buffers().shrink(arrivingBytes - request.body().length);
     arrivingBytes = -1;
     requestBytes += request.body().length;
-    if (admitted && !closing) {
+    if (admitted && state == State.OPEN) {
       stalledTicks = 0;
     }
     var arrived =
@@ -262,7 +271,8 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
 
   private StatementRouter.Route route(DriverRequest request) {
     // A failed heartbeat would make the driver drop the requests that are still running.
-    if ((closing || isGone()) && !(admitted && request.frame().opcode() == Opcode.OPTIONS)) {
+    if ((state != State.OPEN || isGone())
+        && !(admitted && request.frame().opcode() == Opcode.OPTIONS)) {
       return sendElsewhere(request);
     }
     StatementRouter.Route route = router.route(request);
@@ -343,14 +353,14 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   /** The driver learns it as it would from the database: its connection ends without an answer. */
   private void closeForLostWrite() {
     if (unknownOutcomes.shouldClose(requests) && channel.isOpen()) {
-      closing = true;
+      state = state.closing();
       writer.closeWhenFlushed();
     }
   }
 
   /** Runs after the handshake and at each tick, because a certificate can expire or be revoked. */
   private Optional<String> checkAccess() {
-    if (closing || !session.isReady()) {
+    if (state != State.OPEN || !session.isReady()) {
       return Optional.empty();
     }
     Optional<String> denial = context.access().refusal(channel, session);
@@ -425,7 +435,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   }
 
   private void tick() {
-    if (finished) {
+    if (state == State.ENDED) {
       return;
     }
     upstream.tick();
@@ -439,7 +449,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     checkAccess();
     closeForLostWrite();
     boolean waitsForDriver =
-        closing || !admitted
+        state != State.OPEN || !admitted
             ? requests.size() == 0
             : (arrivingBytes >= 0 || segmentBytes > 0) && channel.config().isAutoRead();
     if (waitsForDriver
@@ -493,18 +503,18 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
 
   /** Refuses new requests, and closes the socket after the last answer. */
   void closeWhenIdle() {
-    closing = true;
+    state = state.closing();
     endIfIdle();
   }
 
   private void endIfIdle() {
-    if (!closing || requests.size() > 0) {
+    if (state == State.OPEN || requests.size() > 0) {
       return;
     }
     if (channel.isOpen()) {
       writer.closeWhenFlushed();
-    } else if (!finished) {
-      finished = true;
+    } else if (state == State.CLOSING) {
+      state = State.ENDED;
       stopTicks.run();
       upstream.close();
       ended.accept(this);

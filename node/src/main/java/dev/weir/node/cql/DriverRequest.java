@@ -33,8 +33,8 @@ final class DriverRequest extends StatementProgress implements AnsweredRequest {
   private final long maxTimeoutNanos;
   private volatile long timeoutNanos;
 
-  /** Whether the peer that has forwarded it has told its time. */
-  private boolean timedByPeer;
+  /** The time that its driver had left, if the peer that has forwarded it has said so. */
+  private Optional<Duration> leftAtPeer = Optional.empty();
 
   private long unreadNanos;
 
@@ -43,12 +43,6 @@ final class DriverRequest extends StatementProgress implements AnsweredRequest {
 
   private long startedNanos;
   private CqlOperation operation = CqlOperation.OTHER;
-
-  /**
-   * Whether the application sent it. Drivers send handshakes and heartbeats, and read system
-   * tables.
-   */
-  private boolean fromApplication;
 
   private boolean redirected;
   private volatile boolean withdrawn;
@@ -77,7 +71,6 @@ final class DriverRequest extends StatementProgress implements AnsweredRequest {
     this.caller = session.identity();
     this.session = session;
     this.connection = connection;
-    this.fromApplication = frame().hasStatements() || frame().opcode() == Opcode.PREPARE;
   }
 
   /** Returns the driver's request behind an inspected one, also while that leads a shared query. */
@@ -93,15 +86,15 @@ final class DriverRequest extends StatementProgress implements AnsweredRequest {
 
   void onJudged(Ruling found) {
     ruling = found;
-    if (!timedByPeer && found.timeoutNanos() > 0) {
+    if (leftAtPeer.isEmpty() && found.timeoutNanos() > 0) {
       timeoutNanos = found.timeoutNanos();
-    } else if (!timedByPeer && !found.limits().isEmpty()) {
+    } else if (leftAtPeer.isEmpty() && !found.limits().isEmpty()) {
       timeoutNanos = session.driver().timeout().toNanos();
     }
   }
 
   void onForwarded(Duration left) {
-    timedByPeer = true;
+    leftAtPeer = Optional.of(left);
     timeoutNanos = left.toNanos();
   }
 
@@ -114,7 +107,7 @@ final class DriverRequest extends StatementProgress implements AnsweredRequest {
   }
 
   boolean isTimedByPeer() {
-    return timedByPeer;
+    return leftAtPeer.isPresent();
   }
 
   @Override
@@ -170,10 +163,20 @@ final class DriverRequest extends StatementProgress implements AnsweredRequest {
     startedNanos = nowNanos;
     if (request.kind() == RequestKind.WRITE) {
       operation = CqlOperation.WRITE;
-    } else if (request.kind() == RequestKind.READ && request.parameters().isPresent()) {
-      fromApplication = request.isOnData();
-      operation = fromApplication ? CqlOperation.READ : CqlOperation.OTHER;
+    } else if (isSelect(request)) {
+      operation = request.isOnData() ? CqlOperation.READ : CqlOperation.OTHER;
     }
+  }
+
+  private static boolean isSelect(CqlRequest request) {
+    return request.kind() == RequestKind.READ && request.parameters().isPresent();
+  }
+
+  /** Drivers send handshakes and heartbeats by themselves, and read system tables. */
+  private boolean isFromApplication() {
+    return inspected != null && isSelect(inspected)
+        ? inspected.isOnData()
+        : frame().hasStatements() || frame().opcode() == Opcode.PREPARE;
   }
 
   @Override
@@ -196,7 +199,7 @@ final class DriverRequest extends StatementProgress implements AnsweredRequest {
     }
     onEnded(nowNanos);
     RequestSpan span = span();
-    if (!redirected && !fromNode() && (fromApplication || isConnectionFailure())) {
+    if (!redirected && !fromNode() && (isFromApplication() || isConnectionFailure())) {
       observers.answered(this);
     } else if (span != null) {
       span.endRequest(this);

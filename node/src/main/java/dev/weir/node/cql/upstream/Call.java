@@ -63,6 +63,33 @@ public final class Call extends DatabasePools.Running {
   private static final Set<Integer> REFUSALS =
       Set.of(ErrorCode.UNAVAILABLE, ErrorCode.IS_BOOTSTRAPPING);
 
+  /**
+   * How far the call has come. Moving an unsent request to another node is no second try.
+   *
+   * <pre>
+   *   FIRST_TRY ─► SECOND_TRY ─► ENDED, LOST or NO_CONNECTION
+   *       └──────────────────────┘
+   * </pre>
+   */
+  private enum State {
+    FIRST_TRY,
+    SECOND_TRY,
+    ENDED,
+    /** A read has ended because its connection was lost. */
+    LOST,
+    /** It has ended because no database node gives its login a connection. */
+    NO_CONNECTION;
+
+    boolean hasEnded() {
+      return this != FIRST_TRY && this != SECOND_TRY;
+    }
+
+    /** The first end stands. */
+    State then(State next) {
+      return hasEnded() ? this : next;
+    }
+  }
+
   /** Takes a call that has ended, and its outcome. */
   interface Ending extends BiConsumer<Call, Outcome<Frame>> {}
 
@@ -74,11 +101,11 @@ public final class Call extends DatabasePools.Running {
   private final List<Attempt> attempts = new ArrayList<>(1);
   private Consumer<Outcome<Frame>> callback = _ -> {};
   private long startedNanos;
-  private boolean repeated;
+  private State state = State.FIRST_TRY;
+
+  /** Whether only one database node may get the request. */
   private boolean pinned;
-  private boolean stranded;
-  private boolean lost;
-  private boolean done;
+
   private @Nullable Attempt answered;
 
   /** Parsed on first use. */
@@ -149,7 +176,7 @@ public final class Call extends DatabasePools.Running {
 
   /** Counts the request against its node, because another database had to answer it. */
   public void blame() {
-    if (!done) {
+    if (!state.hasEnded()) {
       attempts.getFirst().judge(Coordinator::onFailure);
     } else if (answered != null) {
       answered.node().onFailure(false);
@@ -173,12 +200,12 @@ public final class Call extends DatabasePools.Running {
 
   /** Whether the call has ended because no database node gives its login a connection. */
   boolean isStranded() {
-    return stranded;
+    return state == State.NO_CONNECTION;
   }
 
   /** Whether a read has failed because its connection was lost. */
   boolean isLost() {
-    return lost;
+    return state == State.LOST;
   }
 
   /** What a database node has said against the login. */
@@ -222,7 +249,7 @@ public final class Call extends DatabasePools.Running {
   }
 
   private void giveUp(boolean atLimit, String lastFailure) {
-    stranded = pool.isSealed() || !atLimit;
+    state = state.then(pool.isSealed() || !atLimit ? State.NO_CONNECTION : State.ENDED);
     if (pool.isSealed()) {
       refuse("the database connection is lost, and this kind of login cannot be repeated");
     } else if (atLimit) {
@@ -335,7 +362,7 @@ public final class Call extends DatabasePools.Running {
         finish(loss);
       }
     } else if (!isWaiting() && !tryRepeat(another(), true) && !tryRepeat(choose(), false)) {
-      lost = true;
+      state = state.then(State.LOST);
       // A read has no effect, so its driver may try another node.
       refuse(loss.reason());
     }
@@ -379,13 +406,13 @@ public final class Call extends DatabasePools.Running {
    */
   private boolean tryRepeat(@Nullable Coordinator node, boolean moved) {
     if (node == null
-        || repeated
+        || state != State.FIRST_TRY
         || pinned
         || isPastClause(Duration.ZERO).orElse(false)
         || !((moved && node.isHealthy()) || pools.retries().tryWithdraw())) {
       return false;
     }
-    repeated = true;
+    state = state.then(State.SECOND_TRY);
     pools.counts().onRetry().run();
     sendOrFail(node, false, "");
     return true;
@@ -393,7 +420,7 @@ public final class Call extends DatabasePools.Running {
 
   @Override
   void tick() {
-    if (done) {
+    if (state.hasEnded()) {
       return;
     }
     Attempt latest = attempts.getLast();
@@ -475,7 +502,7 @@ public final class Call extends DatabasePools.Running {
   }
 
   private void finish(Outcome<Frame> outcome) {
-    done = true;
+    state = state.then(State.ENDED);
     local.calls().remove(this);
     for (Attempt attempt : attempts) {
       attempt.stop();

@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +34,7 @@ final class Coordinators {
   private final Tablets tablets = new Tablets();
   private volatile Map<UUID, Coordinator> byId = Map.of();
   private volatile List<Coordinator> all = List.of();
+  private volatile boolean scylla;
   private long secondNanos;
 
   /** Logs and errors put the {@code noun} before a node's host. */
@@ -214,5 +216,14 @@ final class Coordinators {
       }
     }
     return sharding.shardOf(partition.token());
+  }
+
+  void onSupported(Set<String> options) {
+    scylla = Sharding.isScylla(options);
+  }
+
+  /** False before the first connection. */
+  boolean isScylla() {
+    return scylla;
   }
 }

@@ -52,6 +52,22 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
   private static final Outcome<Frame> DISCARDED =
       Outcome.mayHaveRun(Cause.DISCARDED, "too many large answers are arriving (cql.buffer)");
 
+  /** What the node's bytes, or their absence, say about it. Any byte leads to ANSWERING. */
+  private enum Liveness {
+    OPENING,
+    FROZEN_FROM_START,
+    ANSWERING,
+    FROZEN;
+
+    Liveness afterSilence() {
+      return hasAnswered() ? FROZEN : FROZEN_FROM_START;
+    }
+
+    boolean hasAnswered() {
+      return this == ANSWERING || this == FROZEN;
+    }
+  }
+
   /** Receives what belongs to no single request. */
   interface Listener {
     /** Sees each frame before its request's sender does. */
@@ -90,8 +106,7 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
   /** The heartbeats that have failed since the last successful answer. */
   private int failedHeartbeats;
 
-  private boolean heard;
-  private volatile boolean frozen;
+  private volatile Liveness liveness = Liveness.OPENING;
   private boolean closed;
 
   /** The latest protocol error on stream 0, which says why the database closes the connection. */
@@ -120,7 +135,7 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
   boolean hasRoom() {
     return writer != null
         && !closed
-        && !frozen
+        && !isFrozen()
         && unsentBytes == 0
         && inFlight.size() < MAX_IN_FLIGHT;
   }
@@ -173,9 +188,9 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
    */
   void tick(boolean loggedIn, boolean stuck) {
     Link link = pools.link();
-    Duration patience = heard ? link.frozen : link.opening;
+    Duration patience = liveness.hasAnswered() ? link.frozen : link.opening;
     long silence = pools.nanos() - silentSinceNanos;
-    boolean asked = heartbeat != null || !heard;
+    boolean asked = heartbeat != null || !liveness.hasAnswered();
     boolean ignored = asked && silence > pools.limits().requestTimeout().toNanos() / 2;
     overdueTicks = ignored || stuck ? overdueTicks + 1 : 0;
     if (overdueTicks >= MIN_TICKS) {
@@ -185,7 +200,7 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
               : "its login or keyspace is unknown after a timeout");
     } else if (asked) {
       if (++silentTicks >= MIN_TICKS && silence > patience.toNanos()) {
-        frozen = true;
+        liveness = liveness.afterSilence();
         node.onSilence(patience);
       }
     } else if (loggedIn
@@ -214,7 +229,8 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
 
   /** Any thread may call. */
   boolean isFrozen() {
-    return frozen;
+    Liveness now = liveness;
+    return now == Liveness.FROZEN || now == Liveness.FROZEN_FROM_START;
   }
 
   boolean isClosed() {
@@ -254,8 +270,7 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
   @Override
   public void channelRead(ChannelHandlerContext context, Object bytes) {
     restartSilence();
-    heard = true;
-    frozen = false;
+    liveness = Liveness.ANSWERING;
     node.onBytes(silentSinceNanos);
     decoder.decode((ByteBuf) bytes);
     listener.onRoom();

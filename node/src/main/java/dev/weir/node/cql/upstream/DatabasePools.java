@@ -7,7 +7,6 @@ import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.routing.Partitions;
-import dev.weir.node.cql.routing.Sharding;
 import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.foundation.eventloops.EventLoops;
@@ -122,7 +121,6 @@ public final class DatabasePools implements AutoCloseable {
   private volatile boolean lacksFurtherLanes;
 
   private volatile boolean replaceable;
-  private volatile boolean scylla;
   private volatile boolean closed;
 
   public DatabasePools(
@@ -219,20 +217,16 @@ public final class DatabasePools implements AutoCloseable {
     }
   }
 
-  void onSupported(Set<String> options) {
-    scylla = Sharding.isScylla(options);
-  }
-
   /** False before the first connection. */
   boolean isScylla() {
-    return scylla;
+    return coordinators.isScylla();
   }
 
   /**
    * ScyllaDB's statement ids hold the keyspace. Cassandra logs an error for an EXECUTE in another.
    */
   boolean executesInAnyKeyspace() {
-    return scylla && !leadToPeers();
+    return isScylla() && !leadToPeers();
   }
 
   /** Returns {@code keyspace}, or none if the request can use the connections of all keyspaces. */

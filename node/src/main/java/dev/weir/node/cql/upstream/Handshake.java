@@ -1,0 +1,162 @@
+package dev.weir.node.cql.upstream;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import com.datastax.oss.protocol.internal.request.Options;
+import com.datastax.oss.protocol.internal.request.Startup;
+import com.datastax.oss.protocol.internal.response.Supported;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.HopFrames;
+import dev.weir.node.cql.protocol.MessageCodec;
+import dev.weir.node.cql.routing.Sharding;
+import dev.weir.node.cql.routing.Tablets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Opens a pooled connection: asks what the node supports, and replays the pool's login. Runs on the
+ * connection's event loop. Any thread may read the lane and the SUPPORTED frame.
+ */
+final class Handshake {
+
+  /** Learns how the handshake ends. Any other failure closes the socket. */
+  interface Listener {
+    void onReady();
+
+    /** The node works, but refuses the login. */
+    void onRejected(String reason);
+  }
+
+  /** These errors of a handshake say nothing about the database node's health. */
+  private static final Set<Integer> REJECTIONS =
+      Set.of(
+          ErrorCode.AUTH_ERROR,
+          ErrorCode.UNAUTHORIZED,
+          ErrorCode.INVALID,
+          ErrorCode.PROTOCOL_ERROR);
+
+  private final DatabasePools pools;
+  private final Login login;
+  private final Coordinator node;
+  private final DatabaseConnection socket;
+  private final Listener listener;
+  private volatile int lane;
+  private volatile Optional<Frame> supported = Optional.empty();
+  private boolean usesShardPort;
+  private boolean offersTablets;
+  private boolean loggedIn;
+
+  Handshake(
+      DatabasePools pools,
+      Login login,
+      Coordinator node,
+      int lane,
+      DatabaseConnection socket,
+      Listener listener) {
+    this.pools = pools;
+    this.login = login;
+    this.node = node;
+    this.lane = lane;
+    this.socket = socket;
+    this.listener = listener;
+  }
+
+  /** Call this when the socket has connected. */
+  void start(boolean shardPort) {
+    usesShardPort = shardPort;
+    socket.ask(MessageCodec.encode(login.version(), Options.INSTANCE), this::onSupported);
+  }
+
+  private void onSupported(Frame answer) {
+    if (answer.opcode() != Opcode.SUPPORTED) {
+      failHandshake(answer);
+      return;
+    }
+    supported = Optional.of(answer);
+    Map<String, List<String>> options = MessageCodec.decode(answer, Supported.class).options;
+    if (pools.link() == Link.PEER && !options.containsKey(HopFrames.OPTION)) {
+      socket.close("it serves no hop, because it is older or its cql.protect is not on");
+      return;
+    }
+    String datacenter = node.node().datacenter();
+    if (pools.link() == Link.REGION
+        && !options.getOrDefault(HopFrames.REGION_OPTION, List.of()).contains(datacenter)) {
+      socket.close("it is older, or serves another data centre than " + datacenter);
+      return;
+    }
+    pools.coordinators().onSupported(options.keySet());
+    // Version 3 has no custom payload, in which a tablet arrives.
+    offersTablets = options.containsKey(Tablets.OPTION) && login.version() > Frame.LOWEST_VERSION;
+    // A peer's one shard is meant for drivers.
+    Optional<Sharding> sharding = pools.leadToPeers() ? Optional.empty() : Sharding.of(options);
+    node.setSharding(sharding);
+    int actual = sharding.map(Sharding::shard).orElse(lane);
+    if (usesShardPort && actual != lane) {
+      pools.connector().avoidShardPort(node, "it gives the wrong shard, as behind NAT");
+    }
+    lane = actual;
+    replay(0);
+  }
+
+  /** A node may ask for no credentials while the database turns them on or off. */
+  private void replay(int step) {
+    if (login.complete() ? loggedIn : step == login.steps().size() && !loggedIn) {
+      listener.onReady();
+    } else if (step == login.steps().size()) {
+      listener.onRejected("it asks for another kind of login");
+    } else {
+      socket.ask(
+          withTablets(login.steps().get(step)),
+          answer -> {
+            if (answer.opcode() == Opcode.ERROR) {
+              failHandshake(answer);
+            } else {
+              replay(step + 1);
+            }
+          });
+    }
+  }
+
+  private void failHandshake(Frame answer) {
+    if (REJECTIONS.contains(answer.errorCode())) {
+      listener.onRejected(answer.errorText());
+    } else {
+      socket.close("the handshake failed: " + answer.errorText());
+    }
+  }
+
+  /** Makes a STARTUP ask for the routing of tablets, if the node offers that. */
+  Frame withTablets(Frame request) {
+    if (request.opcode() != Opcode.STARTUP || !offersTablets) {
+      return request;
+    }
+    Map<String, String> options = request.message().readStringMap();
+    options.put(Tablets.OPTION, "");
+    return MessageCodec.encode(request.version(), new Startup(options));
+  }
+
+  /** Call this for READY and AUTH_SUCCESS, also when they answer a driver's own step. */
+  void onLoggedIn() {
+    loggedIn = true;
+  }
+
+  boolean isLoggedIn() {
+    return loggedIn;
+  }
+
+  /** The wanted lane, until ScyllaDB has named the actual shard. */
+  int lane() {
+    return lane;
+  }
+
+  Optional<Frame> supported() {
+    return supported;
+  }
+
+  /** Whether a closed connection got no answer from ScyllaDB's shard-aware port. */
+  boolean hasFailedAtShardPort() {
+    return usesShardPort && supported.isEmpty();
+  }
+}

@@ -1,0 +1,208 @@
+package dev.weir.node.cql.upstream;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import dev.weir.node.cql.protocol.ErrorFrames;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.RequestKind;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests that wait for one pooled connection. Each is sent in its own keyspace. A change of
+ * keyspace waits for all requests in flight, which is why pools keep connections for each keyspace.
+ *
+ * <p>Runs on the connection's event loop. Any thread may call {@link #keyspace} and {@link
+ * #hasRegistered}.
+ */
+final class SendQueue {
+
+  private final DatabasePools pools;
+  private final int version;
+  private final DatabaseConnection socket;
+  private final UnaryOperator<Frame> beforeSending;
+  private final Deque<Exchange> waiting = new ArrayDeque<>();
+  private volatile String keyspace = "";
+  private volatile boolean registered;
+
+  /** A request that changes the connection's state is in flight. */
+  private boolean changing;
+
+  /** That request, if it is a driver's USE, REGISTER or login. */
+  private @Nullable Frame change;
+
+  /** A write to the socket must not start the next one recursively. */
+  private boolean sending;
+
+  private long sentNanos;
+
+  SendQueue(
+      DatabasePools pools,
+      int version,
+      DatabaseConnection socket,
+      UnaryOperator<Frame> beforeSending) {
+    this.pools = pools;
+    this.version = version;
+    this.socket = socket;
+    this.beforeSending = beforeSending;
+  }
+
+  void add(Exchange exchange) {
+    waiting.add(exchange);
+  }
+
+  /** Sends as many requests as the socket and their order allow. */
+  void sendWaiting() {
+    if (sending) {
+      return;
+    }
+    sending = true;
+    changing &= socket.inFlight() > 0;
+    change = changing ? change : null;
+    try {
+      boolean moved = true;
+      while (moved && !waiting.isEmpty() && socket.hasRoom()) {
+        moved = sendFirst();
+      }
+    } finally {
+      sending = false;
+    }
+  }
+
+  /** Returns false if the first request has to wait. */
+  private boolean sendFirst() {
+    UpstreamRequest request = waiting.element().unsent();
+    if (request == null || !request.mayBeSent()) {
+      waiting.remove().endUnsent(Call.NOT_TAKEN);
+      return true;
+    }
+    boolean exclusive = request.kind().isExclusive();
+    boolean elsewhere =
+        !request.keyspace().equals(keyspace) && request.kind() != RequestKind.SESSION;
+    boolean switches = elsewhere && !request.keyspace().isEmpty();
+    if ((changing || exclusive || switches)
+        && socket.inFlight() > 0
+        && !(changing && repeatsChange(request))) {
+      return false;
+    }
+    changing = exclusive || switches;
+    change = request.kind() == RequestKind.SESSION ? request.frame() : null;
+    sentNanos = pools.nanos();
+    if (switches) {
+      use(request.keyspace());
+    } else if (elsewhere && !exclusive && !request.isQualified()) {
+      // No statement takes a connection out of its keyspace.
+      waiting
+          .remove()
+          .answer(
+              ErrorFrames.invalid(
+                  request.frame(),
+                  "this login can open no database connection without a keyspace: run USE, or"
+                      + " log in again"));
+    } else if (change != null) {
+      waiting.removeIf(this::tryWriteChange);
+    } else {
+      write(waiting.remove(), request);
+    }
+    return true;
+  }
+
+  /** Identical requests leave the same state in any order, so a crowd's USEs run together. */
+  private boolean repeatsChange(UpstreamRequest request) {
+    Frame frame = request.frame();
+    return change != null
+        && change.opcode() == frame.opcode()
+        && change.flags() == frame.flags()
+        && Arrays.equals(change.body(), frame.body());
+  }
+
+  private boolean tryWriteChange(Exchange exchange) {
+    UpstreamRequest request = exchange.unsent();
+    if (request == null || !repeatsChange(request) || !socket.hasRoom()) {
+      return false;
+    }
+    write(exchange, request);
+    return true;
+  }
+
+  private void write(Exchange exchange, UpstreamRequest request) {
+    if (request.mayBeSent() && exchange.claim()) {
+      Frame frame = beforeSending.apply(request.frame());
+      if (frame.opcode() == Opcode.REGISTER) {
+        registered = true;
+      }
+      socket.send(pools.leadToPeers() ? frame : frame.withoutTrace(), exchange);
+    }
+  }
+
+  private void use(String wanted) {
+    socket.ask(
+        UpstreamRequest.use(version, wanted).frame(),
+        answer -> {
+          changing = false;
+          if (!wanted.equals(keyspace)) {
+            onMissingKeyspace(wanted, answer);
+          }
+        });
+  }
+
+  /** A driver whose keyspace is dropped can still create it again, and use other keyspaces. */
+  private void onMissingKeyspace(String wanted, Frame error) {
+    Exchange first = waiting.peek();
+    UpstreamRequest request = first == null ? null : first.unsent();
+    if (request == null || !request.keyspace().equals(wanted)) {
+      return;
+    }
+    if (error.opcode() != Opcode.ERROR) {
+      socket.close("it has chosen another keyspace than " + wanted);
+    } else if (error.errorCode() == ErrorCode.INVALID
+        && (request.isQualified() || (keyspace.isEmpty() && request.isAdministrative()))) {
+      write(waiting.remove(), request);
+    } else {
+      waiting.remove().answer(error);
+    }
+  }
+
+  void removeDropped() {
+    waiting.removeIf(Exchange::isDropped);
+  }
+
+  void endAllUnsent(String reason) {
+    while (!waiting.isEmpty()) {
+      waiting.remove().endUnsent(reason);
+    }
+  }
+
+  /** Records the keyspace that the database has confirmed. */
+  void onKeyspace(String confirmed) {
+    keyspace = confirmed;
+  }
+
+  String keyspace() {
+    return keyspace;
+  }
+
+  boolean hasRegistered() {
+    return registered;
+  }
+
+  boolean isEmpty() {
+    return waiting.isEmpty();
+  }
+
+  boolean isChanging() {
+    return changing;
+  }
+
+  void restartClock() {
+    sentNanos = pools.nanos();
+  }
+
+  /** The time of the latest request, or of {@link #restartClock}. */
+  long sentNanos() {
+    return sentNanos;
+  }
+}
