@@ -1,6 +1,9 @@
 package dev.weir.node.cli;
 
+import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.node.cli.admin.AdminOptions;
@@ -11,12 +14,12 @@ import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.ArgSpec;
@@ -30,6 +33,12 @@ class CommandReferenceTest {
       Path.of(System.getProperty("weir.home"), "docs/operations/cli.md");
   private static final Set<Class<?>> CONNECTION_MIXINS =
       Set.of(NodeOptions.class, AdminOptions.class, TimeoutOption.class, SecurityOptions.class);
+  private static final Pattern EXIT_SENTENCE =
+      Pattern.compile("[^.]*[Ee]xit(?:s with| code)[^.]*\\.");
+
+  /** Repeats the shared meaning of this status in other words. */
+  private static final String NO_NODE = "**69** no node answered";
+
   private static final String MARKER =
       "<!-- Generated below this line."
           + " To update, run CommandReferenceTest with -Dweir.docs.write. -->\n";
@@ -44,6 +53,9 @@ class CommandReferenceTest {
       A command that calls nodes takes those of the following that apply:
 
       %s
+      Several commands take these:
+
+      %s
       Exit status, with exceptions under each command: %s
 
       ## Commands
@@ -51,6 +63,14 @@ class CommandReferenceTest {
       """;
 
   private final CommandSpec root = CommandsInProcess.tree().getCommandSpec();
+
+  /** The descriptions of each argument's name, one for every command that takes it. */
+  private final Map<String, List<String>> descriptions =
+      descendants(root)
+          .flatMap(CommandReferenceTest::arguments)
+          .collect(
+              groupingBy(
+                  CommandReferenceTest::name, mapping(CommandReferenceTest::item, toList())));
 
   /** The first command that has each option. Later commands refer to it. */
   private final Map<String, String> describedAt = new HashMap<>();
@@ -66,6 +86,10 @@ class CommandReferenceTest {
             + TEMPLATE.formatted(
                 list(root.options().stream()),
                 list(commands.stream().flatMap(CommandReferenceTest::connectionOptions)),
+                list(
+                    commands.stream()
+                        .flatMap(CommandReferenceTest::arguments)
+                        .filter(this::isRepeated)),
                 String.join("; ", exitStatuses(root)) + ".",
                 commands.stream()
                     .filter(command -> command.subcommands().isEmpty())
@@ -85,37 +109,64 @@ class CommandReferenceTest {
 
   private String section(CommandSpec command) {
     String name = command.qualifiedName(" ");
-    List<ArgSpec> own = new ArrayList<>(command.positionalParameters());
-    Map<String, List<String>> repeated = new LinkedHashMap<>();
-    for (OptionSpec option : command.options()) {
-      if (!option.hidden() && !option.inherited() && !isShared(option)) {
-        String first = describedAt.computeIfAbsent(item(option), _ -> name);
-        if (first.equals(name)) {
-          own.add(option);
-        } else {
-          repeated.computeIfAbsent(first, _ -> new ArrayList<>()).add(option.longestName());
-        }
-      }
-    }
-    StringBuilder arguments = new StringBuilder(list(own.stream()));
-    repeated.forEach((first, options) ->
-        arguments.append(
-            "- %s: As in `%s`.\n".formatted(markdown(String.join(", ", options)), first)));
+    List<ArgSpec> arguments = arguments(command).toList();
+    String common =
+        arguments.stream()
+            .filter(this::isRepeated)
+            .map(argument -> "`" + name(argument) + "`")
+            .collect(joining(", "));
     String statuses =
         exitStatuses(command).stream()
             .filter(status -> !exitStatuses(root).contains(status))
+            .filter(status -> !status.equals(NO_NODE))
             .collect(joining("; "));
     return Stream.of(
             "### " + name,
-            markdown(
-                command.usageMessage().header()[0]
-                    + " "
-                    + String.join("\n", command.usageMessage().description())),
-            arguments.toString(),
+            markdown(summary(command)) + (common.isEmpty() ? "" : " Takes " + common + "."),
+            arguments.stream()
+                .filter(argument -> !isRepeated(argument))
+                .map(argument -> itemOrReference(argument, name))
+                .collect(joining()),
             statuses.isEmpty() ? "" : "Exit status: " + statuses + ".")
         .filter(block -> !block.isEmpty())
         .map(block -> "\n" + block.strip() + "\n")
         .collect(joining());
+  }
+
+  private String itemOrReference(ArgSpec argument, String command) {
+    String first = describedAt.computeIfAbsent(item(argument), _ -> command);
+    return first.equals(command) || argument.isPositional()
+        ? item(argument)
+        : "- `%s`: As in `%s`.\n".formatted(name(argument), first);
+  }
+
+  /** The rest of a command's description repeats the guides, and stays in its help. */
+  private static String summary(CommandSpec command) {
+    String description = String.join("\n", command.usageMessage().description());
+    return command.usageMessage().header()[0]
+        + EXIT_SENTENCE
+            .matcher(description)
+            .results()
+            .map(MatchResult::group)
+            .map(sentence -> " " + sentence.strip())
+            .collect(joining());
+  }
+
+  private static Stream<ArgSpec> arguments(CommandSpec command) {
+    return Stream.concat(
+        command.positionalParameters().stream(),
+        command.options().stream()
+            .filter(option -> !option.hidden() && !option.inherited() && !isShared(option)));
+  }
+
+  /** Whether several commands take the argument, all with one meaning. */
+  private boolean isRepeated(ArgSpec argument) {
+    List<String> all = descriptions.getOrDefault(name(argument), List.of());
+    return all.size() > 1 && Set.copyOf(all).size() == 1;
+  }
+
+  private static String name(ArgSpec argument) {
+    return argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
   }
 
   private static Stream<OptionSpec> connectionOptions(CommandSpec command) {
@@ -148,8 +199,8 @@ class CommandReferenceTest {
         .toList();
   }
 
-  /** Marks options, environment variables and indented lines as code. */
+  /** Marks options and environment variables as code. */
   private static String markdown(String help) {
-    return help.replaceAll("--[a-z][a-z-]*|-o json|\\$[A-Z_]+", "`$0`").replace("\n  ", "\n    ");
+    return help.replaceAll("--[a-z][a-z-]*|-o json|\\$[A-Z_]+", "`$0`");
   }
 }
