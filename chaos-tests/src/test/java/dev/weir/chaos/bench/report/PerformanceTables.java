@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
@@ -16,13 +15,9 @@ import tools.jackson.databind.JsonNode;
 /** Writes the Markdown tables of the README and the performance pages from saved reports. */
 final class PerformanceTables {
 
-  /** These come first; other scenarios follow by name. */
-  private static final List<String> ORDER =
-      List.of("storm", "fanout", "cold", "spread", "append", "edit");
-
   private static final String NO_RUN = "No run is saved.\n";
   private static final String MANY_CLIENTS = "weir, 200 clients";
-  private static final List<String> SHARING_SIDES =
+  private static final List<String> COALESCING_SIDES =
       List.of(
           "weir",
           "weir, 50 clients",
@@ -40,67 +35,50 @@ final class PerformanceTables {
   private final List<JsonNode> reports;
 
   PerformanceTables(List<JsonNode> reports) {
-    Comparator<String> order =
-        Comparator.<String>comparingInt(
-                name -> ORDER.contains(name) ? ORDER.indexOf(name) : ORDER.size())
-            .thenComparing(Comparator.naturalOrder());
-    this.reports =
-        reports.stream().sorted(Comparator.comparing(PerformanceTables::name, order)).toList();
+    this.reports = reports.stream().sorted(Comparator.comparing(PerformanceTables::name)).toList();
   }
 
   /** Returns the text of a generated block. */
   String block(String name) {
     return switch (name) {
-      case "results" -> results();
+      case "bystanderResults" -> results(Headline.BYSTANDER);
+      case "cqlResults" -> results(Headline.CQL);
+      case "clientResults" -> results(Headline.CLIENT);
+      case "copyResults" -> results(Headline.COPY);
+      case "idle" -> idle();
       case "machines" -> machines();
       case "bystander" -> bystander();
       case "price" -> price();
       case "crowd" -> crowd();
       case "client" -> client();
-      case "storm" -> storm();
-      case "sharing" -> sharing();
+      case "coalescing" -> coalescing();
       case "sizing" -> sizing();
       case "cqlSizing" -> cqlSizing();
       default -> throw new IllegalArgumentException("no block " + name);
     };
   }
 
-  /** One table for each report, under its origin. */
-  private String results() {
-    return reports.stream()
-        .map(report -> "### %s\n\n%s\n\n%s".formatted(name(report), origin(report), ratios(report)))
-        .collect(joining("\n"));
+  private String results(List<Headline> headlines) {
+    return table(
+        List.of("Load and measure", "Ratio", "Result"),
+        headlines.stream().map(this::result).toList());
   }
 
-  private static String origin(JsonNode report) {
-    String format = text(report.at("/setup/0/storage_format"));
-    int warnings = report.path("warnings").size();
-    return "[Report](%s.json) of commit `%s`%s%s."
-        .formatted(
-            name(report),
-            text(report.at("/run/commit")),
-            format.isEmpty() ? "" : ", storage format " + format,
-            warnings == 0 ? "" : "; warnings: " + warnings);
+  private List<String> result(Headline headline) {
+    JsonNode report = reportWith(headline.id());
+    JsonNode ratio = report.path("ratios").path(headline.id());
+    double low = ratio.required("low").asDouble();
+    double high = ratio.required("high").asDouble();
+    return List.of(
+        headline.label(),
+        "[%s](%s.json) (%s–%s)"
+            .formatted(ratio(headline.id()), name(report), twoDigits(low), twoDigits(high)),
+        headline.verdict(low, high));
   }
 
-  private static String ratios(JsonNode report) {
-    List<List<String>> rows = new ArrayList<>();
-    for (Map.Entry<String, JsonNode> each : report.path("ratios").properties()) {
-      JsonNode ratio = each.getValue();
-      String interval =
-          ratio.path("rounds").asInt() < Interval.MIN_ROUNDS
-              ? ""
-              : " (%s–%s)".formatted(text(ratio.path("low")), text(ratio.path("high")));
-      rows.add(
-          List.of(
-              "`%s` %s".formatted(each.getKey(), text(ratio.path("meaning"))),
-              text(ratio.path("estimate")) + interval,
-              text(ratio.path("target")) + ": " + text(ratio.path("verdict"))));
-    }
-    for (JsonNode id : report.path("withheld")) {
-      rows.add(List.of("`" + text(id) + "`", "A variant did not sustain the load", "no figure"));
-    }
-    return table(List.of("Measure", "Estimate", "Target"), rows);
+  private String idle() {
+    return "An [idle node](idle.json) uses %s %% of a CPU alone, and %s %% with two regions.\n"
+        .formatted(ratio("idle_alone"), ratio("idle_two_regions"));
   }
 
   private String machines() {
@@ -163,39 +141,24 @@ final class PerformanceTables {
   }
 
   private double estimate(String id) {
+    return reportWith(id).path("ratios").path(id).required("estimate").asDouble();
+  }
+
+  private JsonNode reportWith(String ratioId) {
     return reports.stream()
-        .map(report -> report.path("ratios").path(id).path("estimate"))
-        .filter(JsonNode::isNumber)
+        .filter(report -> report.path("ratios").has(ratioId))
         .findFirst()
-        .orElseThrow()
-        .asDouble();
+        .orElseThrow(
+            () -> new IllegalArgumentException("no saved report has the ratio " + ratioId));
   }
 
-  private String storm() {
-    return table(
-        List.of(
-            "Variant", "Reads/s", "p99 ms", "Queries per read", "CPU µs: client, node, database"),
-        sides("storm")
-            .filter(row -> text(row.path("load")).equals("1000 readers"))
-            .map(row ->
-                List.of(
-                    text(row.path("side")),
-                    text(row.path("per_second")),
-                    text(row.path("p99_millis")),
-                    text(row.path("queries_per_answer")),
-                    Stream.of("client", "node", "database")
-                        .map(process -> text(row.path(process + "_cpu_micros")))
-                        .collect(joining("; "))))
-            .toList());
-  }
-
-  private String sharing() {
+  private String coalescing() {
     List<String> headings = new ArrayList<>(List.of("Reads of the channel"));
-    headings.addAll(SHARING_SIDES);
+    headings.addAll(COALESCING_SIDES);
     List<List<String>> rows = new ArrayList<>();
     for (String rate : openRates()) {
       List<String> row = new ArrayList<>(List.of(rate));
-      for (String side : SHARING_SIDES) {
+      for (String side : COALESCING_SIDES) {
         row.add(
             side("storm", rate, side)
                 .map(each ->
@@ -210,12 +173,12 @@ final class PerformanceTables {
   }
 
   private String sizing() {
-    Optional<JsonNode> unshared = side("cold", "128 callers", "weir");
-    Optional<JsonNode> shared = side("storm", "200 readers", MANY_CLIENTS);
-    if (unshared.isEmpty() || shared.isEmpty()) {
+    Optional<JsonNode> lone = side("cold", "128 callers", "weir");
+    Optional<JsonNode> coalesced = side("storm", "200 readers", MANY_CLIENTS);
+    if (lone.isEmpty() || coalesced.isEmpty()) {
       return NO_RUN;
     }
-    Costs costs = Costs.of(unshared.get(), shared.get());
+    Costs costs = Costs.of(lone.get(), coalesced.get());
     List<List<String>> rows = new ArrayList<>(List.of(costs.row("no overlap", 1)));
     for (String rate : openRates()) {
       side("storm", rate, MANY_CLIENTS)
@@ -238,19 +201,19 @@ final class PerformanceTables {
     return costs.describe("Identical reads", rows);
   }
 
-  /** CPU µs of an unshared read on the node and the database, and of a shared one on the node. */
-  private record Costs(double node, double database, double shared) {
+  /** CPU µs of a lone read on the node and the database, and of a coalesced one on the node. */
+  private record Costs(double node, double database, double coalesced) {
 
-    static Costs of(JsonNode unshared, JsonNode shared) {
+    static Costs of(JsonNode lone, JsonNode coalesced) {
       return new Costs(
-          unshared.path("node_cpu_micros").asDouble(),
-          unshared.path("database_cpu_micros").asDouble(),
-          shared.path("node_cpu_micros").asDouble());
+          lone.path("node_cpu_micros").asDouble(),
+          lone.path("database_cpu_micros").asDouble(),
+          coalesced.path("node_cpu_micros").asDouble());
     }
 
     String describe(String traffic, List<List<String>> rows) {
       return "The saved runs give n = %s, d = %s and s = %s.\n\n"
-              .formatted(twoDigits(node), twoDigits(database), twoDigits(shared))
+              .formatted(twoDigits(node), twoDigits(database), twoDigits(coalesced))
           + table(List.of(traffic, "Queries saved", "Node CPUs", "Database CPUs"), rows);
     }
 
@@ -258,7 +221,7 @@ final class PerformanceTables {
       return List.of(
           traffic,
           Math.round(100 * (1 - queries)) + " %",
-          twoDigits(Math.ceil(HEADROOM * (queries * node + (1 - queries) * shared))),
+          twoDigits(Math.ceil(HEADROOM * (queries * node + (1 - queries) * coalesced))),
           twoDigits(Math.ceil(HEADROOM * queries * database)));
     }
   }
@@ -314,23 +277,12 @@ final class PerformanceTables {
   }
 
   private static String text(JsonNode value) {
-    if (value.isIntegralNumber()) {
-      return String.format(Locale.ROOT, "%,d", value.asLong());
-    }
-    return value.isNumber() ? number(value.asDouble()) : value.asString("");
-  }
-
-  /** Rounds to three significant digits. */
-  private static String number(double value) {
-    return format(BigDecimal.valueOf(value).round(new MathContext(3)).stripTrailingZeros());
+    return value.asString("");
   }
 
   /** Rounds a figure for the users' pages, because runs differ in the second digit. */
   private static String twoDigits(double value) {
-    return format(BigDecimal.valueOf(value).round(new MathContext(2)));
-  }
-
-  private static String format(BigDecimal rounded) {
+    BigDecimal rounded = BigDecimal.valueOf(value).round(new MathContext(2));
     return String.format(Locale.ROOT, "%,." + Math.max(0, rounded.scale()) + "f", rounded);
   }
 }

@@ -1,0 +1,65 @@
+package dev.weir.chaos.bench.report;
+
+import java.util.List;
+
+/**
+ * A row of the benchmark page: Weir's figure divided by an alternative's.
+ *
+ * @param id the ratio's key in a saved report
+ */
+record Headline(String id, String label, boolean higherIsBetter) {
+
+  static final List<Headline> BYSTANDER =
+      List.of(
+          cost("cursors_endpoint_p99", "The crowd reads different pages: bystander's p99"),
+          cost(
+              "writers_endpoint_apart_p99",
+              "The crowd inserts, and the database has its own CPU: bystander's p99"),
+          cost(
+              "writers_endpoint_p99",
+              "The crowd inserts: bystander's p99, against no crowd at all"),
+          rate("writers_throughput_direct", "The crowd inserts: its own throughput"));
+
+  static final List<Headline> CQL =
+      List.of(
+          rate("hot_throughput", "1,000 readers of one page: throughput"),
+          cost("unshared_p50", "Reads that never overlap: median latency"),
+          cost("writes_p99", "500 writes a second: p99"),
+          rate(
+              "ring_aware",
+              "Three database nodes: reads per CPU second, against a token-aware driver"),
+          cost(
+              "proxy_cost_8", "Eight connections: the proxy's CPU time per read, against HAProxy"));
+
+  static final List<Headline> CLIENT =
+      List.of(
+          rate(
+              "P1_50",
+              "1,000 readers of one page in 50 clients: throughput, against a direct driver"),
+          rate("single_flight_50", "The same, against single flight"),
+          rate("single_flight", "The same in one client, against single flight"),
+          rate("spread", "Many small channels: operations per CPU second, against a direct driver"),
+          cost("P5_equal", "Answers of 8 KiB: the server's CPU time, against gRPC"));
+
+  static final List<Headline> COPY =
+      List.of(
+          rate("rows_total", "Backfill: rows per CPU second of tool and databases, against DSBulk"),
+          cost("full_p99", "The target database is full: the application's p99, against no copy"));
+
+  private static Headline rate(String id, String label) {
+    return new Headline(id, label, true);
+  }
+
+  private static Headline cost(String id, String label) {
+    return new Headline(id, label, false);
+  }
+
+  /** Names a win or a loss only if the whole confidence interval shows it. */
+  String verdict(double low, double high) {
+    if (low <= 1 && high >= 1) {
+      return "unclear";
+    }
+    boolean higher = low > 1;
+    return higher == higherIsBetter ? "win" : "**loss**";
+  }
+}
