@@ -1,18 +1,14 @@
 package dev.weir.node.copy;
 
 import com.datastax.oss.driver.api.core.CqlSession;
-import com.datastax.oss.driver.internal.core.metadata.token.Murmur3Token;
-import com.datastax.oss.driver.internal.core.metadata.token.Murmur3TokenFactory;
-import com.datastax.oss.driver.internal.core.util.RoutingKey;
 import dev.weir.node.copy.state.MissedKey;
 import dev.weir.node.copy.state.Plan;
+import dev.weir.node.store.driver.DriverInternals;
 import java.nio.ByteBuffer;
 import java.util.List;
 
 /** Finds a missed key's partition, token and range. It sends no statement. Thread-safe. */
 record KeyRanges(Plan plan, CqlSession source) {
-
-  private static final Murmur3TokenFactory TOKENS = new Murmur3TokenFactory();
 
   /** Any answer serves for a dropped table, because all its ranges have a gap. */
   List<ByteBuffer> partition(MissedKey key) {
@@ -26,7 +22,7 @@ record KeyRanges(Plan plan, CqlSession source) {
   long token(MissedKey key) {
     ByteBuffer[] parts =
         partition(key).stream().map(ByteBuffer::duplicate).toArray(ByteBuffer[]::new);
-    return ((Murmur3Token) TOKENS.hash(RoutingKey.compose(parts))).getValue();
+    return DriverInternals.murmur3(DriverInternals.routingKey(parts));
   }
 
   int range(MissedKey key) {

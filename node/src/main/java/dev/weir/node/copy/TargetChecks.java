@@ -9,10 +9,10 @@ import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.servererrors.QueryValidationException;
 import com.datastax.oss.driver.api.core.type.DataType;
-import com.datastax.oss.driver.internal.core.metadata.token.Murmur3Token;
 import dev.weir.node.copy.rows.schema.Column;
 import dev.weir.node.copy.rows.schema.TableShape;
 import dev.weir.node.cql.discovery.CqlMember;
+import dev.weir.node.store.driver.DriverInternals;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /** Asks a database whether it is fit to be a copy's target. Changes no row. Methods block. */
 final class TargetChecks {
@@ -61,10 +60,7 @@ final class TargetChecks {
     List<Long> tokens =
         target.getMetadata().getTokenMap().stream()
             .flatMap(ring -> ring.getTokenRanges(node).stream())
-            .flatMap(range ->
-                range.getEnd() instanceof Murmur3Token end
-                    ? Stream.of(end.getValue())
-                    : Stream.empty())
+            .flatMap(range -> DriverInternals.valueOf(range.getEnd()).stream())
             .toList();
     UUID id = node.getHostId();
     return id != null && CqlMember.isMember(id, String.valueOf(node.getRack()), tokens);

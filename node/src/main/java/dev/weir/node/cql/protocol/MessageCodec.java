@@ -3,12 +3,12 @@ package dev.weir.node.cql.protocol;
 import static com.datastax.oss.protocol.internal.Frame.forRequest;
 import static com.datastax.oss.protocol.internal.Frame.forResponse;
 
-import com.datastax.oss.driver.internal.core.protocol.ByteBufPrimitiveCodec;
 import com.datastax.oss.protocol.internal.Compressor;
 import com.datastax.oss.protocol.internal.FrameCodec;
 import com.datastax.oss.protocol.internal.Message;
+import com.datastax.oss.protocol.internal.PrimitiveCodec;
+import dev.weir.node.store.driver.DriverInternals;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
@@ -21,7 +21,7 @@ import java.util.Map;
  * decodes only the database's frames.
  */
 public final class MessageCodec {
-  static final ByteBufPrimitiveCodec BUFFERS = new ByteBufPrimitiveCodec(ByteBufAllocator.DEFAULT);
+  static final PrimitiveCodec<ByteBuf> BUFFERS = DriverInternals.bufferCodec();
   private static final FrameCodec<ByteBuf> CLIENT =
       FrameCodec.defaultClient(BUFFERS, Compressor.none());
   private static final FrameCodec<ByteBuf> SERVER =

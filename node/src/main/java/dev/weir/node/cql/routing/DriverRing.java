@@ -9,10 +9,8 @@ import com.datastax.oss.driver.api.core.metadata.TokenMap;
 import com.datastax.oss.driver.api.core.metadata.schema.ColumnMetadata;
 import com.datastax.oss.driver.api.core.metadata.schema.KeyspaceMetadata;
 import com.datastax.oss.driver.api.core.metadata.schema.RelationMetadata;
-import com.datastax.oss.driver.internal.core.metadata.DefaultMetadata;
-import com.datastax.oss.driver.internal.core.metadata.token.Murmur3Token;
-import com.datastax.oss.driver.internal.core.metadata.token.Murmur3TokenFactory;
 import dev.weir.node.cql.statements.Partition;
+import dev.weir.node.store.driver.DriverInternals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +36,7 @@ public final class DriverRing implements Ring {
   }
 
   private Metadata metadata() {
-    return session.get().map(CqlSession::getMetadata).orElse(DefaultMetadata.EMPTY);
+    return session.get().map(CqlSession::getMetadata).orElse(DriverInternals.emptyMetadata());
   }
 
   @Override
@@ -49,14 +47,14 @@ public final class DriverRing implements Ring {
     Optional<TokenMap> tokens =
         metadata
             .getTokenMap()
-            .filter(map -> map.getPartitionerName().equals(Murmur3TokenFactory.PARTITIONER_NAME));
+            .filter(map -> map.getPartitionerName().equals(DriverInternals.MURMUR3_PARTITIONER));
     if (tokens.isEmpty()
         || metadata.getKeyspace(name).filter(each -> !each.isUsingTablets()).isEmpty()) {
       return List.of();
     }
     List<UUID> local = new ArrayList<>();
     // The driver's set keeps the order of the ring.
-    for (Node node : tokens.orElseThrow().getReplicas(name, new Murmur3Token(token))) {
+    for (Node node : tokens.orElseThrow().getReplicas(name, DriverInternals.token(token))) {
       UUID hostId = node.getHostId();
       if (hostId != null && datacenter.equals(node.getDatacenter())) {
         local.add(hostId);

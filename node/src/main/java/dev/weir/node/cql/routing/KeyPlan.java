@@ -5,9 +5,6 @@ import com.datastax.oss.driver.api.core.metadata.schema.ColumnMetadata;
 import com.datastax.oss.driver.api.core.type.MapType;
 import com.datastax.oss.driver.api.core.type.SetType;
 import com.datastax.oss.driver.api.core.type.codec.TypeCodecs;
-import com.datastax.oss.driver.internal.core.metadata.token.Murmur3Token;
-import com.datastax.oss.driver.internal.core.metadata.token.Murmur3TokenFactory;
-import com.datastax.oss.driver.internal.core.util.RoutingKey;
 import com.datastax.oss.protocol.internal.ProtocolConstants.DataType;
 import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
 import com.datastax.oss.protocol.internal.response.result.RawType;
@@ -17,6 +14,7 @@ import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.cql.statements.RowAccess;
 import dev.weir.node.cql.statements.Statement;
 import dev.weir.node.cql.statements.Term;
+import dev.weir.node.store.driver.DriverInternals;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,8 +52,6 @@ record KeyPlan(
 
   /** ScyllaDB's CDC logs have a partitioner of their own. */
   private static final String CDC_LOG = "_scylla_cdc_log";
-
-  private static final Murmur3TokenFactory MURMUR3 = new Murmur3TokenFactory();
 
   /** Finds the bytes of one key column. */
   interface Component {
@@ -185,9 +181,9 @@ record KeyPlan(
   }
 
   static Optional<Long> tokenOf(ByteBuffer[] parts) {
-    return Optional.of(RoutingKey.compose(parts))
+    return Optional.of(DriverInternals.routingKey(parts))
         .filter(ByteBuffer::hasRemaining)
-        .map(key -> ((Murmur3Token) MURMUR3.hash(key)).getValue());
+        .map(DriverInternals::murmur3);
   }
 
   /** Names the partition, or else the statement with this text. */

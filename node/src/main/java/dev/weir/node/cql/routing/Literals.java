@@ -5,9 +5,9 @@ import com.datastax.oss.driver.api.core.type.DataType;
 import com.datastax.oss.driver.api.core.type.DataTypes;
 import com.datastax.oss.driver.api.core.type.codec.TypeCodec;
 import com.datastax.oss.driver.api.core.type.codec.registry.CodecRegistry;
-import com.datastax.oss.driver.internal.core.type.PrimitiveType;
 import dev.weir.node.cql.statements.Term;
 import dev.weir.node.cql.statements.TimeLiteral;
+import dev.weir.node.store.driver.DriverInternals;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -30,7 +30,7 @@ public final class Literals {
   static boolean fits(DataType type, ByteBuffer bytes) {
     try {
       // Decoding a collection would trust the sizes in it.
-      return !(type instanceof PrimitiveType)
+      return !DriverInternals.isPrimitive(type)
           || CodecRegistry.DEFAULT.codecFor(type).decode(bytes, ProtocolVersion.V4) != null;
     } catch (RuntimeException _) {
       return false;
