@@ -3,7 +3,6 @@ package dev.weir.node;
 import dev.weir.node.admin.RequestMetrics;
 import dev.weir.node.admission.AdmissionMetrics;
 import dev.weir.node.coalesce.FlightMetrics;
-import dev.weir.node.copy.CopyMetrics;
 import dev.weir.node.cql.CqlMetrics;
 import dev.weir.node.failover.FailoverMetrics;
 import dev.weir.node.failover.bridge.BridgeMetrics;
@@ -40,14 +39,13 @@ import java.util.List;
 /** Lists the components' metrics, and registers those that only a real process has. */
 final class ExportedMetrics {
 
-  /** Every component's metrics, in the order of the reference page. */
+  /** The metrics of the server's components, in the order of the reference page. */
   static final List<MetricGroup> GROUPS =
       List.of(
           RequestMetrics.METRICS,
           ServerMetrics.METRICS,
           FlightMetrics.METRICS,
           CqlMetrics.METRICS,
-          CopyMetrics.METRICS,
           RoutingMetrics.METRICS,
           HotChannelMetrics.METRICS,
           FailoverMetrics.METRICS,

@@ -1,25 +1,25 @@
 package dev.weir.node;
 
 import dev.weir.client.Ground;
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.WeirException;
 import dev.weir.node.admin.AdminServer;
-import dev.weir.node.copy.CopyEvent;
-import dev.weir.node.copy.CopyHost;
-import dev.weir.node.copy.CopyOperations;
-import dev.weir.node.copy.CopyPoller;
-import dev.weir.node.copy.rows.CopyClock;
 import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.failover.bridge.RegionBridge;
-import dev.weir.node.ownership.MemberPhase;
-import dev.weir.node.store.CqlStore;
+import dev.weir.node.operations.telemetry.CopyEvent;
+import dev.weir.node.store.ActiveCopies;
 import dev.weir.node.store.PendingStore;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.ServiceLoader;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Connects {@code weir copy} to a running node. Only a node with a CQL endpoint takes part. */
 final class NodeCopy implements AutoCloseable {
+
+  private static final String NO_JAR = "the jar weir-copy is not on the class path";
 
   /** The running parts of the node that a copy uses. */
   record Parts(NodeCore core, DatabaseWait database, Optional<RegionBridge> bridge) {}
@@ -27,9 +27,11 @@ final class NodeCopy implements AutoCloseable {
   private final String node;
   private final DatabaseWait database;
   private final boolean hasEndpoint;
+  private final Optional<CopyService> service =
+      ServiceLoader.load(CopyService.class, CopyService.class.getClassLoader()).findFirst();
 
   /** Empty until the store has opened. */
-  private volatile Optional<CopyPoller> poller = Optional.empty();
+  private volatile Optional<CopyService.Worker> worker = Optional.empty();
 
   NodeCopy(
       NodeConfig config,
@@ -41,63 +43,52 @@ final class NodeCopy implements AutoCloseable {
     this.database = parts.database();
     this.hasEndpoint = cql.isPresent();
     database.whenOpen(store ->
-        poller =
+        worker =
             cql.map(endpoint ->
-                new CopyPoller(host(config, parts, store, endpoint, ground), store, registry)));
-  }
-
-  private static CopyHost host(
-      NodeConfig config, Parts parts, CqlStore store, CqlEndpoint endpoint, Ground ground) {
-    return new CopyHost(
-        config.identity().node().name(),
-        config.identity().region().name(),
-        config.copy(),
-        store.connection(),
-        endpoint.mirror(),
-        NodeMessageCopy.create(config, parts.core(), store, ground),
-        () -> servingDrivers(parts.core()),
-        () -> servingElsewhere(parts.bridge()),
-        config.cql().orElseThrow().requestTimeout(),
-        CopyClock.sleeping(ground.wall(), ground.ticker()::nanos),
-        ground.random());
-  }
-
-  private static Set<String> servingDrivers(NodeCore core) {
-    return core.membership().status().members().stream()
-        .filter(each -> each.cql().isPresent() && each.present())
-        .filter(each -> each.phase() == MemberPhase.SERVING)
-        .map(each -> each.member().node().name())
-        .collect(Collectors.toSet());
-  }
-
-  private static Set<String> servingElsewhere(Optional<RegionBridge> bridge) {
-    return bridge.stream()
-        .flatMap(some -> some.remoteEndpoints().stream())
-        .map(endpoint -> endpoint.node().name())
-        .collect(Collectors.toSet());
+                    new CopyService.Parts(
+                        config, parts.core(), store, endpoint, parts.bridge(), registry, ground))
+                .flatMap(all -> service.map(found -> found.create(all))));
   }
 
   /** Joins an active copy. Call it before the endpoint listens. Blocks. */
   void start() {
-    boolean late = poller.isEmpty();
-    database.whenOpen(_ -> poller.ifPresent(some -> some.start(late)));
+    if (service.isEmpty() && database.store().opened().filter(ActiveCopies::existIn).isPresent()) {
+      throw new WeirException(
+              ErrorCode.COPY_REFUSED,
+              "a copy is active, and its target would miss this node's writes: " + NO_JAR)
+          .withAdvice("Put the jar back into lib, or stop the copy at another node.");
+    }
+    boolean late = worker.isEmpty();
+    database.whenOpen(_ -> worker.ifPresent(some -> some.start(late)));
   }
 
+  /** The routes refuse until a worker replaces them. */
   void serve(AdminServer admin) {
-    CopyOperations.refuse(
-        admin,
-        hasEndpoint
-            ? PendingStore.notOpen().getMessage()
-            : node + " has no CQL endpoint; ask a node with cql.listen");
-    database.whenOpen(_ -> poller.ifPresent(some -> some.serve(admin)));
+    Supplier<Object> refusal =
+        () -> {
+          throw new WeirException(ErrorCode.COPY_REFUSED, whyNot());
+        };
+    admin.addJson("/copy", refusal);
+    Stream.of("plan", "start", "pause", "stop", "compare", "turn", "finish")
+        .forEach(verb -> admin.addChange("/copy/" + verb, _ -> refusal.get()));
+    database.whenOpen(_ -> worker.ifPresent(some -> some.serve(admin)));
+  }
+
+  private String whyNot() {
+    if (!hasEndpoint) {
+      return node + " has no CQL endpoint; ask a node with cql.listen";
+    }
+    return database.store().opened().isPresent() && service.isEmpty()
+        ? NO_JAR
+        : PendingStore.notOpen().getMessage();
   }
 
   List<CopyEvent> takeEvents() {
-    return poller.map(CopyPoller::takeEvents).orElse(List.of());
+    return worker.map(CopyService.Worker::takeEvents).orElse(List.of());
   }
 
   @Override
   public void close() {
-    poller.ifPresent(CopyPoller::close);
+    worker.ifPresent(CopyService.Worker::close);
   }
 }

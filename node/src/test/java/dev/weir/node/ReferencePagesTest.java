@@ -3,6 +3,8 @@ package dev.weir.node;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.node.copy.CopyMetrics;
+import dev.weir.node.cql.CqlMetrics;
 import dev.weir.node.foundation.config.ConfigKey;
 import dev.weir.node.foundation.config.ConfigSection;
 import dev.weir.node.foundation.metrics.Metric;
@@ -14,6 +16,8 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -47,7 +51,9 @@ class ReferencePagesTest {
   @Test
   void metricsPage_matchesTheMetrics() throws IOException {
     StringBuilder tables = new StringBuilder();
-    for (MetricGroup group : ExportedMetrics.GROUPS) {
+    List<MetricGroup> groups = new ArrayList<>(ExportedMetrics.GROUPS);
+    groups.add(groups.indexOf(CqlMetrics.METRICS) + 1, CopyMetrics.METRICS);
+    for (MetricGroup group : groups) {
       tables.append(heading(group.title(), "Metric", "Type", "Labels", "Description"));
       for (Metric metric : group.metrics()) {
         MatchResult exported = export(metric);
@@ -109,7 +115,7 @@ class ReferencePagesTest {
   }
 
   private static void check(String name, String tables) throws IOException {
-    Path page = Path.of("..", "docs", "operations", name);
+    Path page = Path.of(System.getProperty("weir.home"), "docs", "operations", name);
     String text = Files.readString(page);
     assertThat(text).contains(MARKER);
     String expected = text.substring(0, text.indexOf(MARKER)) + MARKER + tables;

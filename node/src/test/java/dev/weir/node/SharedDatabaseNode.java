@@ -1,6 +1,7 @@
 package dev.weir.node;
 
 import dev.weir.node.embedded.SharedCassandra;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -15,11 +16,13 @@ public final class SharedDatabaseNode {
    * @param keyspace made if it is missing
    */
   public static Node start(String keyspace) {
+    return start(keyspace, Map.of());
+  }
+
+  static Node start(String keyspace, Map<String, String> more) {
     SharedCassandra database = SharedCassandra.get();
-    return Node.start(
-        NodeConfig.read(
-            Optional.empty(),
-            Map.of(),
+    Map<String, String> settings =
+        new HashMap<>(
             Map.of(
                 "listen",
                 "127.0.0.1:0",
@@ -36,6 +39,8 @@ public final class SharedDatabaseNode {
                 "database.keyspace",
                 keyspace,
                 "database.create-replication",
-                database.dataCenter() + "=1")));
+                database.dataCenter() + "=1"));
+    settings.putAll(more);
+    return Node.start(NodeConfig.read(Optional.empty(), Map.of(), settings));
   }
 }

@@ -17,7 +17,6 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,17 +42,6 @@ public final class CopyOperations {
     this.tables = tables;
     this.status = new CopyStatus(host, tables);
     this.ending = new CopyEnding(host, tables, status);
-  }
-
-  /** Adds the routes of a node that takes no part in a copy. */
-  public static void refuse(AdminServer admin, String reason) {
-    Supplier<Object> refusal =
-        () -> {
-          throw Problems.refused(reason);
-        };
-    admin.addJson("/copy", refusal);
-    Stream.of("plan", "start", "pause", "stop", "compare", "turn", "finish")
-        .forEach(verb -> admin.addChange("/copy/" + verb, _ -> refusal.get()));
   }
 
   void serve(AdminServer admin) {

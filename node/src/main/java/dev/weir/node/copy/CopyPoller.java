@@ -1,9 +1,11 @@
 package dev.weir.node.copy;
 
+import dev.weir.node.CopyService;
 import dev.weir.node.admin.AdminServer;
 import dev.weir.node.copy.state.CopyRecord;
 import dev.weir.node.copy.state.CopyTables;
 import dev.weir.node.copy.state.StateKeyspace;
+import dev.weir.node.operations.telemetry.CopyEvent;
 import dev.weir.node.store.CqlStore;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
@@ -19,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * Makes a node join and leave the region's copy, or watch another region's. Before the first plan
  * it sends no statement, and without an active copy one a second. Thread-safe.
  */
-public final class CopyPoller implements AutoCloseable {
+public final class CopyPoller implements CopyService.Worker {
 
   private static final Logger log = LoggerFactory.getLogger(CopyPoller.class);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -46,17 +48,13 @@ public final class CopyPoller implements AutoCloseable {
   }
 
   private void announce(Optional<CopyRecord> before, CopyRecord after) {
-    for (CopyEvent event : CopyEvent.between(before, after)) {
+    for (CopyEvent event : CopyEvents.between(before, after)) {
       log.info("{}{}", event.text(), event.detail().isEmpty() ? "" : ": " + event.detail());
       var _ = events.offer(event);
     }
   }
 
-  /**
-   * Joins an active copy, and starts to poll. Blocks.
-   *
-   * @param serving whether the endpoint listens already, so that the copy has missed writes
-   */
+  @Override
   public synchronized void start(boolean serving) {
     try {
       poll(serving);
@@ -91,19 +89,18 @@ public final class CopyPoller implements AutoCloseable {
         .map(copy -> new RemoteCopyWatch(copy.getKey(), copy.getValue(), host, tables));
   }
 
-  /** Adds the routes under {@code /copy}. */
+  @Override
   public void serve(AdminServer admin) {
     new CopyOperations(host, tables).serve(admin);
   }
 
-  /** Returns the steps that this node has recorded since the last call. Does not block. */
+  @Override
   public List<CopyEvent> takeEvents() {
     List<CopyEvent> taken = new ArrayList<>();
     events.drainTo(taken);
     return taken;
   }
 
-  /** Leaves the copy. Call it after the endpoint has drained. Blocks. */
   @Override
   public synchronized void close() {
     closed = true;

@@ -75,9 +75,7 @@ final class DriverRequest extends StatementProgress implements AnsweredRequest {
 
   /** Returns the driver's request behind an inspected one, also while that leads a shared query. */
   static DriverRequest of(CqlRequest request) {
-    return request.progress() instanceof SharedQuery query
-        ? query.leader()
-        : (DriverRequest) request.progress();
+    return (DriverRequest) request.progress().leader();
   }
 
   Ruling ruling() {

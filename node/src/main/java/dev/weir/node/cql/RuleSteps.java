@@ -38,11 +38,6 @@ final class RuleSteps {
     this.loop = loop;
   }
 
-  /** The ruling of a request that has passed {@link #judge}, or of the query that it leads. */
-  static Ruling rulingOf(CqlRequest request) {
-    return DriverRequest.of(request).ruling();
-  }
-
   /** Finds the request's rules, and refuses it if one blocks it. */
   void judge(CqlRequest arrived, String caller, CqlHandler next, Consumer<Frame> respond) {
     Rules rules = context.rules();
@@ -108,7 +103,7 @@ final class RuleSteps {
 
   /** Holds a place of each limit while the statement runs. */
   void limit(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
-    if (rulingOf(request).limits().isEmpty()) {
+    if (DriverRequest.of(request).ruling().limits().isEmpty()) {
       next.handle(request, respond);
     } else {
       new LimitedStatement(request, next, respond).advance();
@@ -129,7 +124,7 @@ final class RuleSteps {
       this.request = request;
       this.next = next;
       this.respond = respond;
-      this.ruling = rulingOf(request);
+      this.ruling = DriverRequest.of(request).ruling();
     }
 
     void advance() {
@@ -168,7 +163,8 @@ final class RuleSteps {
           && request.progress() instanceof SharedQuery query
           && query.firstReads() > 1) {
         refuse(
-            ErrorFrames.limited(request.frame(), rulingOf(request).limits().getFirst().refuse()));
+            ErrorFrames.limited(
+                request.frame(), DriverRequest.of(request).ruling().limits().getFirst().refuse()));
       } else {
         refuse(ErrorFrames.blocked(request.frame(), rule.refuse()));
       }

@@ -27,7 +27,8 @@ final class SharedQuery extends StatementProgress {
     }
   }
 
-  DriverRequest leader() {
+  @Override
+  public DriverRequest leader() {
     return leader;
   }
 

@@ -92,7 +92,7 @@ final class SharedReads {
   }
 
   private boolean isMeasured(Request request) {
-    return RuleSteps.rulingOf(request.read()).share().orElse(setting) == Share.MEASURE;
+    return DriverRequest.of(request.read()).ruling().share().orElse(setting) == Share.MEASURE;
   }
 
   /** See {@link LastWrites#add}. */
@@ -124,7 +124,7 @@ final class SharedReads {
     Waiter(Request request) {
       this.request = request;
       this.arrivals = slowdown.map(some -> some.arrive(request.key()));
-      this.maxAgeNanos = RuleSteps.rulingOf(request.read()).maxAgeNanos();
+      this.maxAgeNanos = DriverRequest.of(request.read()).ruling().maxAgeNanos();
       this.earliestStartNanos =
           maxAgeNanos == 0
               ? OptionalLong.empty()

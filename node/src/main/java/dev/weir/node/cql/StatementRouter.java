@@ -311,7 +311,7 @@ final class StatementRouter {
             .countRead(statement, variables, parameters.values(), session.caller());
     ReadKey key = keyOf(request, false, false);
     CqlHandler query = next;
-    Ruling ruling = RuleSteps.rulingOf(request);
+    Ruling ruling = DriverRequest.of(request).ruling();
     if (ruling.scope().isEmpty()
         && context.sharedReads().isForwardedToo(key)
         && context.mirror().turnedPercent() == 0) {
@@ -344,12 +344,12 @@ final class StatementRouter {
             read.keyspace(),
             forwarded,
             regional,
-            RuleSteps.rulingOf(read).scope()),
+            DriverRequest.of(read).ruling().scope()),
         read.parameters().orElseThrow());
   }
 
   private boolean mayShare(CqlRequest request) {
-    Share ruled = RuleSteps.rulingOf(request).share().orElse(null);
+    Share ruled = DriverRequest.of(request).ruling().share().orElse(null);
     return request.isShareable()
         && request.frame().body().length <= MAX_SHARED_BYTES
         && (ruled == null

@@ -2,11 +2,10 @@ package dev.weir.node.embedded;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.foundation.WeirVersion;
-import dev.weir.node.foundation.text.MultilineError;
+import java.util.Objects;
 
 /** A failure of the embedded database. Its advice follows from its reason. */
-public final class DatabaseException extends WeirException implements MultilineError {
+public final class DatabaseException extends WeirException {
 
   /** The kind of failure. */
   public enum Reason {
@@ -56,12 +55,17 @@ public final class DatabaseException extends WeirException implements MultilineE
       case PORT_TAKEN, DIED_AT_START -> errorCode(reason).advice();
       case DIRECTORY_TAKEN -> "Stop that process, or choose another directory with --data.";
       case JARS_MISSING ->
-          "Unpack weir-%s-cassandra.tar.gz where you unpacked Weir,".formatted(WeirVersion.read())
+          "Unpack weir-%s-cassandra.tar.gz where you unpacked Weir,".formatted(version())
               + " or install the package weir-cassandra."
               + " In a checkout, run: mvn -q -pl node -am -DskipTests package";
       case START_TOO_SLOW -> "Start again when the machine is less busy, or read the logs.";
       case SYSTEM_REFUSED -> "Check the address, the directory's permissions and the free space.";
       case NOT_RUNNING, INTERRUPTED -> "Start the database again.";
     };
+  }
+
+  private static String version() {
+    return Objects.requireNonNullElse(
+        DatabaseException.class.getPackage().getImplementationVersion(), "(not packaged)");
   }
 }

@@ -14,6 +14,11 @@ public abstract class StatementProgress extends RequestProgress {
   /** The time from its arrival until its driver gives up. */
   public abstract long timeoutNanos();
 
+  /** The driver's request that leads a coalesced query, or else this request itself. */
+  public StatementProgress leader() {
+    return this;
+  }
+
   /** The one bound on all its waits: for a rule's limit, a gate, another node and a connection. */
   public final long leftNanos(long nowNanos) {
     return arrivedNanos() + timeoutNanos() - nowNanos;

@@ -1,7 +1,6 @@
 package dev.weir.node.operations.telemetry;
 
 import dev.weir.node.admin.HeldView;
-import dev.weir.node.copy.CopyEvent;
 import dev.weir.node.cql.CqlTraffic;
 import dev.weir.node.cql.rules.Rule;
 import dev.weir.node.failover.FailoverStatus;

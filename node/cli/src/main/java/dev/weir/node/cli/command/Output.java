@@ -2,6 +2,7 @@ package dev.weir.node.cli.command;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.embedded.DatabaseException;
 import dev.weir.node.foundation.text.ControlCharacters;
 import dev.weir.node.foundation.text.FileErrors;
 import dev.weir.node.foundation.text.MultilineError;
@@ -138,7 +139,9 @@ public final class Output {
       message += ": " + FileErrors.reason(cause);
     }
     List<String> lines =
-        failure instanceof MultilineError ? message.lines().toList() : List.of(message);
+        failure instanceof MultilineError || failure instanceof DatabaseException
+            ? message.lines().toList()
+            : List.of(message);
     boolean isMisuse = code == ErrorCode.INVALID_ARGUMENT && failure.advice().equals(code.advice());
     String advice = isMisuse ? "See " + command + " --help." : failure.advice();
     failure(code.name(), code.number(), lines, advice);

@@ -3,16 +3,14 @@ package dev.weir.node.copy;
 import dev.weir.node.copy.state.CopyRecord;
 import dev.weir.node.copy.state.Pass;
 import dev.weir.node.copy.state.Proof;
+import dev.weir.node.operations.telemetry.CopyEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * A step of a copy, for the log and the console's timeline.
- *
- * @param detail may be empty
- */
-public record CopyEvent(String text, String detail) {
+/** Describes the changes of a copy's record for operators. */
+final class CopyEvents {
+  private CopyEvents() {}
 
   /** Returns the steps that lead from one record to the next. */
   static List<CopyEvent> between(Optional<CopyRecord> earlier, CopyRecord after) {

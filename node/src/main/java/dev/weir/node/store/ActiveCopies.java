@@ -1,0 +1,31 @@
+package dev.weir.node.store;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import java.util.Set;
+import java.util.stream.Stream;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Tells a node without the module {@code weir-copy} whether it would disturb a copy. */
+public final class ActiveCopies {
+
+  private static final Set<String> ACTIVE = Set.of("RUNNING", "PAUSED");
+
+  private ActiveCopies() {}
+
+  /** Whether any region's copy mirrors writes. Blocks. */
+  public static boolean existIn(CqlStore store) {
+    CqlSession session = store.session();
+    // The first plan of a copy creates the table.
+    boolean planned =
+        session
+            .getKeyspace()
+            .flatMap(session.getMetadata()::getKeyspace)
+            .flatMap(keyspace -> keyspace.getTable("copy_control"))
+            .isPresent();
+    return planned
+        && session.execute("SELECT record FROM copy_control").all().stream()
+            .flatMap(row -> Stream.ofNullable(row.getString(0)))
+            .map(json -> JsonMapper.shared().readTree(json).path("state").asString(""))
+            .anyMatch(ACTIVE::contains);
+  }
+}

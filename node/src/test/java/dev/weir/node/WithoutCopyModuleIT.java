@@ -1,0 +1,55 @@
+package dev.weir.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import dev.weir.messages.WeirException;
+import dev.weir.node.embedded.SharedCassandra;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** This module's tests run without the jar of the copy. */
+@Tag("copy")
+class WithoutCopyModuleIT {
+
+  private static final String KEYSPACE = "without_copy";
+
+  @Test
+  void node_refusesToStart_onlyWhileACopyIsActive() {
+    start().close();
+    SharedCassandra database = SharedCassandra.get();
+    try (CqlSession session =
+        CqlSession.builder()
+            .addContactPoint(new InetSocketAddress(database.host(), database.port()))
+            .withLocalDatacenter(database.dataCenter())
+            .withKeyspace(KEYSPACE)
+            .build()) {
+      run(
+          session,
+          "CREATE TABLE copy_control (region text PRIMARY KEY, version bigint, record text)");
+      String update = "UPDATE copy_control SET record = '{\"state\": \"%s\"}' WHERE region = 'eu'";
+
+      run(session, update.formatted("PAUSED"));
+      assertThatExceptionOfType(WeirException.class)
+          .isThrownBy(() -> start().close())
+          .withMessageContainingAll("a copy is active", "weir-copy");
+
+      run(session, update.formatted("STOPPED"));
+      try (Node node = start()) {
+        assertThat(node.cqlAddress()).isPresent();
+      }
+    }
+  }
+
+  private static void run(CqlSession session, String cql) {
+    session.execute(SimpleStatement.newInstance(cql).setTimeout(TestTimings.EVENTUALLY));
+  }
+
+  private static Node start() {
+    return SharedDatabaseNode.start(KEYSPACE, Map.of("cql.listen", "127.0.0.1:0"));
+  }
+}
