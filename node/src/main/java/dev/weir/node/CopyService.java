@@ -2,6 +2,7 @@ package dev.weir.node;
 
 import dev.weir.client.Ground;
 import dev.weir.node.admin.AdminServer;
+import dev.weir.node.config.NodeConfig;
 import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.failover.bridge.RegionBridge;
 import dev.weir.node.operations.telemetry.CopyEvent;

@@ -3,6 +3,7 @@ package dev.weir.node;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
+import dev.weir.node.config.NodeConfig;
 import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.cql.discovery.CqlMember;
 import dev.weir.node.cql.routing.DriverRing;

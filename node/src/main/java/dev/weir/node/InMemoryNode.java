@@ -1,6 +1,8 @@
 package dev.weir.node;
 
 import dev.weir.client.Ground;
+import dev.weir.node.config.NodeConfig;
+import dev.weir.node.config.NodePlatform;
 import dev.weir.node.failover.overrides.OverrideSet;
 import dev.weir.node.failover.overrides.OverrideStore;
 import dev.weir.node.failover.overrides.RegionOverride;

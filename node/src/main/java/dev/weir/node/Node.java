@@ -7,11 +7,15 @@ import dev.weir.node.admin.AdminServer;
 import dev.weir.node.admin.CqlView;
 import dev.weir.node.admin.ReadinessCheck;
 import dev.weir.node.admin.RecentRequests;
+import dev.weir.node.config.NodeConfig;
+import dev.weir.node.config.NodePlatform;
 import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.failover.bridge.RegionBridge;
 import dev.weir.node.failover.decision.RegionLock;
+import dev.weir.node.foundation.StopList;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
+import dev.weir.node.membership.LocalNodeReporter;
 import dev.weir.node.operations.CqlViewMapper;
 import dev.weir.node.operations.FailoverViewMapper;
 import dev.weir.node.operations.NodeStatusSampler;
@@ -23,6 +27,7 @@ import dev.weir.node.operations.telemetry.Telemetry;
 import dev.weir.node.ownership.SharedMap;
 import dev.weir.node.server.ProtocolServer;
 import dev.weir.node.server.ServerMetrics;
+import dev.weir.node.server.WarmUp;
 import dev.weir.node.store.CqlStore;
 import dev.weir.node.store.PendingStore;
 import dev.weir.node.store.Store;
@@ -117,7 +122,7 @@ public final class Node implements AutoCloseable {
    *
    * @param database starts the database; blocks
    */
-  static Node start(NodeConfig config, Supplier<AutoCloseable> database) {
+  public static Node start(NodeConfig config, Supplier<AutoCloseable> database) {
     return start(config, database, () -> false);
   }
 

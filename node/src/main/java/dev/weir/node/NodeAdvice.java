@@ -3,6 +3,7 @@ package dev.weir.node;
 import dev.weir.client.Ground;
 import dev.weir.client.tls.Tls;
 import dev.weir.node.admin.AdminServer;
+import dev.weir.node.config.NodeConfig;
 import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.failover.BreakerState;
 import dev.weir.node.failover.RegionStatus;

@@ -7,6 +7,7 @@ import dev.weir.messages.Deadline;
 import dev.weir.messages.GetChannelNames;
 import dev.weir.messages.Ticker;
 import dev.weir.node.admin.AdminServer;
+import dev.weir.node.config.NodeConfig;
 import dev.weir.node.operations.advice.Advice;
 import dev.weir.node.operations.console.Console;
 import dev.weir.node.operations.console.HotChannelNames;

@@ -4,6 +4,7 @@ import dev.weir.client.Ground;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.AdminServer;
+import dev.weir.node.config.NodeConfig;
 import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.failover.bridge.RegionBridge;
 import dev.weir.node.operations.telemetry.CopyEvent;

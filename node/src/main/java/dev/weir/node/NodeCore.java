@@ -9,18 +9,23 @@ import dev.weir.node.admin.ReadinessCheck;
 import dev.weir.node.admin.RequestMetrics;
 import dev.weir.node.admission.HeldPartition;
 import dev.weir.node.admission.SharedStage;
-import dev.weir.node.cql.CqlConfig;
+import dev.weir.node.config.NodeConfig;
+import dev.weir.node.config.NodePlatform;
+import dev.weir.node.cql.config.CqlConfig;
 import dev.weir.node.failover.FailoverStatus;
 import dev.weir.node.failover.HealthProbe;
+import dev.weir.node.failover.RegionClients;
 import dev.weir.node.failover.bridge.RequestRateMeter;
 import dev.weir.node.failover.decision.Orders;
 import dev.weir.node.failover.decision.RegionDecision;
 import dev.weir.node.failover.decision.RegionLock;
 import dev.weir.node.failover.overrides.RegionOverrides;
+import dev.weir.node.foundation.StopList;
 import dev.weir.node.foundation.auth.CertificateReloader;
 import dev.weir.node.foundation.auth.ServerSecurity;
 import dev.weir.node.foundation.auth.TlsMetrics;
 import dev.weir.node.foundation.requests.AnsweredRequest;
+import dev.weir.node.foundation.requests.InFlightSnapshot;
 import dev.weir.node.foundation.requests.NativeRequest;
 import dev.weir.node.foundation.requests.RequestObservers;
 import dev.weir.node.foundation.requests.RetryBudget;
@@ -28,6 +33,9 @@ import dev.weir.node.ids.OwnWorkerLease;
 import dev.weir.node.ids.ServerSideMessageIds;
 import dev.weir.node.ids.WorkerLeaseService;
 import dev.weir.node.ids.lease.WorkerLeases;
+import dev.weir.node.membership.HotChannelTracker;
+import dev.weir.node.membership.Membership;
+import dev.weir.node.operations.ClockSkewDetector;
 import dev.weir.node.operations.DecisionOperations;
 import dev.weir.node.ownership.OwnershipStatus;
 import dev.weir.node.server.ConnectionAcceptor;
@@ -238,7 +246,7 @@ public final class NodeCore implements AutoCloseable {
   }
 
   /** Returns the first handler of the pipeline. */
-  RequestHandler handler() {
+  public RequestHandler handler() {
     return pipeline;
   }
 
@@ -367,7 +375,7 @@ public final class NodeCore implements AutoCloseable {
     return requestMetrics;
   }
 
-  HotChannelTracker hotChannels() {
+  public HotChannelTracker hotChannels() {
     return pipeline.hotChannels();
   }
 

@@ -1,5 +1,6 @@
 package dev.weir.node;
 
+import dev.weir.node.config.NodeConfig;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.foundation.requests.RequestObservers;
 import dev.weir.node.foundation.requests.SlowRequests;

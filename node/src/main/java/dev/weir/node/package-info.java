@@ -7,7 +7,7 @@
  * <p>Start at {@link dev.weir.node.RequestPipeline}, which lists the stages of a request. {@link
  * dev.weir.node.NodeCore} holds all of the node's logic, and {@link dev.weir.node.Node} runs it on
  * a real machine. Only this package depends on all others. Code on the request path gets its
- * clocks, randomness and threads from a {@link dev.weir.node.NodePlatform}.
+ * clocks, randomness and threads from a {@link dev.weir.node.config.NodePlatform}.
  */
 @NullMarked
 package dev.weir.node;

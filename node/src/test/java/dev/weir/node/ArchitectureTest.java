@@ -9,6 +9,7 @@ import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import dev.weir.node.config.NodeConfig;
 import dev.weir.node.foundation.config.ConfigSection;
 import dev.weir.node.foundation.metrics.MetricGroup;
 import java.io.IOException;

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
+import dev.weir.node.config.NodeConfig;
 import dev.weir.node.embedded.SharedCassandra;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -9,6 +9,7 @@ import dev.weir.messages.History;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
 import dev.weir.node.failover.BreakerState;
+import dev.weir.node.foundation.eventloops.PipelineTimer;
 import dev.weir.node.store.Store;
 import dev.weir.node.store.memory.InMemoryStore;
 import dev.weir.topology.ChannelId;

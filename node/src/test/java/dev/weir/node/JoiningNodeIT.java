@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
+import dev.weir.node.config.NodeConfig;
 import dev.weir.node.embedded.SharedCassandra;
 import dev.weir.node.foundation.config.ConfigFile;
 import java.net.Socket;

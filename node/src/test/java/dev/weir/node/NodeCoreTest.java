@@ -12,6 +12,7 @@ import dev.weir.messages.Page;
 import dev.weir.messages.Payload;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Slice;
+import dev.weir.node.membership.Membership;
 import dev.weir.node.store.memory.InMemoryStore;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;

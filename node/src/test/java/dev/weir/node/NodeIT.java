@@ -23,6 +23,7 @@ import dev.weir.node.admin.HotChannel;
 import dev.weir.node.admin.MemberView;
 import dev.weir.node.admin.NodeView;
 import dev.weir.node.admin.RangesView;
+import dev.weir.node.config.NodeConfig;
 import dev.weir.node.embedded.SharedCassandra;
 import dev.weir.topology.ChannelId;
 import java.net.InetAddress;

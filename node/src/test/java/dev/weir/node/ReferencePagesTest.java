@@ -3,8 +3,9 @@ package dev.weir.node;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.node.config.NodeConfig;
 import dev.weir.node.copy.CopyMetrics;
-import dev.weir.node.cql.CqlMetrics;
+import dev.weir.node.cql.statistics.CqlMetrics;
 import dev.weir.node.foundation.config.ConfigKey;
 import dev.weir.node.foundation.config.ConfigSection;
 import dev.weir.node.foundation.metrics.Metric;

@@ -2,6 +2,7 @@ package dev.weir.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.node.config.NodeConfig;
 import dev.weir.node.failover.RemoteRegionConfig;
 import dev.weir.node.foundation.config.ConfigException;
 import dev.weir.topology.NodeAddress;

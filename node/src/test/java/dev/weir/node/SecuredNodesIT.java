@@ -13,6 +13,7 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Payload;
 import dev.weir.node.admin.AdminJson;
 import dev.weir.node.admin.NodeView;
+import dev.weir.node.config.NodeConfig;
 import dev.weir.node.embedded.SharedCassandra;
 import dev.weir.node.foundation.auth.ChannelScope;
 import dev.weir.node.foundation.auth.Permissions;

@@ -1,5 +1,6 @@
 package dev.weir.node;
 
+import dev.weir.node.config.NodeConfig;
 import dev.weir.node.embedded.SharedCassandra;
 import java.util.HashMap;
 import java.util.Map;

@@ -14,6 +14,7 @@ import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.servererrors.WriteFailureException;
 import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
+import dev.weir.node.config.NodeConfig;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.EmbeddedCassandra;

@@ -10,6 +10,7 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Slice;
 import dev.weir.messages.TraceContext;
+import dev.weir.node.config.NodeConfig;
 import dev.weir.node.foundation.requests.RequestObservers;
 import dev.weir.node.operations.tracing.OtlpReceiver;
 import dev.weir.node.operations.tracing.OtlpReceiver.Received;

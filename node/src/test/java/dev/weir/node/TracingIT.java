@@ -7,6 +7,7 @@ import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.TraceContext;
+import dev.weir.node.config.NodeConfig;
 import dev.weir.node.embedded.SharedCassandra;
 import dev.weir.node.operations.tracing.OtlpReceiver;
 import dev.weir.node.operations.tracing.OtlpReceiver.Received;

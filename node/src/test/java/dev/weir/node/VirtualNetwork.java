@@ -27,7 +27,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** An in-memory network with a latency of 0.1 ms. Servers are addressed by port. One thread. */
-final class VirtualNetwork implements Ground {
+public final class VirtualNetwork implements Ground {
 
   private static final long WAY_NANOS = Duration.ofNanos(100_000).toNanos();
 
@@ -36,7 +36,7 @@ final class VirtualNetwork implements Ground {
   private Duration ahead;
   private final Map<Integer, InMemoryServer> servers;
 
-  VirtualNetwork(VirtualTime time, long seed) {
+  public VirtualNetwork(VirtualTime time, long seed) {
     this(time, new SplittableRandom(seed), Duration.ZERO, new HashMap<>());
   }
 

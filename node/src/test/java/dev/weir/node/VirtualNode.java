@@ -1,5 +1,7 @@
 package dev.weir.node;
 
+import dev.weir.node.config.NodeConfig;
+import dev.weir.node.config.NodePlatform;
 import dev.weir.node.server.InMemoryConnection;
 import dev.weir.node.server.InMemoryRemoteEnd;
 import dev.weir.node.server.InMemoryServer;
@@ -14,7 +16,7 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 
 /** A node on virtual time and a virtual network. One thread. */
-final class VirtualNode {
+public final class VirtualNode {
 
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
   private final VirtualTime time;
@@ -22,7 +24,7 @@ final class VirtualNode {
   private final InMemoryServer server;
   private long plannedNanos = Long.MAX_VALUE;
 
-  VirtualNode(
+  public VirtualNode(
       int number, VirtualTime time, VirtualNetwork network, VirtualRegion region, Store store) {
     this(number, Map.of("id", "eu-" + number), time, network, region, store);
   }
@@ -68,7 +70,7 @@ final class VirtualNode {
         });
   }
 
-  NodeCore core() {
+  public NodeCore core() {
     return core;
   }
 

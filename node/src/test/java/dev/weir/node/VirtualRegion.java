@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 /**
  * A region's shared map, leases and overrides in memory. All nodes see changes at once. One thread.
  */
-final class VirtualRegion implements LeaseTable, OverrideStore {
+public final class VirtualRegion implements LeaseTable, OverrideStore {
 
   private final LeaseTable leases = new InMemoryLeases();
   private final Map<NodeId, MemberRecord> cards = new TreeMap<>();

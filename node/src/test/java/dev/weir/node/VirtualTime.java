@@ -17,7 +17,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /** A manually advanced clock, with schedulers that need no threads. One thread. */
-final class VirtualTime implements Ticker, InstantSource {
+public final class VirtualTime implements Ticker, InstantSource {
 
   private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
   private static final long ORIGIN = 1_000_000_000_000L;
@@ -52,7 +52,7 @@ final class VirtualTime implements Ticker, InstantSource {
   }
 
   /** Advances the clock and runs the tasks that become due. */
-  void advance(Duration time) {
+  public void advance(Duration time) {
     long untilNanos = nowNanos + time.toNanos();
     while (!tasks.isEmpty() && tasks.peek().atNanos <= untilNanos) {
       Task task = tasks.remove();
@@ -62,7 +62,7 @@ final class VirtualTime implements Ticker, InstantSource {
     nowNanos = untilNanos;
   }
 
-  ScheduledExecutorService scheduler() {
+  public ScheduledExecutorService scheduler() {
     return new Scheduler();
   }
 

@@ -17,7 +17,7 @@ public final class JoinRunningQuery {
   static void writeTo(Path folder) throws ClassNotFoundException, IOException {
     Mutation mutation =
         Mutation.of(
-            "dev.weir.node.cql.ReadCoalescer",
+            "dev.weir.node.cql.coalesce.ReadCoalescer",
             "enqueue",
             BytecodeChange.bodyIs(JoinRunningQuery.class, "enqueue"));
     new MutantLoader(JoinRunningQuery.class.getClassLoader(), List.of(mutation))

@@ -7,7 +7,7 @@ import dev.weir.messages.Deadline;
 import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Request;
-import dev.weir.node.NodeConfig;
+import dev.weir.node.config.NodeConfig;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.EmbeddedCassandra;

@@ -1,8 +1,8 @@
 package dev.weir.chaos.promises;
 
-import dev.weir.node.EmbeddedNode;
-import dev.weir.node.NodeConfig;
 import dev.weir.node.TestAddresses;
+import dev.weir.node.cli.EmbeddedNode;
+import dev.weir.node.config.NodeConfig;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
-import dev.weir.node.EmbeddedNode;
 import dev.weir.node.Node;
-import dev.weir.node.NodeConfig;
 import dev.weir.node.TestAddresses;
 import dev.weir.node.cli.CommandsInProcess;
+import dev.weir.node.cli.EmbeddedNode;
+import dev.weir.node.config.NodeConfig;
 import dev.weir.node.store.StoreSettings;
 import dev.weir.node.store.layout.LayoutScale;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package dev.weir.node.copy;
 
+import dev.weir.node.config.CopyConfig;
 import dev.weir.node.copy.messages.MessageCopy;
 import dev.weir.node.copy.rows.CopyClock;
 import dev.weir.node.cql.mirror.Mirror;

@@ -1,8 +1,10 @@
 package dev.weir.node.cql;
 
+import dev.weir.node.cql.frontend.DriverRequest;
 import dev.weir.node.cql.protocol.DriverCodec;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.HopFrames;
+import dev.weir.node.cql.steps.EndpointContext;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -102,7 +102,7 @@ public final class EmbeddedCassandra implements AutoCloseable {
   }
 
   /** Describes the status and likely cause of a member that has exited. */
-  String describeExit(String name) {
+  public String describeExit(String name) {
     return Objects.requireNonNull(processes.get(name)).describeExit();
   }
 

@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import dev.weir.node.Node;
-import dev.weir.node.NodeConfig;
 import dev.weir.node.admin.CopyPlanView;
+import dev.weir.node.config.CopyConfig;
+import dev.weir.node.config.NodeConfig;
 import dev.weir.node.copy.rows.CopyClock;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;

@@ -13,6 +13,7 @@ import com.datastax.oss.protocol.internal.response.error.Unprepared;
 import com.datastax.oss.protocol.internal.response.result.Rows;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
+import dev.weir.node.cql.statistics.CqlReport;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -38,7 +38,7 @@ public final class RawDriver implements AutoCloseable {
     in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
   }
 
-  static Frame frame(Message message) {
+  public static Frame frame(Message message) {
     return MessageCodec.encode(4, message);
   }
 

@@ -10,6 +10,7 @@ import com.datastax.oss.protocol.internal.response.error.Unavailable;
 import dev.weir.node.admission.Work;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.RequestStatements;
+import dev.weir.node.cql.steps.RegionalStatement;
 import dev.weir.node.failover.RegionalWork.Reach;
 import dev.weir.node.foundation.requests.Outcome;
 import java.io.IOException;

@@ -21,6 +21,7 @@ import com.datastax.oss.protocol.internal.response.error.WriteTimeout;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestStatements;
+import dev.weir.node.cql.steps.CqlWork;
 import dev.weir.node.foundation.requests.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;

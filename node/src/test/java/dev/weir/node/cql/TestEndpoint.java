@@ -5,14 +5,15 @@ import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.request.Startup;
-import dev.weir.node.NodeConfig;
 import dev.weir.node.admission.AdmissionControl;
 import dev.weir.node.admission.Reply;
 import dev.weir.node.admission.Work;
+import dev.weir.node.config.NodeConfig;
 import dev.weir.node.cql.discovery.CqlMember;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.routing.Ring;
 import dev.weir.node.cql.statements.CqlRequest;
+import dev.weir.node.cql.steps.CqlWork;
 import dev.weir.node.cql.upstream.Database;
 import dev.weir.node.cql.upstream.OtherRegions;
 import dev.weir.node.cql.upstream.Outcomes;

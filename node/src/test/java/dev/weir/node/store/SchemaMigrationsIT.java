@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
-import dev.weir.node.NodeConfig;
+import dev.weir.node.config.NodeConfig;
 import dev.weir.node.embedded.SharedCassandra;
 import dev.weir.node.store.driver.CqlSessions;
 import dev.weir.node.store.driver.StoreConnection;

@@ -11,7 +11,7 @@ import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Payload;
 import dev.weir.node.InMemoryNode;
-import dev.weir.node.NodeConfig;
+import dev.weir.node.config.NodeConfig;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.store.Store;
 import dev.weir.node.store.memory.InMemoryLeases;

@@ -57,10 +57,11 @@ class PlantedCqlBugsTest {
     INCREMENT_REPEATED_AT_NEXT_NODE(
         Check.AT_MOST_ONCE, "cql.upstream.Call", "mayRunTwice", returns(TRUE)),
     INCREMENT_REPEATED_AFTER_FORWARD(
-        Check.AT_MOST_ONCE, "cql.CqlWork", "isRepeatable", returns(TRUE)),
+        Check.AT_MOST_ONCE, "cql.steps.CqlWork", "isRepeatable", returns(TRUE)),
     INCREMENT_REPEATED_IN_OTHER_REGION(
-        Check.AT_MOST_ONCE, "cql.RegionalStatement", "isIdempotent", returns(TRUE)),
-    READ_JOINS_RUNNING_QUERY(Check.FRESH_READ, "cql.ReadCoalescer", "accepts", returns(TRUE)),
+        Check.AT_MOST_ONCE, "cql.steps.RegionalStatement", "isIdempotent", returns(TRUE)),
+    READ_JOINS_RUNNING_QUERY(
+        Check.FRESH_READ, "cql.coalesce.ReadCoalescer", "accepts", returns(TRUE)),
     REQUEST_KEEPS_BUFFER(
         Check.NO_LEAK,
         "cql.DriverConnection",

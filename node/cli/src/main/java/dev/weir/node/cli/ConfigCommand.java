@@ -1,11 +1,11 @@
 package dev.weir.node.cli;
 
-import dev.weir.node.ConfigWarnings;
-import dev.weir.node.NodeConfig;
 import dev.weir.node.cli.command.CliCommand;
 import dev.weir.node.cli.command.CommandContext;
 import dev.weir.node.cli.command.CommandGroup;
 import dev.weir.node.cli.command.ExitStatus;
+import dev.weir.node.config.ConfigWarnings;
+import dev.weir.node.config.NodeConfig;
 import dev.weir.node.foundation.config.ConfigExample;
 import dev.weir.node.foundation.config.ConfigException;
 import dev.weir.node.foundation.config.ConfigFile;

@@ -1,13 +1,12 @@
 package dev.weir.node.cli;
 
 import dev.weir.messages.WeirException;
-import dev.weir.node.EmbeddedNode;
 import dev.weir.node.Node;
-import dev.weir.node.NodeConfig;
 import dev.weir.node.cli.command.CliCommand;
 import dev.weir.node.cli.command.CommandContext;
 import dev.weir.node.cli.command.ExitStatus;
 import dev.weir.node.cli.command.Output;
+import dev.weir.node.config.NodeConfig;
 import dev.weir.node.foundation.config.ConfigFile;
 import dev.weir.node.operations.logging.LogSetup;
 import dev.weir.node.systemd.SystemdNotifier;

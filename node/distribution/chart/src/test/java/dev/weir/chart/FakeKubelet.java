@@ -2,7 +2,7 @@ package dev.weir.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.node.NodeConfig;
+import dev.weir.node.config.NodeConfig;
 import dev.weir.node.foundation.auth.TestCertificateAuthority;
 import dev.weir.node.foundation.config.ConfigFile;
 import io.fabric8.kubernetes.api.model.ConfigMap;

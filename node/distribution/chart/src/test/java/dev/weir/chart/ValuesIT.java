@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.LintResult;
-import dev.weir.node.NodeConfig;
-import dev.weir.node.cql.CqlConfig;
+import dev.weir.node.config.NodeConfig;
+import dev.weir.node.cql.config.CqlConfig;
 import dev.weir.node.cql.rules.Share;
 import dev.weir.node.failover.RemoteRegionConfig;
 import dev.weir.node.foundation.auth.AccessConfig;

@@ -12,7 +12,7 @@ import dev.weir.messages.Get;
 import dev.weir.messages.History;
 import dev.weir.node.admin.RequestMetrics;
 import dev.weir.node.admission.AdmissionMetrics;
-import dev.weir.node.cql.CqlMetrics;
+import dev.weir.node.cql.statistics.CqlMetrics;
 import dev.weir.node.failover.FailoverMetrics;
 import dev.weir.node.failover.bridge.BridgeMetrics;
 import dev.weir.node.foundation.auth.TlsMetrics;

@@ -3,7 +3,7 @@ package dev.weir.node.operations.monitoring;
 import dev.weir.node.admin.RequestMetrics;
 import dev.weir.node.admission.AdmissionMetrics;
 import dev.weir.node.coalesce.FlightMetrics;
-import dev.weir.node.cql.CqlMetrics;
+import dev.weir.node.cql.statistics.CqlMetrics;
 import dev.weir.node.failover.FailoverMetrics;
 import dev.weir.node.failover.bridge.BridgeMetrics;
 import dev.weir.node.foundation.metrics.CommonLabels;

@@ -1,7 +1,7 @@
 package dev.weir.node.operations.telemetry;
 
-import dev.weir.node.cql.CqlReport;
-import dev.weir.node.cql.CqlTraffic;
+import dev.weir.node.cql.statistics.CqlReport;
+import dev.weir.node.cql.statistics.CqlTraffic;
 import java.util.List;
 import java.util.Optional;
 

@@ -3,7 +3,7 @@ package dev.weir.node.operations.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.weir.node.NodeConfig;
+import dev.weir.node.config.NodeConfig;
 import dev.weir.node.cql.rules.Action;
 import dev.weir.node.cql.rules.Rule;
 import dev.weir.node.cql.rules.Target;

@@ -1,8 +1,8 @@
 package dev.weir.node.operations.telemetry;
 
 import dev.weir.node.admin.HeldView;
-import dev.weir.node.cql.CqlTraffic;
 import dev.weir.node.cql.rules.Rule;
+import dev.weir.node.cql.statistics.CqlTraffic;
 import dev.weir.node.failover.BreakerState;
 import dev.weir.node.failover.BreakerTransition;
 import dev.weir.node.failover.FailoverStatus;

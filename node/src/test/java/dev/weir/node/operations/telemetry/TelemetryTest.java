@@ -3,11 +3,11 @@ package dev.weir.node.operations.telemetry;
 import static dev.weir.node.operations.telemetry.Samples.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.node.cql.CqlReport;
-import dev.weir.node.cql.CqlTraffic;
 import dev.weir.node.cql.rules.Action;
 import dev.weir.node.cql.rules.Rule;
 import dev.weir.node.cql.rules.Target;
+import dev.weir.node.cql.statistics.CqlReport;
+import dev.weir.node.cql.statistics.CqlTraffic;
 import dev.weir.node.failover.BreakerState;
 import dev.weir.node.failover.overrides.OverrideSet;
 import dev.weir.node.failover.overrides.RegionOverride;

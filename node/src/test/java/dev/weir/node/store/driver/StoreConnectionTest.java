@@ -3,7 +3,7 @@ package dev.weir.node.store.driver;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.weir.node.NodeConfig;
+import dev.weir.node.config.NodeConfig;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

@@ -2,9 +2,9 @@ package dev.weir.node.cli.admin;
 
 import dev.weir.messages.WeirException;
 import dev.weir.node.CqlTrial;
-import dev.weir.node.NodeConfig;
 import dev.weir.node.admin.CqlView;
 import dev.weir.node.cli.command.CommandContext;
+import dev.weir.node.config.NodeConfig;
 import dev.weir.node.foundation.config.ConfigException;
 import dev.weir.node.foundation.config.ConfigProblem;
 import dev.weir.node.store.driver.StoreConnection;

@@ -4,7 +4,7 @@ import dev.weir.node.CqlTrial;
 import dev.weir.node.admin.CqlView;
 import dev.weir.node.admin.TrafficView;
 import dev.weir.node.cli.command.Output;
-import dev.weir.node.cql.SlowdownEstimate.Saving;
+import dev.weir.node.cql.coalesce.SlowdownEstimate.Saving;
 import dev.weir.node.foundation.text.Durations;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.weir.node.operations.advice.evidence;
 
-import dev.weir.node.cql.CqlReport;
+import dev.weir.node.cql.statistics.CqlReport;
 import dev.weir.node.operations.advice.Advice;
 import dev.weir.node.operations.advice.Rule;
 import java.util.ArrayDeque;

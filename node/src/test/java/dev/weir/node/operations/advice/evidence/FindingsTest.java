@@ -2,7 +2,7 @@ package dev.weir.node.operations.advice.evidence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.node.cql.CqlReport;
+import dev.weir.node.cql.statistics.CqlReport;
 import dev.weir.node.operations.advice.Advice;
 import dev.weir.node.operations.advice.Rule;
 import dev.weir.node.store.TombstoneScan;

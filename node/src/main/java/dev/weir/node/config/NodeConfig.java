@@ -1,0 +1,269 @@
+package dev.weir.node.config;
+
+import dev.weir.messages.MessageId;
+import dev.weir.node.admission.AdmissionLimits;
+import dev.weir.node.cluster.ClusterConfig;
+import dev.weir.node.coalesce.FlightSettings;
+import dev.weir.node.cql.config.CqlConfig;
+import dev.weir.node.cql.rules.Rule;
+import dev.weir.node.failover.FailoverSettings;
+import dev.weir.node.failover.RemoteRegionConfig;
+import dev.weir.node.failover.bridge.BridgeConfig;
+import dev.weir.node.foundation.auth.AccessConfig;
+import dev.weir.node.foundation.auth.SecurityConfig;
+import dev.weir.node.foundation.config.ConfigFile;
+import dev.weir.node.foundation.config.ConfigKey;
+import dev.weir.node.foundation.config.ConfigSection;
+import dev.weir.node.foundation.config.Settings;
+import dev.weir.node.foundation.requests.SlowRequests;
+import dev.weir.node.operations.console.Banner;
+import dev.weir.node.operations.logging.LogFormat;
+import dev.weir.node.operations.logging.LogLevel;
+import dev.weir.node.operations.logging.LogSetup;
+import dev.weir.node.operations.rules.ConfiguredRules;
+import dev.weir.node.operations.tracing.TracingConfig;
+import dev.weir.node.ownership.OwnershipSettings;
+import dev.weir.node.ownership.route.HotChannelSettings;
+import dev.weir.node.server.NodeIdentity;
+import dev.weir.node.server.ServerConfig;
+import dev.weir.node.store.ReadLimits;
+import dev.weir.node.store.StoreSettings;
+import dev.weir.node.store.WriteLimits;
+import dev.weir.node.store.driver.DatabaseTls;
+import dev.weir.node.store.driver.StoreConnection;
+import dev.weir.topology.NodeAddress;
+import dev.weir.topology.NodeId;
+import dev.weir.topology.Region;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A node's complete, validated configuration. Each component declares its own keys; {@link
+ * #SECTIONS} lists them all.
+ *
+ * @param workerRegion the region's number in message ids
+ * @param regions the remote regions, in failover order
+ */
+public record NodeConfig(
+    NodeIdentity identity,
+    int workerRegion,
+    Optional<String> rack,
+    ServerConfig server,
+    Optional<NodeAddress> advertise,
+    NodeAddress adminListen,
+    List<String> adminHosts,
+    Banner banner,
+    Optional<CqlConfig> cql,
+    List<Rule> rules,
+    CopyConfig copy,
+    AdmissionLimits limits,
+    StoreSettings store,
+    ClusterConfig cluster,
+    OwnershipSettings ownership,
+    Optional<BridgeConfig> bridge,
+    HotChannelSettings hot,
+    FlightSettings flights,
+    FailoverSettings failover,
+    List<RemoteRegionConfig> regions,
+    Duration databaseWait,
+    Duration drainTimeout,
+    Duration warmUp,
+    boolean insecure,
+    SecurityConfig security,
+    LogFormat logFormat,
+    LogLevel logLevel,
+    Duration slowRequest,
+    Optional<TracingConfig> tracing) {
+
+  private static final int MAX_RACK = 64;
+
+  private static final ConfigSection KEYS = new ConfigSection("Node");
+
+  private static final ConfigKey<NodeId> ID =
+      KEYS.parsed(
+              "id",
+              "node-1",
+              "lower-case letters, digits, dots and hyphens, at most 63",
+              NodeId::new)
+          .help("The node's name. Must be unique across all regions.");
+  private static final ConfigKey<Region> REGION =
+      KEYS.parsed("region", "eu", "lower-case letters, digits and hyphens, at most 32", Region::new)
+          .help("The node's region. Also the default of database.local-datacenter.");
+  private static final ConfigKey<Optional<String>> RACK =
+      KEYS.parsed("rack", "", "at most " + MAX_RACK + " characters", NodeConfig::parseRack)
+          .help(
+              "The database's name for the rack or zone of this node. The CQL endpoint prefers"
+                  + " replicas in it, and shows it to drivers. If empty, it prefers none.");
+  private static final ConfigKey<Integer> REGION_NUMBER =
+      KEYS.number("ids.region", 0, 0, MessageId.MAX_REGION, "")
+          .help("The region's number in message ids. Each region needs a different one.");
+  static final ConfigKey<Optional<NodeAddress>> ADVERTISE =
+      KEYS.optionalAddress("advertise")
+          .help("The address that clients and other nodes connect to, if it differs from listen.");
+  static final ConfigKey<NodeAddress> ADMIN_LISTEN =
+      KEYS.parsed("admin.listen", "127.0.0.1:7480", "HOST:PORT", NodeAddress::parse)
+          .help(
+              "The address of the admin port, with the console, /readyz and /metrics. It uses"
+                  + " and needs the same TLS and authentication as listen.");
+  private static final ConfigKey<List<String>> ADMIN_HOSTS =
+      KEYS.parsed("admin.hosts", "", "host names without ports, or nothing", NodeConfig::parseHosts)
+          .help(
+              "Further names under which a browser may open an admin port without TLS and tokens."
+                  + " IP addresses, localhost and the hosts of admin.listen and advertise always"
+                  + " work.");
+
+  private static final ConfigKey<Boolean> INSECURE =
+      KEYS.flag("insecure", false)
+          .help(
+              "Allows listening beyond loopback without TLS or authentication. For closed"
+                  + " test networks only; the node logs a warning at each start.");
+  private static final ConfigKey<Duration> WARM_UP =
+      KEYS.duration("warm-up", "2s", "0s", "1m")
+          .help(
+              "How long a starting node reads stored messages before it takes ranges, so"
+                  + " that no client waits for the JIT.");
+  private static final ConfigKey<Duration> DRAIN_TIMEOUT =
+      KEYS.duration("drain.timeout", "10s", "0s", "10m")
+          .help(
+              "How long a stopping node waits for the requests in flight. A CQL endpoint gets the"
+                  + " same time before that.");
+
+  /** Every component's keys, in the order of the reference page. */
+  public static final List<ConfigSection> SECTIONS =
+      List.of(
+          KEYS,
+          ServerConfig.KEYS,
+          AdmissionLimits.KEYS,
+          CqlConfig.KEYS,
+          ConfiguredRules.KEYS,
+          CopyConfig.KEYS,
+          Banner.KEYS,
+          LogSetup.KEYS,
+          SlowRequests.KEYS,
+          TracingConfig.KEYS,
+          SecurityConfig.KEYS,
+          AccessConfig.KEYS,
+          ClusterConfig.KEYS,
+          OwnershipSettings.KEYS,
+          BridgeConfig.KEYS,
+          HotChannelSettings.KEYS,
+          FlightSettings.KEYS,
+          RemoteRegionConfig.KEYS,
+          FailoverSettings.KEYS,
+          StoreConnection.KEYS,
+          DatabaseTls.KEYS,
+          StoreSettings.KEYS,
+          ReadLimits.KEYS,
+          WriteLimits.KEYS);
+
+  /** The keys that a first node needs, which the example marks. */
+  public static final List<String> FIRST_KEYS =
+      List.of(
+          "database.contact-points",
+          "database.create-replication",
+          "database.username",
+          "database.password-file",
+          "cql.listen",
+          "cql.share");
+
+  /** Returns all declared keys. */
+  public static List<ConfigKey<?>> keys() {
+    return SECTIONS.stream().flatMap(section -> section.keys().stream()).toList();
+  }
+
+  /**
+   * Reads the configuration from a file, the environment and flags.
+   *
+   * @throws dev.weir.node.foundation.config.ConfigException with all problems
+   */
+  public static NodeConfig read(
+      Optional<ConfigFile> file, Map<String, String> environment, Map<String, String> flags) {
+    Settings settings = Settings.of(keys(), file, environment, flags);
+    Region region = settings.get(REGION);
+    int number = settings.get(REGION_NUMBER);
+    ServerConfig server = ServerConfig.read(settings);
+    SecurityConfig security = SecurityConfig.read(settings);
+    ClusterConfig cluster = ClusterConfig.read(settings, security::clusterContext);
+    var bridge = BridgeConfig.read(settings, region, number, cluster);
+    var remotes = RemoteRegionConfig.read(settings, region, number, server.listen().port());
+    boolean isOnlyRegion = number == 0 && remotes.isEmpty() && bridge.isEmpty();
+    StoreSettings store =
+        StoreSettings.read(settings, StoreConnection.read(settings, region, isOnlyRegion));
+    NodeConfig config =
+        new NodeConfig(
+            new NodeIdentity(settings.get(ID), region),
+            number,
+            settings.get(RACK),
+            server,
+            settings.get(ADVERTISE),
+            settings.get(ADMIN_LISTEN),
+            settings.get(ADMIN_HOSTS),
+            Banner.read(settings),
+            CqlConfig.read(settings),
+            ConfiguredRules.read(settings),
+            CopyConfig.read(settings),
+            AdmissionLimits.read(settings),
+            store,
+            cluster,
+            OwnershipSettings.read(settings),
+            bridge,
+            HotChannelSettings.read(settings),
+            FlightSettings.read(settings),
+            FailoverSettings.read(settings, store.durability()),
+            remotes,
+            settings.get(StoreConnection.WAIT),
+            settings.get(DRAIN_TIMEOUT),
+            settings.get(WARM_UP),
+            settings.get(INSECURE),
+            security,
+            settings.get(LogSetup.FORMAT),
+            settings.get(LogSetup.LEVEL),
+            settings.get(SlowRequests.THRESHOLD),
+            TracingConfig.read(settings));
+    if (config.cql.filter(cql -> cql.failover().movesLocalLevels()).isPresent()
+        && (remotes.isEmpty() || bridge.isEmpty())) {
+      settings.reject(
+          CqlConfig.FAILOVER,
+          "auto or region needs regions.peers and bridge.members: set both, or use safe");
+    }
+    new NetworkConfigCheck(settings, config).run();
+    settings.check();
+    return config;
+  }
+
+  private static List<String> parseHosts(String text) {
+    List<String> hosts = ConfigSection.split(text, ",");
+    if (!hosts.stream().allMatch(host -> host.matches("[\\w.-]+"))) {
+      throw new IllegalArgumentException(text);
+    }
+    return hosts;
+  }
+
+  private static Optional<String> parseRack(String text) {
+    return ConfigSection.within(text.length(), 0, MAX_RACK) == 0
+        ? Optional.empty()
+        : Optional.of(text);
+  }
+
+  /** How long a start may wait: for the database, then for a worker lease, then for the warm-up. */
+  public Duration longestStartWait() {
+    return databaseWait.multipliedBy(2).plus(warmUp);
+  }
+
+  /** How long a stop may wait for requests: at the CQL endpoint, then at the client port. */
+  public Duration longestDrain() {
+    return drainTimeout.multipliedBy(cql.isPresent() ? 2 : 1);
+  }
+
+  /** Whether clients and operators must use TLS. */
+  public boolean isEncrypted() {
+    return security.tls().isPresent();
+  }
+
+  /** Whether connections are both encrypted and authenticated. */
+  public boolean isProtected() {
+    return security.isProtected();
+  }
+}

@@ -1,0 +1,52 @@
+package dev.weir.node.config;
+
+import dev.weir.client.Ground;
+import dev.weir.messages.Ticker;
+import dev.weir.node.failover.overrides.OverrideStore;
+import dev.weir.node.ids.lease.LeaseTable;
+import dev.weir.node.ownership.SharedMap;
+import dev.weir.node.store.Store;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.InstantSource;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+
+/**
+ * Everything that a node gets from outside: clocks, threads, network, database and cluster. The
+ * simulator passes its own, which makes the node deterministic.
+ *
+ * @param ground clocks, sockets and randomness. The random generator must be thread-safe and differ
+ *     between nodes, because unique ids and tokens derive from it
+ * @param threads creates a named scheduler that runs one task at a time. The node shuts each one
+ *     down, and waits up to a second each for two of them
+ * @param store the local region's store; the caller closes it
+ * @param leases the local region's worker leases
+ * @param overrides the operators' overrides, stored in the local region's database
+ * @param map the region's shared map, already joined; the node closes it
+ */
+public record NodePlatform(
+    Ground ground,
+    Function<String, ScheduledExecutorService> threads,
+    Store store,
+    LeaseTable leases,
+    OverrideStore overrides,
+    SharedMap map,
+    MeterRegistry registry) {
+
+  public Ticker ticker() {
+    return ground.ticker();
+  }
+
+  public InstantSource wall() {
+    return ground.wall();
+  }
+
+  public RandomGenerator random() {
+    return ground.random();
+  }
+
+  public ScheduledExecutorService thread(String name) {
+    return threads.apply(name);
+  }
+}

@@ -1,0 +1,353 @@
+package dev.weir.node.cql.coalesce;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.weir.messages.Ticker;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.rules.Action;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The rule of sharing: <b>a read never shares a query that started before the read arrived.</b>
+ *
+ * <p>Reads that arrive while a query runs wait. When it ends, one new query serves them all.
+ * Joining the running query would be wrong, because writers need not go through Weir:
+ *
+ * <ol>
+ *   <li>A query reads the replicas.
+ *   <li>The database acknowledges a write.
+ *   <li>The writer reads, joins the query, and misses its own write.
+ * </ol>
+ *
+ * <p>A query that takes more than twice the usual time gets a successor beside it. A successor's
+ * answer also serves the reads of the earlier queries, since they all arrived before it started.
+ *
+ * <p>A statement that is slow on an idle database, such as a read across regions, gets its
+ * successor after a quarter of that time. It does so only while its queries take no longer than on
+ * the idle database.
+ *
+ * <p>A query that waits in admission control has not started. It gets no successor, and takes all
+ * waiting reads along when it starts.
+ *
+ * <p>The one exception is a read with {@code max-age}, which names the earliest start that it
+ * accepts. It takes the key's last answer or its running query, if that started in time. It never
+ * takes such a query's error.
+ *
+ * <p>Thread-safe. Each key has its own lock.
+ *
+ * @param <R> a read
+ */
+final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
+  /**
+   * With this many running queries, a key starts a further one only after {@link #DROPPED_NANOS}.
+   */
+  private static final int USUAL_FLIGHTS = 3;
+
+  /** Bounds a read's wait behind queries that the database has dropped without an answer. */
+  private static final long DROPPED_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private static final long MIN_USUAL_NANOS = Duration.ofMillis(1).toNanos();
+  private static final long FIRST_USUAL_NANOS = Duration.ofMillis(10).toNanos();
+
+  /** On a calm shard, a read waits for this part of its baseline latency. */
+  private static final int CALM_PARTS = 4;
+
+  private static final long MIN_CALM_NANOS = Duration.ofMillis(5).toNanos();
+
+  /** A new duration makes up an eighth of the moving average. */
+  private static final int SMOOTHING = 8;
+
+  /**
+   * Under {@code max-age}, a slow query gets no successor before this age, nor before half of that
+   * bound.
+   */
+  private static final long STUCK_NANOS = Duration.ofMillis(100).toNanos();
+
+  /** The memory of a kept answer, beside its body and its key's. */
+  private static final int KEPT_BYTES = 512;
+
+  private record Kept(Frame answer, long startedNanos, int bytes) {}
+
+  /** What the coalescer needs from a read. Any thread may call. */
+  interface Read<R extends Read<R>> {
+
+    /** Runs the query, then calls {@link ReadCoalescer#complete} exactly once. */
+    void lead(Flight<R> flight);
+
+    /** Runs a task later. Must not run it within this call. */
+    void schedule(Runnable task, long delayNanos);
+
+    /** Empty without {@code max-age}. */
+    OptionalLong earliestStartNanos();
+
+    long maxAgeNanos();
+
+    /** Whether its driver has disconnected. */
+    boolean isGone();
+
+    /** Takes a kept answer, within {@link ReadCoalescer#submit}. */
+    void reuse(Frame answer);
+  }
+
+  /** A running query. Only reads with {@code max-age} are added after its start. */
+  static final class Flight<R extends Read<R>> {
+    private final Group<R> group;
+    private final R leader;
+    private final int firstReads;
+    private long startedNanos;
+    private boolean queued;
+    private List<R> reads;
+    private final List<R> lateReads = new ArrayList<>(0);
+
+    private Flight(Group<R> group, R leader, long startedNanos) {
+      this.group = group;
+      this.leader = leader;
+      this.startedNanos = startedNanos;
+      this.reads = group.waiting;
+      this.firstReads = reads.size();
+    }
+
+    long startedNanos() {
+      synchronized (group) {
+        return startedNanos;
+      }
+    }
+
+    int firstReads() {
+      return firstReads;
+    }
+
+    /** Whether a driver awaits one of its reads, or of those that it takes along when it starts. */
+    boolean isAwaited() {
+      synchronized (group) {
+        return anyAwaited(reads) || anyAwaited(lateReads) || (queued && anyAwaited(group.waiting));
+      }
+    }
+
+    private boolean anyAwaited(List<R> some) {
+      for (R read : some) {
+        if (!read.isGone()) {
+          return true;
+        }
+      }
+      return false;
+    }
+
+    /** Takes the statement's latency on an idle database; 0 if that is unknown. */
+    void expect(long baselineNanos) {
+      group.baselineNanos = baselineNanos;
+    }
+
+    /** Reports that the query is unsent. A successor's answer would be too old for later reads. */
+    void onQueued() {
+      synchronized (group) {
+        queued = group.running.getLast().equals(this);
+      }
+    }
+
+    /** Call this before a query that has waited is sent. */
+    void onStarted(long nowNanos) {
+      synchronized (group) {
+        startedNanos = nowNanos;
+        if (queued) {
+          queued = false;
+          reads.addAll(group.waiting);
+          group.waiting = new ArrayList<>();
+        }
+      }
+    }
+  }
+
+  /** The queries and waiting reads of one key. Guarded by itself. */
+  private static final class Group<R extends Read<R>> {
+    private final Object key;
+    private final List<Flight<R>> running = new ArrayList<>(1);
+    private List<R> waiting = new ArrayList<>(1);
+    private long usualNanos;
+    private OptionalLong timerNanos = OptionalLong.empty();
+    private boolean removed;
+    private volatile long baselineNanos;
+
+    /** The duration of the latest query; 0 before the first. */
+    private long latestNanos;
+
+    Group(Object key, long usualNanos) {
+      this.key = key;
+      this.usualNanos = usualNanos;
+    }
+  }
+
+  private final Ticker ticker;
+  private final Map<Object, Group<R>> groups = new ConcurrentHashMap<>();
+
+  /** The average over all keys, with which a new group starts. A race may lose a sample. */
+  private final AtomicLong usualNanos = new AtomicLong(FIRST_USUAL_NANOS);
+
+  private final Cache<Object, Kept> lastAnswers;
+
+  ReadCoalescer(Ticker ticker, long keptBytes) {
+    this.ticker = ticker;
+    this.lastAnswers =
+        Caffeine.newBuilder()
+            .executor(Runnable::run)
+            .ticker(ticker::nanos)
+            .expireAfterWrite(Action.MaxAge.MOST)
+            .maximumWeight(keptBytes)
+            .weigher((Object _, Kept kept) -> kept.bytes())
+            .build();
+  }
+
+  /** Starts a query for the read, or lets it wait for the next one. */
+  void submit(Object key, R read) {
+    Kept last = read.earliestStartNanos().isPresent() ? lastAnswers.getIfPresent(key) : null;
+    if (last != null && accepts(read, last.startedNanos())) {
+      read.reuse(last.answer());
+      return;
+    }
+    Group<R> group;
+    do {
+      group = groups.computeIfAbsent(key, _ -> new Group<>(key, usualNanos.get()));
+    } while (!enqueue(group, read));
+    startIfDue(group);
+  }
+
+  private boolean enqueue(Group<R> group, R read) {
+    synchronized (group) {
+      Flight<R> last = group.running.isEmpty() ? null : group.running.getLast();
+      if (last != null
+          && !last.queued
+          && !last.reads.isEmpty()
+          && accepts(read, last.startedNanos)
+          && ticker.nanos() - last.startedNanos
+              < Math.max(Math.max(STUCK_NANOS, read.maxAgeNanos() / 2), 2 * group.usualNanos)) {
+        return last.lateReads.add(read);
+      }
+      return !group.removed && group.waiting.add(read);
+    }
+  }
+
+  private boolean accepts(R read, long startedNanos) {
+    OptionalLong earliest = read.earliestStartNanos();
+    return earliest.isPresent() && startedNanos - earliest.getAsLong() >= 0;
+  }
+
+  /** Keeps a query's rows for reads with {@code max-age}. Call it before {@link #complete}. */
+  void keep(Flight<R> flight, Frame answer, int keyBytes) {
+    var kept =
+        new Kept(answer, flight.startedNanos(), KEPT_BYTES + keyBytes + answer.body().length);
+    lastAnswers
+        .asMap()
+        .merge(
+            flight.group.key,
+            kept,
+            (before, _) -> kept.startedNanos() - before.startedNanos() < 0 ? before : kept);
+  }
+
+  /** Frees the answers that are too old for any read. */
+  void tick() {
+    lastAnswers.cleanUp();
+  }
+
+  /** Ends a query and starts the next one. Returns the reads that the query's outcome is for. */
+  List<R> complete(Flight<R> flight, boolean succeeded) {
+    Group<R> group = flight.group;
+    List<R> served;
+    synchronized (group) {
+      served = flight.reads;
+      if (!flight.lateReads.isEmpty()) {
+        (succeeded ? served : group.waiting).addAll(flight.lateReads);
+      }
+      if (succeeded) {
+        for (Flight<R> earlier : group.running.subList(0, group.running.indexOf(flight))) {
+          served.addAll(earlier.reads);
+          served.addAll(earlier.lateReads);
+          earlier.reads = new ArrayList<>();
+          earlier.lateReads.clear();
+        }
+        long took = ticker.nanos() - flight.startedNanos;
+        group.latestNanos = took;
+        group.usualNanos = average(group.usualNanos, took);
+        usualNanos.setOpaque(average(usualNanos.get(), took));
+      }
+      group.running.remove(flight);
+      if (group.running.isEmpty() && group.waiting.isEmpty()) {
+        group.removed = true;
+        groups.remove(group.key);
+        return served;
+      }
+    }
+    startIfDue(group);
+    return served;
+  }
+
+  /** The number of keys with a running query. */
+  int keys() {
+    return groups.size();
+  }
+
+  private void startIfDue(Group<R> group) {
+    Flight<R> flight;
+    synchronized (group) {
+      if (group.waiting.isEmpty() || (!group.running.isEmpty() && group.running.getLast().queued)) {
+        return;
+      }
+      long now = ticker.nanos();
+      long patience = patienceNanos(group, now);
+      long age = group.running.isEmpty() ? patience : now - group.running.getLast().startedNanos;
+      if (age < patience && !group.running.getLast().reads.isEmpty()) {
+        setTimer(group, now, patience - age);
+        return;
+      }
+      flight = new Flight<>(group, group.waiting.getFirst(), now);
+      group.waiting = new ArrayList<>();
+      group.running.add(flight);
+    }
+    flight.leader.lead(flight);
+  }
+
+  /** The age at which the latest query gets a successor. */
+  private long patienceNanos(Group<R> group, long nowNanos) {
+    long partNanos = group.baselineNanos / CALM_PARTS;
+    long oldestNanos =
+        group.running.isEmpty() ? 0 : nowNanos - group.running.getFirst().startedNanos;
+    if (partNanos >= MIN_CALM_NANOS
+        && Math.max(oldestNanos, group.latestNanos) < group.baselineNanos + partNanos) {
+      return partNanos;
+    }
+    return Math.max(
+        2 * group.usualNanos, group.running.size() >= USUAL_FLIGHTS ? DROPPED_NANOS : 0);
+  }
+
+  private void setTimer(Group<R> group, long nowNanos, long delayNanos) {
+    long dueNanos = nowNanos + delayNanos;
+    // A timer is replaced only by a much earlier one, so a busy key sets few.
+    if (group.timerNanos.isEmpty() || group.timerNanos.getAsLong() - dueNanos > group.usualNanos) {
+      var due = OptionalLong.of(dueNanos);
+      group.timerNanos = due;
+      group
+          .running
+          .getLast()
+          .leader
+          .schedule(
+              () -> {
+                synchronized (group) {
+                  if (group.timerNanos.equals(due)) {
+                    group.timerNanos = OptionalLong.empty();
+                  }
+                }
+                startIfDue(group);
+              },
+              delayNanos);
+    }
+  }
+
+  private static long average(long usual, long latest) {
+    return Math.max(MIN_USUAL_NANOS, usual + (latest - usual) / SMOOTHING);
+  }
+}

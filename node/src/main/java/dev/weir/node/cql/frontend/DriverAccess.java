@@ -1,0 +1,169 @@
+package dev.weir.node.cql.frontend;
+
+import dev.weir.client.tls.Tls;
+import dev.weir.messages.Payload;
+import dev.weir.messages.WeirException;
+import dev.weir.node.cql.protocol.HopFrames;
+import dev.weir.node.cql.upstream.Database;
+import dev.weir.node.foundation.auth.ServerSecurity;
+import dev.weir.node.foundation.eventloops.TlsHandshakePool;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.ssl.AbstractSniHandler;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.AttributeKey;
+import io.netty.util.concurrent.Future;
+import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the endpoint from being an open door into a node that authenticates its clients. A driver
+ * needs a login that the database has checked, or a client certificate. It always needs the
+ * certificate if the node shows one to the database, because the driver would otherwise act under
+ * the node's identity.
+ *
+ * <p>Only a node's certificate may mark a connection as a hop. A peer asks for the nodes'
+ * authorities by a TLS server name, because the drivers may have their own.
+ */
+public final class DriverAccess {
+  private static final Logger log = LoggerFactory.getLogger(DriverAccess.class);
+  private static final String PEER_NAME = "hop.weir.invalid";
+  private static final AttributeKey<Boolean> TRUSTS_NODES = AttributeKey.valueOf(PEER_NAME);
+  private static final int MAX_HELLO_BYTES = 64 * 1024;
+
+  private final ServerSecurity security;
+  private final Database database;
+  private final AtomicBoolean warned = new AtomicBoolean();
+
+  public DriverAccess(ServerSecurity security, Database database) {
+    this.security = security;
+    this.database = database;
+  }
+
+  /** Adds TLS to a new connection, if the node has a certificate. */
+  public void encrypt(Channel channel, TlsHandshakePool handshakes) {
+    Function<Tls, SslHandler> handler =
+        tls -> new SslHandler(tls.welcoming(), false, handshakes.of(channel));
+    security
+        .tls()
+        .ifPresent(tls ->
+            channel
+                .pipeline()
+                .addFirst(
+                    security.drivers().isPresent()
+                        ? new AuthorityChoice(handler)
+                        : handler.apply(tls)));
+  }
+
+  /** Creates the engines of this node's connections to peers; empty for plaintext. */
+  public Optional<Function<InetSocketAddress, SSLEngine>> towardsPeers() {
+    return security
+        .tls()
+        .map(tls ->
+            peer -> {
+              SSLEngine engine =
+                  tls.context().createSSLEngine(peer.getHostString(), peer.getPort());
+              engine.setUseClientMode(true);
+              SSLParameters parameters = engine.getSSLParameters();
+              parameters.setServerNames(List.of(new SNIHostName(PEER_NAME)));
+              // No certificate has that name, so the JDK checks the peer's host.
+              parameters.setEndpointIdentificationAlgorithm("HTTPS");
+              engine.setSSLParameters(parameters);
+              return engine;
+            });
+  }
+
+  /**
+   * Returns why a connection that has finished its handshake may not be used, if there is a reason.
+   */
+  public Optional<String> refusal(Channel channel, DriverSession session) {
+    if (session.refusal().isPresent() || security.authenticator().isOpen()) {
+      return session.refusal();
+    }
+    Optional<X509Certificate> certificate = certificateOf(channel);
+    boolean trustsNodes = security.drivers().isEmpty() || channel.hasAttr(TRUSTS_NODES);
+    if (session.isPeer() && !(trustsNodes && certificate.isPresent())) {
+      return Optional.of("the option %s needs a node's certificate".formatted(HopFrames.OPTION));
+    }
+    if (certificate.isPresent()) {
+      try {
+        security.authenticator().authenticate(Payload.EMPTY, certificate);
+        if (!session.isPeer()) {
+          warnOfNodeRights(certificate.orElseThrow());
+        }
+        return Optional.empty();
+      } catch (WeirException e) {
+        return Optional.of(String.valueOf(e.getMessage()));
+      }
+    }
+    if (database.showsCertificate()) {
+      return Optional.of(
+          "a client certificate is required, because database.tls.certificate is set");
+    }
+    return session.hasLogin()
+        ? Optional.empty()
+        : Optional.of("a client certificate is required, because the database asks for no login");
+  }
+
+  /** Waits for the first such driver, because drivers that only log in need no authority. */
+  private void warnOfNodeRights(X509Certificate certificate) {
+    if (security.drivers().isEmpty() && warned.compareAndSet(false, true)) {
+      log.warn(
+          "the CQL driver's certificate '{}' has all permissions on every port, because"
+              + " server.tls.authorities trusts it; set cql.tls.authorities to a separate"
+              + " authority",
+          certificate.getSubjectX500Principal().getName());
+    }
+  }
+
+  private static Optional<X509Certificate> certificateOf(Channel channel) {
+    SslHandler tls = channel.pipeline().get(SslHandler.class);
+    try {
+      return tls == null
+          ? Optional.empty()
+          : Optional.of((X509Certificate) tls.engine().getSession().getPeerCertificates()[0]);
+    } catch (SSLPeerUnverifiedException _) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Picks the authorities by the server name. The connection's own timer bounds the wait for it.
+   */
+  private final class AuthorityChoice extends AbstractSniHandler<Tls> {
+    private final Function<Tls, SslHandler> handler;
+
+    AuthorityChoice(Function<Tls, SslHandler> handler) {
+      super(MAX_HELLO_BYTES, 0);
+      this.handler = handler;
+    }
+
+    @Override
+    protected Future<Tls> lookup(ChannelHandlerContext context, @Nullable String name) {
+      boolean peer = PEER_NAME.equals(name);
+      if (peer) {
+        context.channel().attr(TRUSTS_NODES).set(true);
+      }
+      return context
+          .executor()
+          .newSucceededFuture((peer ? security.tls() : security.cqlTls()).orElseThrow());
+    }
+
+    @Override
+    protected void onLookupComplete(
+        ChannelHandlerContext context, @Nullable String name, Future<Tls> tls) {
+      context.pipeline().replace(this, "tls", handler.apply(tls.getNow()));
+    }
+  }
+}

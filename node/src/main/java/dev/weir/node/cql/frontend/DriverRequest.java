@@ -1,0 +1,276 @@
+package dev.weir.node.cql.frontend;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.WeirException;
+import dev.weir.node.cql.config.CqlConfig;
+import dev.weir.node.cql.protocol.DecodedRequest;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.RequestKind;
+import dev.weir.node.cql.rules.Ruling;
+import dev.weir.node.cql.statements.CqlRequest;
+import dev.weir.node.cql.statements.PreparedStatements;
+import dev.weir.node.cql.statements.StatementProgress;
+import dev.weir.node.cql.statistics.Source;
+import dev.weir.node.cql.statistics.StatementStatistics;
+import dev.weir.node.foundation.requests.AnsweredRequest;
+import dev.weir.node.foundation.requests.CallerIdentity;
+import dev.weir.node.foundation.requests.CqlOperation;
+import dev.weir.node.foundation.requests.RequestObservers;
+import dev.weir.node.foundation.requests.RequestProgress;
+import dev.weir.node.foundation.requests.RequestSpan;
+import dev.weir.topology.ChannelId;
+import io.netty.channel.Channel;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** A driver's request from arrival to answer, as the node's observers see it. Event loop only. */
+public final class DriverRequest extends StatementProgress implements AnsweredRequest {
+  private final DecodedRequest decoded;
+  private final CallerIdentity caller;
+  private final DriverSession session;
+  private final Channel connection;
+  private final long maxTimeoutNanos;
+  private volatile long timeoutNanos;
+
+  /** The time that its driver had left, if the peer that has forwarded it has said so. */
+  private Optional<Duration> leftAtPeer = Optional.empty();
+
+  private long unreadNanos;
+
+  /** Null until the request's turn, which comes at {@link #startedNanos}. */
+  private @Nullable CqlRequest inspected;
+
+  private long startedNanos;
+  private CqlOperation operation = CqlOperation.OTHER;
+
+  private boolean redirected;
+  private volatile boolean withdrawn;
+
+  /** Whether admission control has held it, and so tells its start. */
+  private boolean queued;
+
+  private @Nullable WeirException failure;
+  private Ruling ruling = Ruling.NONE;
+  private Source source = Source.OWN_QUERY;
+
+  public DriverRequest(
+      DecodedRequest decoded,
+      DriverSession session,
+      Channel connection,
+      CqlConfig config,
+      long nowNanos) {
+    super(nowNanos);
+    this.maxTimeoutNanos = config.requestTimeout().toNanos();
+    // An endpoint without protection acts on this guess only at a rule's limit.
+    this.timeoutNanos =
+        config.protect() == CqlConfig.Protect.ON
+            ? session.driver().timeout().toNanos()
+            : maxTimeoutNanos;
+    this.decoded = decoded;
+    this.caller = session.identity();
+    this.session = session;
+    this.connection = connection;
+  }
+
+  /** Returns the driver's request behind an inspected one, also while that leads a shared query. */
+  public static DriverRequest of(CqlRequest request) {
+    return (DriverRequest) request.progress().leader();
+  }
+
+  public Ruling ruling() {
+    return ruling;
+  }
+
+  public void onJudged(Ruling found) {
+    ruling = found;
+    if (leftAtPeer.isEmpty() && found.timeoutNanos() > 0) {
+      timeoutNanos = found.timeoutNanos();
+    } else if (leftAtPeer.isEmpty() && !found.limits().isEmpty()) {
+      timeoutNanos = session.driver().timeout().toNanos();
+    }
+  }
+
+  public void onForwarded(Duration left) {
+    leftAtPeer = Optional.of(left);
+    timeoutNanos = left.toNanos();
+  }
+
+  /**
+   * Shortens a write's time. If none is left, the peer hears that the write has not run, and
+   * decides by its own clock.
+   */
+  public void onUnreadFor(long nanos) {
+    unreadNanos = nanos;
+  }
+
+  public boolean isTimedByPeer() {
+    return leftAtPeer.isPresent();
+  }
+
+  @Override
+  public long timeoutNanos() {
+    return Math.min(timeoutNanos, maxTimeoutNanos) - (isWrite() ? unreadNanos : 0);
+  }
+
+  public void onServedFrom(Source served) {
+    source = served;
+  }
+
+  /** Counts it under its statement. Call this after {@link #end}. */
+  public void count(Frame answer, StatementStatistics statistics) {
+    if (inspected != null && operation != CqlOperation.OTHER && !redirected && !fromNode()) {
+      statistics.countCall(
+          inspected,
+          new StatementStatistics.Outcome(answer, nanos(), source, session.caller(), ruling));
+    }
+  }
+
+  public Frame frame() {
+    return decoded.frame();
+  }
+
+  public DecodedRequest decoded() {
+    return decoded;
+  }
+
+  /** Whether the next answer to the same prepared statement may have other columns. */
+  public boolean hasAlterableColumns() {
+    return inspected == null
+        || inspected.kind() != RequestKind.READ
+        || inspected.prepared().filter(PreparedStatements.Entry::alterable).isPresent();
+  }
+
+  /** The keyspace that the request names, or else that of its connection. */
+  public String keyspace() {
+    return decoded.keyspace().orElse(session.keyspace());
+  }
+
+  public RequestKind kind() {
+    return inspected == null ? RequestKind.UNKNOWN : inspected.kind();
+  }
+
+  /** Starts the span of a sampled request. */
+  public void startSpan(RequestObservers observers) {
+    frame().trace().ifPresent(parent -> traceAs(observers.startSpan(parent)));
+  }
+
+  /** Records that the request's turn has come. */
+  public void start(CqlRequest request, long nowNanos) {
+    inspected = request;
+    startedNanos = nowNanos;
+    if (request.kind() == RequestKind.WRITE) {
+      operation = CqlOperation.WRITE;
+    } else if (isSelect(request)) {
+      operation = request.isOnData() ? CqlOperation.READ : CqlOperation.OTHER;
+    }
+  }
+
+  private static boolean isSelect(CqlRequest request) {
+    return request.kind() == RequestKind.READ && request.parameters().isPresent();
+  }
+
+  /** Drivers send handshakes and heartbeats by themselves, and read system tables. */
+  private boolean isFromApplication() {
+    return inspected != null && isSelect(inspected)
+        ? inspected.isOnData()
+        : frame().hasStatements() || frame().opcode() == Opcode.PREPARE;
+  }
+
+  @Override
+  public void onQueued() {
+    super.onQueued();
+    queued = true;
+  }
+
+  /** Leaves the request uncounted, because the driver sends it again as a matter of routine. */
+  public void redirect() {
+    redirected = true;
+  }
+
+  /** Tells the observers, if the request counts. A peer's request counts at that peer. */
+  public void end(@Nullable WeirException outcome, long nowNanos, RequestObservers observers) {
+    failure = outcome;
+    if (inspected != null && waiter() == null && !queued) {
+      // A shared read has the times of its flight.
+      onStarted(startedNanos);
+    }
+    onEnded(nowNanos);
+    RequestSpan span = span();
+    if (!redirected && !fromNode() && (isFromApplication() || isConnectionFailure())) {
+      observers.answered(this);
+    } else if (span != null) {
+      span.endRequest(this);
+    }
+  }
+
+  /**
+   * During an outage, drivers send nothing but handshakes. On any day, they probe for system tables
+   * that the database may lack.
+   */
+  private boolean isConnectionFailure() {
+    return failure != null && failure.code() != ErrorCode.INVALID_ARGUMENT;
+  }
+
+  @Override
+  public String operation() {
+    return operation.label();
+  }
+
+  @Override
+  public boolean isWrite() {
+    return operation == CqlOperation.WRITE;
+  }
+
+  @Override
+  public Optional<ChannelId> channel() {
+    return Optional.empty();
+  }
+
+  @Override
+  public Optional<String> statement() {
+    return Optional.ofNullable(inspected).flatMap(CqlRequest::summary);
+  }
+
+  @Override
+  public CallerIdentity caller() {
+    return caller;
+  }
+
+  @Override
+  public long nanos() {
+    return endNanos() - arrivedNanos();
+  }
+
+  @Override
+  public @Nullable WeirException failure() {
+    return failure;
+  }
+
+  @Override
+  public boolean fromNode() {
+    return session.isPeer();
+  }
+
+  @Override
+  public RequestProgress progress() {
+    return this;
+  }
+
+  /** Records that the peer's driver has disconnected, or has waited too long. */
+  public void withdraw() {
+    withdrawn = true;
+  }
+
+  /** Any thread may call. */
+  @Override
+  public boolean isGone() {
+    return withdrawn || !connection.isOpen();
+  }
+
+  @Override
+  public Object client() {
+    return caller;
+  }
+}

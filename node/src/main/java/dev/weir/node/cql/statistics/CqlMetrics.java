@@ -1,0 +1,124 @@
+package dev.weir.node.cql.statistics;
+
+import dev.weir.node.cql.rules.Share;
+import dev.weir.node.foundation.metrics.Metric;
+import dev.weir.node.foundation.metrics.MetricGroup;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.function.DoubleSupplier;
+import java.util.function.Function;
+
+/** The metrics of the CQL endpoint. */
+public final class CqlMetrics {
+  /** Why a request or a connection was refused. */
+  public enum Refusal {
+    CONNECTIONS,
+    MEMORY,
+    TOO_LARGE,
+    SLOW_DRIVER,
+    DRAINING,
+    NO_DATABASE,
+    UNAUTHENTICATED,
+    MALFORMED,
+    REJECTED,
+    RULE
+  }
+
+  public static final MetricGroup METRICS = new MetricGroup("CQL endpoint");
+  private static final Metric REQUESTS =
+      METRICS
+          .counter("weir.cql.requests")
+          .help("Frames from drivers, including handshakes and heartbeats.");
+  public static final Metric READS =
+      METRICS.counter("weir.cql.reads").help("SELECT statements, except those on system tables.");
+  private static final Metric SHAREABLE =
+      METRICS.counter("weir.cql.reads.shareable").help("Reads that were allowed to share a query.");
+  public static final Metric JOINED =
+      METRICS
+          .counter("weir.cql.reads.joined")
+          .help(
+              "Reads answered by another read's query. With cql.share: measure, reads that would"
+                  + " have been.");
+  private static final Metric REUSED =
+      METRICS
+          .counter("weir.cql.reads.reused")
+          .help("Joined reads whose query started before they arrived, under a rule with max-age.");
+  private static final Metric FALLBACKS =
+      METRICS
+          .counter("weir.cql.fallbacks")
+          .help("Answers with the fallback mark of cql.failover: auto.");
+  public static final Metric MEASURING =
+      METRICS
+          .gauge("weir.cql.measuring")
+          .help("1 with cql.share: measure, where the saving is an estimate; otherwise 0.");
+  private static final Metric RETRIES =
+      METRICS
+          .counter("weir.cql.retries")
+          .help(
+              "Reads and idempotent writes sent a second time, because their database node failed"
+                  + " or was late.");
+  private static final Metric RECONNECTS =
+      METRICS.counter("weir.cql.reconnects").help("Database connections that were lost.");
+  private static final Metric EVICTIONS =
+      METRICS
+          .counter("weir.cql.prepared.evictions")
+          .help("Prepared statements that were evicted, because cql.prepared-cache was full.");
+  public static final Metric REFUSED =
+      METRICS
+          .counter("weir.cql.refused")
+          .label("reason", Refusal.class)
+          .help("Requests and connections that the endpoint refused or closed.");
+  private static final Metric CONNECTIONS =
+      METRICS.gauge("weir.cql.connections").help("Driver connections.");
+  public static final Metric POOLED =
+      METRICS.gauge("weir.cql.database.connections").help("Pooled database connections.");
+  public static final Metric NODES_LEFT =
+      METRICS
+          .gauge("weir.cql.database.nodes.left")
+          .help(
+              "Local database nodes that the endpoint avoids, because they are down, failing or"
+                  + " slow.");
+  private static final Metric BUFFERED =
+      METRICS
+          .gauge("weir.cql.buffered.bytes")
+          .help("Memory held by unanswered requests and unread answers.");
+
+  public final Counter requests;
+  public final Counter reads;
+  public final Counter shareable;
+  public final Counter joined;
+  public final Counter reused;
+  public final Counter fallbacks;
+  public final Counter retries;
+  public final Counter reconnects;
+  public final Counter evictions;
+  private final Function<Refusal, Counter> refused;
+
+  public CqlMetrics(
+      MeterRegistry registry,
+      Share share,
+      DoubleSupplier connections,
+      DoubleSupplier bufferedBytes) {
+    requests = REQUESTS.counter(registry);
+    reads = READS.counter(registry);
+    shareable = SHAREABLE.counter(registry);
+    joined = JOINED.counter(registry);
+    reused = REUSED.counter(registry);
+    fallbacks = FALLBACKS.counter(registry);
+    retries = RETRIES.counter(registry);
+    reconnects = RECONNECTS.counter(registry);
+    evictions = EVICTIONS.counter(registry);
+    refused = REFUSED.counters(registry, Refusal.class);
+    MEASURING.observe(registry, () -> share == Share.MEASURE ? 1 : 0);
+    CONNECTIONS.observe(registry, connections);
+    BUFFERED.observe(registry, bufferedBytes);
+  }
+
+  public long refusals(Refusal reason) {
+    return (long) refused.apply(reason).count();
+  }
+
+  public void refused(Refusal reason) {
+    refused.apply(reason).increment();
+  }
+}

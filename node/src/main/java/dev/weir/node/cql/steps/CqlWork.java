@@ -1,0 +1,406 @@
+package dev.weir.node.cql.steps;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.WeirException;
+import dev.weir.node.admission.GateKey;
+import dev.weir.node.admission.Port;
+import dev.weir.node.admission.Priority;
+import dev.weir.node.admission.Reply;
+import dev.weir.node.cql.coalesce.SharedQuery;
+import dev.weir.node.cql.config.CqlConfig;
+import dev.weir.node.cql.frontend.DriverRequest;
+import dev.weir.node.cql.protocol.ErrorFrames;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.HopFrames;
+import dev.weir.node.cql.protocol.RequestKind;
+import dev.weir.node.cql.protocol.RequestStatements;
+import dev.weir.node.cql.routing.PartitionKey;
+import dev.weir.node.cql.statements.CqlRequest;
+import dev.weir.node.cql.statements.Partition;
+import dev.weir.node.cql.statistics.CqlFailures;
+import dev.weir.node.cql.upstream.Outcomes;
+import dev.weir.node.cql.upstream.Upstream;
+import dev.weir.node.foundation.eventloops.EventLoops;
+import dev.weir.node.foundation.requests.Outcome;
+import dev.weir.node.foundation.requests.Outcome.Cause;
+import dev.weir.node.foundation.requests.OutcomeException;
+import dev.weir.node.ownership.route.RoutedWork;
+import dev.weir.topology.NodeId;
+import io.netty.channel.EventLoop;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A statement on its way through the stages that both ports share. They call from any thread; the
+ * statement is sent and answered on its connection's event loop.
+ */
+public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
+
+  private static final Logger log = LoggerFactory.getLogger(CqlWork.class);
+
+  /** The consistency levels that need no answer from another region. */
+  private static final Set<Integer> LOCAL_LEVELS =
+      Set.of(
+          ConsistencyLevel.ANY,
+          ConsistencyLevel.ONE,
+          ConsistencyLevel.LOCAL_ONE,
+          ConsistencyLevel.LOCAL_QUORUM,
+          ConsistencyLevel.LOCAL_SERIAL);
+
+  /** Its code keeps admission control from taking the time as a sample of the database. */
+  private static final WeirException REDIRECT =
+      new OutcomeException(
+          ErrorCode.OVERLOADED,
+          "redirected",
+          Outcome.notRun(Cause.REDIRECTED, "the request moves to its owner"));
+
+  /** The connection that a statement came over. */
+  public record Origin(
+      EndpointContext context, Upstream upstream, EventLoop loop, WriteClock clock) {}
+
+  private enum State {
+    NEW,
+    /** It waits in admission control, where reads may still join it. */
+    QUEUED,
+    /** It has been sent or answered. */
+    LEFT
+  }
+
+  /** Sends a statement to the local database. */
+  @FunctionalInterface
+  interface Sender {
+    void send(CqlRequest request, Consumer<Outcome<Frame>> callback);
+  }
+
+  public final Origin origin;
+  public final CqlRequest request;
+  final HopFrames.Caller caller;
+  private final boolean forwarded;
+  private final long key;
+  private final int level;
+  private final GateKey gate;
+  private final CqlConfig.Protect protect;
+  private volatile boolean reachedAdmission;
+  private volatile boolean throttledAtOwner;
+
+  private State state = State.NEW;
+
+  /** The node to which it may move from a local queue; null if there is none. */
+  private volatile @Nullable NodeId owner;
+
+  private volatile LongPredicate hot = _ -> false;
+
+  /** Takes the outcome at the local database; null while the statement is not there. */
+  private @Nullable Reply<Frame> homeReply;
+
+  public CqlWork(Origin origin, CqlRequest request, HopFrames.Caller caller, boolean forwarded) {
+    this.caller = caller;
+    this.forwarded = forwarded;
+    this.origin = origin;
+    this.request = request;
+    this.key = origin.context().pools().partitions().hashOf(request);
+    var statements = new RequestStatements(request.frame(), request.parameters());
+    boolean globalPaxos =
+        isWrite()
+            && request.partition().filter(Partition::conditional).isPresent()
+            && statements.serialConsistency() != ConsistencyLevel.LOCAL_SERIAL;
+    this.level = globalPaxos ? ConsistencyLevel.SERIAL : statements.consistency();
+    this.gate =
+        new GateKey(
+            origin.upstream().shardOf(request),
+            origin.upstream().loginKey(),
+            isWrite(),
+            !LOCAL_LEVELS.contains(level));
+    this.protect = origin.context().config().protect();
+  }
+
+  /** Runs the stages, and then {@code next} unless one of them answers. */
+  public void run(Sender next, Consumer<Frame> respond) {
+    origin
+        .context()
+        .stages()
+        .run(
+            this,
+            reply -> EventLoops.runOn(origin.loop(), () -> send(next, reply)),
+            (answer, failure) ->
+                EventLoops.runOn(origin.loop(), () -> respond(answer, failure, respond)));
+    // Only here is it certain that no node has the statement yet, so that reads may still join it.
+    if (reachedAdmission && state != State.LEFT) {
+      state = State.QUEUED;
+      request.progress().onQueued();
+    }
+  }
+
+  /** Returns what the local database gets; null if failover has withdrawn the statement. */
+  @Nullable CqlRequest takeForHome() {
+    return request;
+  }
+
+  private void send(Sender next, Reply<Frame> reply) {
+    if (movesToOwner()) {
+      onSending();
+      reply.accept(null, REDIRECT);
+      return;
+    }
+    CqlRequest sent = takeForHome();
+    if (sent == null) {
+      reply.accept(null, new WeirException(ErrorCode.NOT_CONNECTED, "the statement has moved"));
+      return;
+    }
+    onSending();
+    homeReply = reply;
+    try {
+      next.send(
+          sent,
+          outcome -> {
+            if (tryEnd(reply)) {
+              complete(reply, outcome);
+            }
+          });
+    } catch (RuntimeException e) {
+      if (tryEnd(reply)) {
+        reply.accept(null, e);
+      }
+    }
+  }
+
+  private boolean movesToOwner() {
+    NodeId peer = owner;
+    return peer != null
+        && reachedAdmission
+        && state != State.LEFT
+        && hot.test(key)
+        && origin.upstream().isReady(origin.context().peers(), peer, request, caller);
+  }
+
+  /** A call that has thrown may still answer. */
+  private boolean tryEnd(Reply<Frame> reply) {
+    boolean first = reply.equals(homeReply);
+    homeReply = first ? null : homeReply;
+    return first;
+  }
+
+  /** Call this before any node gets the statement, because no read may join it afterwards. */
+  final void onSending() {
+    if (state == State.QUEUED) {
+      request.progress().onStarted(origin.context().ticker().nanos());
+    }
+    state = State.LEFT;
+  }
+
+  final void complete(Reply<Frame> reply, Outcome<Frame> outcome) {
+    WeirException meaning = CqlFailures.of(outcome, request.kind());
+    if (meaning == null) {
+      reply.accept(outcome.received().orElseThrow(), null);
+    } else {
+      reply.accept(null, new OutcomeException(meaning.code(), meaning.getMessage(), outcome));
+    }
+  }
+
+  private void respond(
+      @Nullable Frame answer, @Nullable Throwable failure, Consumer<Frame> respond) {
+    state = State.LEFT;
+    try {
+      Frame frame =
+          failure == null ? Objects.requireNonNull(answer) : frameOf(WeirException.of(failure));
+      respond.accept(
+          forwarded && throttledAtOwner && failure == null ? HopFrames.throttled(frame) : frame);
+    } catch (RuntimeException e) {
+      log.error("cannot answer a CQL request", e);
+    }
+  }
+
+  /** Builds the driver's error, once no stage will try again. */
+  private Frame frameOf(WeirException failure) {
+    Outcome<Frame> outcome = Outcome.of(failure);
+    // The in-flight limit comes earlier and concerns this node alone, so the driver tries another.
+    if (outcome.isDueTo(Cause.SHED) && reachedAdmission) {
+      return ErrorFrames.shed(request.frame(), nameInOneLine(), failure.getMessage());
+    }
+    if (outcome.isDueTo(Cause.OTHER) && outcome.received().isEmpty()) {
+      log.error("a CQL request failed in the node", failure);
+    }
+    return ErrorFrames.answerTo(request.frame(), outcome);
+  }
+
+  private String nameInOneLine() {
+    return name().toString().replaceAll("\\R\\s*", " ");
+  }
+
+  @Override
+  public boolean mayHop() {
+    return request.partition().isPresent() && fitsHop();
+  }
+
+  /** Whether another Weir node could take its login and its size. */
+  final boolean fitsHop() {
+    return origin.upstream().mayHop()
+        && bytes() + HopFrames.MAX_ADDED_BYTES <= origin.context().config().requestBytes();
+  }
+
+  @Override
+  public boolean isForwarded() {
+    return forwarded;
+  }
+
+  @Override
+  public boolean isThrottledAtSender() {
+    return caller.throttled();
+  }
+
+  @Override
+  public void markThrottledAtOwner() {
+    throttledAtOwner = isWrite() && DriverRequest.of(request).isTimedByPeer();
+  }
+
+  @Override
+  public boolean isThrottledAtOwner() {
+    return throttledAtOwner;
+  }
+
+  @Override
+  public int requests() {
+    return request.progress() instanceof SharedQuery query ? query.firstReads() : 1;
+  }
+
+  @Override
+  public CompletionStage<Frame> sendTo(NodeId peer, boolean throttled) {
+    HopFrames.Caller sender = caller.withThrottled(throttled);
+    var answer = new CompletableFuture<Outcome<Frame>>();
+    EventLoops.runOn(
+        origin.loop(),
+        () -> {
+          origin
+              .upstream()
+              .hop(
+                  origin.context().peers(),
+                  peer,
+                  origin.clock().stampIfLate(request),
+                  sender,
+                  answer);
+          if (!answer.isDone()) {
+            // If the peer turns it away, a second try would cost it its place in the queue here.
+            owner = null;
+          }
+        });
+    return answer.thenApply(outcome -> {
+      Frame frame = outcome.received().orElseThrow(() -> Outcomes.failureOfForward(outcome));
+      request.progress().onSentToPeer(peer);
+      throttledAtOwner = HopFrames.isThrottled(frame);
+      if (HopFrames.isJoined(frame) && request.progress() instanceof SharedQuery query) {
+        query.onJoinedAtOwner();
+      }
+      return HopFrames.forDriver(frame);
+    });
+  }
+
+  @Override
+  public void moveWhenDequeued(NodeId owner, LongPredicate hot) {
+    this.hot = hot;
+    this.owner = owner;
+  }
+
+  @Override
+  public Port port() {
+    return Port.CQL;
+  }
+
+  @Override
+  public long key() {
+    return key;
+  }
+
+  @Override
+  public Name name() {
+    PartitionKey partition = origin.context().pools().partitions().nameOf(request);
+    // A text keeps its line breaks, because they end its comments.
+    String text = partition.statement().strip();
+    return new Name(partition.table(), text.isEmpty() ? partition.describe() : text);
+  }
+
+  @Override
+  public boolean isWrite() {
+    return request.kind() == RequestKind.WRITE;
+  }
+
+  @Override
+  public boolean isRepeatable() {
+    return request.kind().isRepeatable();
+  }
+
+  /** A deferrable statement could starve, and no driver can ask for that. */
+  @Override
+  public Priority priority() {
+    return caller.regional() ? Priority.OTHER_REGION : Priority.HOME;
+  }
+
+  @Override
+  public Object caller() {
+    // A connection keeps its turn when its sender starts or stops throttling.
+    return caller.withThrottled(false);
+  }
+
+  @Override
+  public String callerName() {
+    return caller.name();
+  }
+
+  @Override
+  public long bytes() {
+    return request.frame().body().length;
+  }
+
+  @Override
+  public long leftNanos(long nowNanos) {
+    return request.progress().isGone() ? 0 : request.progress().leftNanos(nowNanos);
+  }
+
+  @Override
+  public GateKey gate() {
+    return gate;
+  }
+
+  /** A statement's id has 48 bits, which leaves 16 for the consistency level. */
+  @Override
+  public long fingerprint() {
+    return request.statement().shape().id() << Short.SIZE | level;
+  }
+
+  @Override
+  public boolean hasPartition() {
+    return request.partition().isPresent();
+  }
+
+  @Override
+  public void onStarted(long nowNanos, long baselineNanos, boolean congested) {
+    request.progress().onAdmitted(baselineNanos, congested);
+  }
+
+  @Override
+  public long wastedNanos(long startedNanos) {
+    return request.progress().wastedNanos(startedNanos);
+  }
+
+  @Override
+  public boolean isDryRun() {
+    return protect != CqlConfig.Protect.ON;
+  }
+
+  @Override
+  public boolean isCounted() {
+    return protect != CqlConfig.Protect.OFF;
+  }
+
+  @Override
+  public void onQueued() {
+    reachedAdmission = true;
+  }
+}

@@ -1,0 +1,63 @@
+package dev.weir.node.cql.steps;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.Version;
+import dev.weir.messages.Ticker;
+import dev.weir.node.admission.SharedStage;
+import dev.weir.node.cql.coalesce.SharedReads;
+import dev.weir.node.cql.config.CqlConfig;
+import dev.weir.node.cql.discovery.CqlTopology;
+import dev.weir.node.cql.frontend.BufferBudget;
+import dev.weir.node.cql.frontend.DriverAccess;
+import dev.weir.node.cql.mirror.Mirror;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.rules.Rules;
+import dev.weir.node.cql.statements.PreparedStatements;
+import dev.weir.node.cql.statistics.CqlMetrics;
+import dev.weir.node.cql.statistics.HotPartitions;
+import dev.weir.node.cql.statistics.StatementStatistics;
+import dev.weir.node.cql.upstream.Database;
+import dev.weir.node.cql.upstream.DatabasePools;
+import dev.weir.node.cql.upstream.OtherRegions;
+import dev.weir.node.cql.upstream.PeerPools;
+import dev.weir.node.foundation.requests.RequestObservers;
+import java.time.InstantSource;
+import java.util.function.Supplier;
+
+/** What all connections of an endpoint share. Every part is thread-safe. */
+public record EndpointContext(
+    CqlConfig config,
+    DriverAccess access,
+    Database database,
+    SharedStage stages,
+    DatabasePools pools,
+    PeerPools peers,
+    OtherRegions regions,
+    Supplier<CqlTopology> topology,
+    PreparedStatements prepared,
+    Mirror mirror,
+    SharedReads sharedReads,
+    HotPartitions hotPartitions,
+    StatementStatistics statistics,
+    Rules rules,
+    BufferBudget buffers,
+    CqlMetrics metrics,
+    RequestObservers observers,
+    Ticker ticker,
+    InstantSource wall) {
+
+  /** The first major release of Cassandra with protocol version 5. ScyllaDB reports 3.0.8. */
+  private static final int RELEASE_WITH_VERSION_5 = 4;
+
+  /**
+   * With version 5, the Java driver 3.11 ignores each restarted node that reports an older release.
+   */
+  public int greatestVersion() {
+    boolean fits =
+        database
+            .ring()
+            .oldestMajorRelease()
+            .map(major -> major >= RELEASE_WITH_VERSION_5)
+            .orElseGet(() -> !regions.isScylla());
+    return fits || config.alwaysVersion5() ? Frame.GREATEST_VERSION : Version.V4;
+  }
+}

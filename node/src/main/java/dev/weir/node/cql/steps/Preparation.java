@@ -1,0 +1,119 @@
+package dev.weir.node.cql.steps;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.ResultKind;
+import com.datastax.oss.protocol.internal.response.result.Prepared;
+import dev.weir.node.cql.protocol.ErrorFrames;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.MessageCodec;
+import dev.weir.node.cql.protocol.RequestStatements;
+import dev.weir.node.cql.statements.CqlHandler;
+import dev.weir.node.cql.statements.CqlRequest;
+import dev.weir.node.cql.statements.PreparedStatements;
+import dev.weir.node.cql.statements.RowAccess;
+import dev.weir.node.cql.statements.Shape;
+import dev.weir.node.cql.statements.Statement;
+import dev.weir.node.cql.upstream.Upstream;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/** Keeps one connection's driver and the endpoint agreed on their prepared statements. */
+public final class Preparation {
+  /** Another keyspace's PREPARE of the same text can make a second one ambiguous too. */
+  private static final int MAX_PREPARES = 4;
+
+  private final PreparedStatements prepared;
+  private final Upstream upstream;
+
+  /** The changes of prepared statements that this connection's driver has been told about. */
+  private final Set<PreparedStatements.Alteration> told =
+      Collections.newSetFromMap(new WeakHashMap<>());
+
+  public Preparation(PreparedStatements prepared, Upstream upstream) {
+    this.prepared = prepared;
+    this.upstream = upstream;
+  }
+
+  /** Returns empty if the driver must prepare the statement again: once after each change. */
+  public Optional<PreparedStatements.Entry> find(ByteBuffer id) {
+    return prepared.find(id).filter(entry -> !entry.alteration().map(told::add).orElse(false));
+  }
+
+  /** Returns the id of a batch's statement whose text this node has yet to learn. */
+  public Optional<ByteBuffer> unknownIn(RequestStatements batch) {
+    return batch.parts().stream()
+        .flatMap(part -> part.id().stream())
+        .filter(id -> prepared.find(id).isEmpty())
+        .findFirst();
+  }
+
+  public Shape shapeOf(RequestStatements batch, String keyspace) {
+    return Shape.ofBatch(
+        batch.parts().stream()
+            .map(part ->
+                part.id()
+                    .flatMap(prepared::find)
+                    .map(PreparedStatements.Entry::statement)
+                    .orElseGet(() -> Statement.of(part.text(), keyspace))
+                    .shape())
+            .toList());
+  }
+
+  /** Runs a driver's PREPARE, and records the answer. */
+  public CompletableFuture<Frame> prepare(CqlRequest request) {
+    int bytes = request.frame().body().length;
+    if (bytes > PreparedStatements.MAX_PREPARE_BYTES) {
+      return CompletableFuture.completedFuture(
+          ErrorFrames.invalid(
+              request.frame(),
+              "the statement to prepare has %d bytes, the limit is %d: bind its values"
+                  .formatted(bytes, PreparedStatements.MAX_PREPARE_BYTES)));
+    }
+    String text = request.frame().message().readLongString();
+    return prepareUnambiguously(request, text, MAX_PREPARES)
+        .thenApply(answer -> {
+          if (answer.resultKind() == ResultKind.PREPARED) {
+            prepared
+                .add(text, request.keyspace(), MessageCodec.decode(answer, Prepared.class))
+                .alteration()
+                .ifPresent(told::add);
+          }
+          return answer;
+        });
+  }
+
+  private CompletableFuture<Frame> prepareUnambiguously(
+      CqlRequest request, String text, int triesLeft) {
+    return upstream
+        .read(request.frame(), request.keyspace())
+        .thenCompose(answer -> {
+          if (answer.resultKind() != ResultKind.PREPARED
+              || !PreparedStatements.hasAmbiguousId(
+                  text, request.keyspace(), MessageCodec.decode(answer, Prepared.class))) {
+            return CompletableFuture.completedFuture(answer);
+          }
+          if (triesLeft > 1) {
+            return prepareUnambiguously(request, text, triesLeft - 1);
+          }
+          // A text that the endpoint cannot parse may name its keyspace, and then always gets this
+          // id.
+          return CompletableFuture.completedFuture(
+              RowAccess.of(text, request.keyspace()).isEmpty()
+                  ? answer
+                  : ErrorFrames.notRun(
+                      request.frame(),
+                      "the database gives this statement an id that ignores its keyspace: name the"
+                          + " keyspace in the text"));
+        });
+  }
+
+  /** Version 4 cannot tell a driver that its stored column definitions are outdated. */
+  public void askForAlterableColumns(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
+    boolean alterable = request.prepared().filter(PreparedStatements.Entry::alterable).isPresent();
+    next.handle(alterable ? request.withMetadata() : request, respond);
+  }
+}

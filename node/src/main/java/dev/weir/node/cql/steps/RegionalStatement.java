@@ -1,0 +1,222 @@
+package dev.weir.node.cql.steps;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
+import com.datastax.oss.protocol.internal.ProtocolConstants.ResultKind;
+import dev.weir.node.admission.Reply;
+import dev.weir.node.cql.config.CqlConfig;
+import dev.weir.node.cql.protocol.FallbackMark;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.HopFrames;
+import dev.weir.node.cql.protocol.RequestKind;
+import dev.weir.node.cql.protocol.RequestStatements;
+import dev.weir.node.cql.statements.CqlRequest;
+import dev.weir.node.cql.statements.Effects;
+import dev.weir.node.cql.upstream.OtherRegions;
+import dev.weir.node.cql.upstream.OtherRegions.Replicas;
+import dev.weir.node.cql.upstream.Outcomes;
+import dev.weir.node.failover.RegionalWork;
+import dev.weir.node.failover.decision.JournalEntry;
+import dev.weir.node.foundation.eventloops.EventLoops;
+import dev.weir.node.foundation.requests.Outcome;
+import dev.weir.topology.Region;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** A statement that {@code cql.failover} lets leave the region. */
+public final class RegionalStatement extends CqlWork implements RegionalWork<Frame> {
+
+  private final OtherRegions regions;
+  private final Effects effects;
+  private final Reach reach;
+  private final long createdNanos;
+
+  /** What the local database gets next; null once that is sent or withdrawn. */
+  private final AtomicReference<@Nullable CqlRequest> forHome;
+
+  private RegionalStatement(
+      Origin origin,
+      CqlRequest request,
+      HopFrames.Caller caller,
+      boolean forwarded,
+      Effects effects,
+      Reach reach) {
+    super(origin, request, caller, forwarded);
+    this.regions = origin.context().regions();
+    this.effects = effects;
+    this.reach = reach;
+    this.createdNanos = origin.context().ticker().nanos();
+    this.forHome = new AtomicReference<>(request);
+  }
+
+  /** Returns null for a statement that stays in this region, whatever happens. */
+  public static @Nullable CqlWork of(
+      Origin origin, CqlRequest request, HopFrames.Caller caller, boolean forwarded) {
+    CqlConfig.Failover mode = origin.context().config().failover();
+    if (caller.regional() || origin.context().regions().isEmpty()) {
+      return null;
+    }
+    var statements = new RequestStatements(request.frame(), request.parameters());
+    if (!mayFailOver(origin.context(), statements)) {
+      return null;
+    }
+    Effects effects =
+        origin.context().pools().partitions().effectsOf(statements, request.keyspace());
+    return reachOf(mode, statements, request.kind(), effects.conditional())
+        .map(reach -> new RegionalStatement(origin, request, caller, forwarded, effects, reach))
+        .orElse(null);
+  }
+
+  /** Whether the settings let a statement of this consistency level leave the region. */
+  static boolean mayFailOver(EndpointContext context, RequestStatements request) {
+    return !context.regions().isEmpty()
+        && switch (context.config().failover()) {
+          case OFF -> false;
+          case SAFE -> !isLocal(request.consistency());
+          case REGION, AUTO -> true;
+        };
+  }
+
+  private static Optional<Reach> reachOf(
+      CqlConfig.Failover mode, RequestStatements request, RequestKind kind, boolean conditional) {
+    int level = request.consistency();
+    if (level == ConsistencyLevel.LOCAL_SERIAL
+        || (conditional && request.serialConsistency() == ConsistencyLevel.LOCAL_SERIAL)) {
+      return Optional.of(Reach.CONDITION).filter(_ -> mode.movesLocalLevels());
+    }
+    if (isLocal(level)) {
+      return Optional.of(
+          level == ConsistencyLevel.LOCAL_ONE && kind == RequestKind.READ
+              ? Reach.LOCAL_REPLICA
+              : Reach.STANCE);
+    }
+    boolean one = level == ConsistencyLevel.ONE || level == ConsistencyLevel.ANY;
+    return Optional.of(one && !conditional ? Reach.ANY_REPLICA : Reach.ANY_COORDINATOR);
+  }
+
+  private static boolean isLocal(int level) {
+    return level == ConsistencyLevel.LOCAL_ONE || level == ConsistencyLevel.LOCAL_QUORUM;
+  }
+
+  @Override
+  public Reach reach() {
+    return reach;
+  }
+
+  @Override
+  public boolean mayHaveReplicasIn(Region region) {
+    return effects.keyspaces().isEmpty()
+        || effects.keyspaces().stream()
+            .anyMatch(each -> regions.replicas(region, each) != Replicas.NO);
+  }
+
+  @Override
+  public boolean isServedBy(Region region) {
+    return !effects.keyspaces().isEmpty()
+        && fitsHop()
+        && regions.hasEndpoints(region)
+        && effects.keyspaces().stream()
+            .allMatch(each -> regions.replicas(region, each) == Replicas.YES);
+  }
+
+  @Override
+  public boolean isIdempotent() {
+    return !isWrite() || effects.idempotent();
+  }
+
+  /** A late read does no harm, and its driver may be more patient than by default. */
+  @Override
+  public boolean isOverdue(long nowNanos) {
+    return isWrite()
+        ? leftNanos(nowNanos) <= 0
+        : request.progress().isGone()
+            || nowNanos - createdNanos > origin.context().config().requestTimeout().toNanos();
+  }
+
+  @Override
+  public void aimAtHome(boolean spanning) {
+    forHome.set(spanning ? spanning() : request);
+  }
+
+  @Override
+  public boolean withdrawFromHome() {
+    return takeForHome() != null;
+  }
+
+  @Override
+  public @Nullable CqlRequest takeForHome() {
+    return forHome.getAndSet(null);
+  }
+
+  /** ScyllaDB refuses reads at EACH_QUORUM. */
+  private CqlRequest spanning() {
+    var statements = new RequestStatements(request.frame());
+    int level =
+        !isWrite() && regions.isScylla() ? ConsistencyLevel.ALL : ConsistencyLevel.EACH_QUORUM;
+    // A lock must be in both regions before its conditions move again.
+    boolean lock =
+        reach == Reach.CONDITION && isWrite() && statements.consistency() != ConsistencyLevel.ALL;
+    return lock || isLocal(statements.consistency())
+        ? request.withFrame(statements.withConsistency(level))
+        : request;
+  }
+
+  @Override
+  public void sendTo(Region region, boolean spanning, Reply<Frame> reply) {
+    var answer = new CompletableFuture<Outcome<Frame>>();
+    var _ =
+        answer.thenAccept(outcome -> {
+          if (outcome.received().isPresent()) {
+            complete(reply, outcome.map(HopFrames::forDriver));
+          } else {
+            reply.accept(null, Outcomes.failureOfForward(outcome));
+          }
+        });
+    EventLoops.runOn(
+        origin.loop(),
+        () -> {
+          onSending();
+          request.progress().onSentToRegion(region, origin.context().ticker().nanos());
+          origin.upstream().sendTo(region, spanning ? spanning() : request, caller, answer);
+        });
+  }
+
+  @Override
+  public Frame markIncomplete(Frame answer, Region servedBy) {
+    if (isWrite()) {
+      origin.context().mirror().onFailedOver(request);
+    }
+    return answer.resultKind() == ResultKind.ROWS
+        ? answer.withWarning(
+            "Weir: served by region " + servedBy + ", which may lack another region's last writes")
+        : answer;
+  }
+
+  @Override
+  public Frame markFallback(Frame answer, Region servedBy) {
+    return answer.resultKind() == Frame.NONE ? answer : FallbackMark.add(answer, servedBy.name());
+  }
+
+  @Override
+  public List<JournalEntry> journalEntries() {
+    Set<JournalEntry> entries = new LinkedHashSet<>();
+    boolean complete =
+        origin
+            .context()
+            .pools()
+            .partitions()
+            .forEachWritten(
+                request,
+                (table, tokens) -> {
+                  if (tokens.isEmpty()) {
+                    entries.add(JournalEntry.wholeTable(table));
+                  }
+                  tokens.forEach(token -> entries.add(new JournalEntry(table, token)));
+                });
+    return complete ? List.copyOf(entries) : List.of();
+  }
+}

@@ -1,0 +1,222 @@
+package dev.weir.node.cql.steps;
+
+import dev.weir.node.cql.coalesce.SharedQuery;
+import dev.weir.node.cql.frontend.DriverRequest;
+import dev.weir.node.cql.frontend.DriverSession;
+import dev.weir.node.cql.protocol.ErrorFrames;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.routing.Partitions;
+import dev.weir.node.cql.rules.ActiveRule;
+import dev.weir.node.cql.rules.Rules;
+import dev.weir.node.cql.rules.Ruling;
+import dev.weir.node.cql.statements.CqlHandler;
+import dev.weir.node.cql.statements.CqlRequest;
+import dev.weir.node.cql.statements.Partition;
+import dev.weir.node.cql.statements.Shape;
+import dev.weir.node.cql.statistics.CqlMetrics;
+import io.netty.channel.EventLoop;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The steps of {@code StatementRouter} that carry out the operator's rules. They run on one
+ * connection's event loop.
+ */
+public final class RuleSteps {
+
+  private static final Logger log = LoggerFactory.getLogger(RuleSteps.class);
+
+  private final EndpointContext context;
+  private final DriverSession session;
+  private final EventLoop loop;
+
+  /** The latest caller's names, with its name in reports first. */
+  private List<String> callerNames = List.of("");
+
+  public RuleSteps(EndpointContext context, DriverSession session, EventLoop loop) {
+    this.context = context;
+    this.session = session;
+    this.loop = loop;
+  }
+
+  /** Finds the request's rules, and refuses it if one blocks it. */
+  public void judge(CqlRequest arrived, String caller, CqlHandler next, Consumer<Frame> respond) {
+    Rules rules = context.rules();
+    if (rules.isEmpty() || !arrived.isOnData()) {
+      DriverRequest.of(arrived).onJudged(Ruling.NONE);
+      next.handle(arrived, respond);
+      return;
+    }
+    Shape shape = arrived.statement().shape();
+    List<Partition> partitions = List.of();
+    CqlRequest request = arrived;
+    if (rules.needsPartitions(shape)) {
+      request = context.pools().partitions().locate(arrived);
+      partitions = context.pools().partitions().allOf(request).known();
+    }
+    boolean judgedBefore = session.isPeer() && !session.isRegional();
+    Ruling ruling = rules.judge(shape, partitions, namesOf(caller), !judgedBefore);
+    if (session.isPeer()) {
+      ruling = judgedBefore ? ruling.onlySharing() : ruling.withoutMaxAge();
+    }
+    DriverRequest.of(request).onJudged(ruling);
+    if (ruling.block().isEmpty()) {
+      next.handle(request, respond);
+    } else {
+      context.metrics().refused(CqlMetrics.Refusal.RULE);
+      respond.accept(ErrorFrames.blocked(request.frame(), ruling.block().orElseThrow().refuse()));
+    }
+  }
+
+  /** A report names a caller as {@code ADDRESS} or {@code ADDRESS (APPLICATION)}. */
+  private List<String> namesOf(String caller) {
+    if (!callerNames.getFirst().equals(caller)) {
+      int end = caller.indexOf(" (");
+      callerNames =
+          end < 0 || !caller.endsWith(")")
+              ? List.of(caller)
+              : List.of(
+                  caller, caller.substring(0, end), caller.substring(end + 2, caller.length() - 1));
+    }
+    return callerNames;
+  }
+
+  /** Ends the kept answers that a statement may have outdated. */
+  public void noteWrite(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
+    if (request.kind().isRepeatable()) {
+      next.handle(request, respond);
+      return;
+    }
+    next.handle(
+        request,
+        answer -> {
+          // A rule may have come while the write ran.
+          if (context.rules().isReusing()) {
+            Partitions.Found found = context.pools().partitions().allOf(request);
+            context
+                .sharedReads()
+                .onWritten(
+                    request.statement().shape(), found.complete() ? found.known() : List.of());
+          }
+          respond.accept(answer);
+        });
+  }
+
+  /** Holds a place of each limit while the statement runs. */
+  public void limit(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
+    if (DriverRequest.of(request).ruling().limits().isEmpty()) {
+      next.handle(request, respond);
+    } else {
+      new LimitedStatement(request, next, respond).advance();
+    }
+  }
+
+  /** Takes the places of its limits in their order, and returns them exactly once. */
+  private final class LimitedStatement {
+    private final CqlRequest request;
+    private final CqlHandler next;
+    private final Consumer<Frame> respond;
+    private final List<ActiveRule> held = new ArrayList<>(1);
+    private Ruling ruling;
+    private boolean waited;
+    private boolean answered;
+
+    LimitedStatement(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
+      this.request = request;
+      this.next = next;
+      this.respond = respond;
+      this.ruling = DriverRequest.of(request).ruling();
+    }
+
+    void advance() {
+      try {
+        // Also before its own wait, because a read may have waited behind an identical one.
+        if (context.rules().isOutdated(ruling)) {
+          judgeAgain();
+        }
+        if (ruling.block().isPresent()) {
+          block(ruling.block().orElseThrow());
+        } else {
+          runOrWait();
+        }
+      } catch (RuntimeException e) {
+        if (answered) {
+          throw e;
+        }
+        log.error("a CQL request failed in the node", e);
+        answer(ErrorFrames.outcomeUnknown(request.frame(), "the request failed in the node"));
+      }
+    }
+
+    private void judgeAgain() {
+      List<Partition> partitions = context.pools().partitions().allOf(request).known();
+      ruling = context.rules().judgeAgain(ruling, request.statement().shape(), partitions);
+      // Statements that took their places in different orders could wait for each other.
+      List<ActiveRule> limits = ruling.limits();
+      while (held.size() > limits.size() || !held.equals(limits.subList(0, held.size()))) {
+        held.removeLast().places().release();
+      }
+    }
+
+    /** A shared query may serve other callers, so a caller's block ends it as its limit would. */
+    private void block(ActiveRule rule) {
+      if (rule.namesCaller()
+          && request.progress() instanceof SharedQuery query
+          && query.firstReads() > 1) {
+        refuse(
+            ErrorFrames.limited(
+                request.frame(), DriverRequest.of(request).ruling().limits().getFirst().refuse()));
+      } else {
+        refuse(ErrorFrames.blocked(request.frame(), rule.refuse()));
+      }
+    }
+
+    private void runOrWait() {
+      while (held.size() < ruling.limits().size()) {
+        ActiveRule rule = ruling.limits().get(held.size());
+        if (!rule.places().tryTake()) {
+          waited = true;
+          request.progress().onQueued();
+          // A limited statement is mostly a slow one, so half of its time is kept for the database.
+          long untilNanos =
+              request.progress().arrivedNanos() + request.progress().timeoutNanos() / 2;
+          rule.places().await(placed -> loop.execute(() -> onTurn(rule, placed)), untilNanos);
+          return;
+        }
+        held.add(rule);
+      }
+      if (waited) {
+        request.progress().onStarted(context.ticker().nanos());
+      }
+      next.handle(request, this::answer);
+    }
+
+    private void onTurn(ActiveRule rule, boolean placed) {
+      if (placed) {
+        held.add(rule);
+      }
+      if (placed && !request.progress().isGone()) {
+        advance();
+      } else {
+        refuse(ErrorFrames.limited(request.frame(), rule.refuse()));
+      }
+    }
+
+    private void refuse(Frame error) {
+      context.metrics().refused(CqlMetrics.Refusal.RULE);
+      answer(error);
+    }
+
+    /** A step that has thrown may still answer. */
+    private void answer(Frame answer) {
+      if (!answered) {
+        answered = true;
+        held.reversed().forEach(rule -> rule.places().release());
+        respond.accept(answer);
+      }
+    }
+  }
+}

@@ -1,0 +1,113 @@
+package dev.weir.node.cql.steps;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import com.datastax.oss.protocol.internal.request.Query;
+import dev.weir.node.cql.frontend.DriverRequest;
+import dev.weir.node.cql.frontend.DriverSession;
+import dev.weir.node.cql.protocol.ErrorFrames;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.MessageCodec;
+import dev.weir.node.cql.statements.CqlHandler;
+import dev.weir.node.cql.statements.CqlRequest;
+import dev.weir.node.cql.upstream.Upstream;
+import java.util.function.Consumer;
+
+/**
+ * The steps of {@code StatementRouter} that concern a connection's login and keyspace. They run on
+ * its event loop.
+ */
+public final class SessionSteps {
+  private static final String CERTIFICATE_ROLE =
+      "the database derives a role from database.tls.certificate, and checks no driver's login: set"
+          + " cql.lend-certificate-role to give every driver that role";
+
+  private final EndpointContext context;
+  private final DriverSession session;
+  private final Upstream upstream;
+
+  public SessionSteps(EndpointContext context, DriverSession session, Upstream upstream) {
+    this.context = context;
+    this.session = session;
+    this.upstream = upstream;
+  }
+
+  /** Refuses a request of version 5 that names a missing keyspace, as Cassandra does. */
+  public void checkKeyspace(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
+    String named = DriverRequest.of(request).keyspace();
+    if (named.equals(session.keyspace())
+        || request.isPrepared()
+        || !context.database().ring().replication(named).isEmpty()) {
+      next.handle(request, respond);
+      return;
+    }
+    // The node's copy of the schema may lag, so the database decides.
+    upstream.tryKeyspace(
+        named,
+        answer -> {
+          if (answer.opcode() != Opcode.ERROR) {
+            next.handle(request, respond);
+          } else {
+            respond.accept(
+                answer.errorCode() == ErrorCode.INVALID
+                    ? answer
+                    : ErrorFrames.notRun(
+                        request.frame(),
+                        "cannot check the request's keyspace: " + answer.errorText()));
+          }
+        });
+  }
+
+  /** Runs a request that may change the connection's state, and records its outcome. */
+  public void update(CqlRequest request, CqlHandler database, Consumer<Frame> respond) {
+    database.handle(
+        request,
+        answer -> {
+          Runnable record =
+              () -> {
+                session.update(request.frame(), answer);
+                respond.accept(answer);
+              };
+          if (request.frame().opcode() == Opcode.STARTUP && mayNotBorrowRole()) {
+            findCertificateRole(answer, record);
+          } else {
+            record.run();
+          }
+        });
+  }
+
+  private boolean mayNotBorrowRole() {
+    return context.database().showsCertificate() && !context.config().lendsCertificateRole();
+  }
+
+  /**
+   * Finds out from the answer to STARTUP whether the node's certificate has logged the driver in.
+   */
+  private void findCertificateRole(Frame answer, Runnable then) {
+    if (answer.opcode() != Opcode.READY) {
+      // These authenticators of Cassandra ask for credentials, and ignore them beside a
+      // certificate.
+      if (answer.opcode() == Opcode.AUTHENTICATE
+          && answer.message().readString().contains("MutualTls")) {
+        session.refuse(CERTIFICATE_ROLE);
+      }
+      then.run();
+      return;
+    }
+    // A database without logins answers READY too, but lists no roles for an anonymous user.
+    var _ =
+        upstream
+            .read(MessageCodec.encode(answer.version(), new Query("LIST ROLES")))
+            .thenAccept(roles -> {
+              if (roles.opcode() != Opcode.ERROR) {
+                session.refuse(CERTIFICATE_ROLE);
+              } else if (roles.errorCode() != ErrorCode.UNAUTHORIZED) {
+                session.refuse(
+                    "cannot tell whether database.tls.certificate gives drivers a role, which"
+                        + " cql.lend-certificate-role would allow: "
+                        + roles.errorText());
+              }
+              then.run();
+            });
+  }
+}

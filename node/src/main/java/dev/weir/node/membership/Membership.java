@@ -1,0 +1,162 @@
+package dev.weir.node.membership;
+
+import dev.weir.client.Peers;
+import dev.weir.client.PeersConfig;
+import dev.weir.messages.Answer;
+import dev.weir.messages.Call;
+import dev.weir.messages.Request;
+import dev.weir.messages.Served;
+import dev.weir.node.config.NodeConfig;
+import dev.weir.node.config.NodePlatform;
+import dev.weir.node.ownership.MemberPhase;
+import dev.weir.node.ownership.Ownership;
+import dev.weir.node.ownership.OwnershipStatus;
+import dev.weir.node.server.ConnectionAcceptor;
+import dev.weir.topology.Member;
+import dev.weir.topology.NodeAddress;
+import dev.weir.topology.NodeId;
+import dev.weir.topology.RangeTable;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A node's part in its region: range ownership and connections to peers. */
+public final class Membership implements AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger(Membership.class);
+
+  private final NodeId self;
+  private final Ownership ownership;
+  private final Peers peers;
+
+  /** Whether this node cannot use the database although its peers can. */
+  private volatile boolean cutOff;
+
+  /** Guarded by this, as is {@code clockIsWrong}. */
+  private boolean drainRequested;
+
+  private boolean clockIsWrong;
+
+  private Membership(NodeConfig config, Ownership ownership, NodePlatform platform) {
+
+    this.self = config.identity().node();
+    this.ownership = ownership;
+    this.peers = Peers.on(PeersConfig.of(self).withCallbacks(Runnable::run), platform.ground());
+  }
+
+  /** Joins the region. */
+  public static Membership on(NodeConfig config, NodePlatform platform) {
+    Ownership ownership =
+        Ownership.on(
+            config.ownership(),
+            config.identity().region(),
+            config.identity().node(),
+            new Ownership.Dependencies(
+                platform.map(),
+                platform.thread("weir-ownership"),
+                platform.thread("weir-ownership-table"),
+                platform.thread("weir-ownership-card"),
+                platform.ticker(),
+                platform.wall(),
+                platform.registry()));
+    return new Membership(config, ownership, platform);
+  }
+
+  /** Returns how far the peers' clocks are ahead of this node's. */
+  public List<Duration> clockLeads() {
+    return peers.clockLeads();
+  }
+
+  public <A extends Answer> CompletionStage<Served<A>> sendToPeer(
+      NodeId node, Request<A> request, Call call) {
+    return peers.ask(node, request, call);
+  }
+
+  /** Announces that this node serves, and passes each new range table to the server. */
+  public void announce(NodeAddress address, NodeAddress admin, ConnectionAcceptor acceptor) {
+    ownership.announce(
+        new Member(self, address),
+        admin,
+        table -> {
+          peers.learn(table);
+          acceptor.serveBy(table);
+        });
+  }
+
+  /** Sets the address and rack of this node's CQL endpoint. Call it before {@link #announce}. */
+  public void setCqlEndpoint(NodeAddress address, String rack, String failover) {
+    ownership.setCqlEndpoint(address, rack, failover);
+  }
+
+  /** Starts or undoes a drain that an operator requested. */
+  public synchronized void drain(boolean away) {
+    drainRequested = away;
+    ownership.drain(drainRequested || clockIsWrong);
+  }
+
+  /** Gives this node's ranges away while its clock is wrong. */
+  public synchronized void setClockWrong(boolean wrong) {
+    if (clockIsWrong != wrong) {
+      clockIsWrong = wrong;
+      ownership.drain(drainRequested || clockIsWrong);
+    }
+  }
+
+  /** Gives this node's ranges away while it is isolated from the database. One thread only. */
+  void cutOff(boolean now) {
+    if (cutOff != now) {
+      cutOff = now;
+      log.warn(
+          now
+              ? "only peers can reach the database: this node gives its ranges away"
+              : "this node reaches the database again and takes ranges");
+      ownership.cutOff(now);
+    }
+  }
+
+  public boolean isCutOff() {
+    return cutOff;
+  }
+
+  /** Picks a serving peer, if there is one. Consecutive numbers pick consecutive peers. */
+  Optional<NodeId> servingPeer(int number) {
+    List<NodeId> others =
+        status().members().stream()
+            .filter(member -> member.present() && member.phase() == MemberPhase.SERVING)
+            .map(member -> member.member().node())
+            .filter(node -> !node.equals(self))
+            .toList();
+    return others.isEmpty()
+        ? Optional.empty()
+        : Optional.of(others.get(Math.floorMod(number, others.size())));
+  }
+
+  /** Announces a restart. Completes when the region knows. */
+  public CompletionStage<Void> restart() {
+    return ownership.restart();
+  }
+
+  /** Returns the range table in use. */
+  public Optional<RangeTable> table() {
+    return ownership.table();
+  }
+
+  /** Returns this node's view of the region. */
+  public OwnershipStatus status() {
+    return ownership.status();
+  }
+
+  /** Whether this node is draining or drained. */
+  public boolean isDraining() {
+    return status().member(self).filter(own -> own.phase() == MemberPhase.DRAINING).isPresent();
+  }
+
+  @Override
+  public void close() {
+    peers.close();
+    ownership.close();
+  }
+}

@@ -1,0 +1,153 @@
+package dev.weir.node.copy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
+import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
+import dev.weir.messages.Call;
+import dev.weir.messages.Deadline;
+import dev.weir.messages.History;
+import dev.weir.messages.Message;
+import dev.weir.messages.MessageId;
+import dev.weir.messages.Slice;
+import dev.weir.node.Node;
+import dev.weir.node.admin.AdminJson;
+import dev.weir.node.admin.CopyPlanView;
+import dev.weir.node.admin.CopyView;
+import dev.weir.node.config.NodeConfig;
+import dev.weir.node.embedded.SharedCassandra;
+import dev.weir.topology.ChannelId;
+import dev.weir.topology.NodeAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** A copy into Weir on a real node, beside an application that writes through the endpoint. */
+@Tag("copy")
+@ResourceLock("the threads of a copy")
+class CopyIntoWeirIT {
+
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final String INSERT =
+      "INSERT INTO copy_into_app.said (channel_id, message_id, author_id, content)"
+          + " VALUES (42, ?, 5, ?)";
+  private static final String ROW = " WHERE channel_id = 42 AND message_id = ?";
+
+  @AutoClose private final HttpClient http = HttpClient.newHttpClient();
+  @AutoClose private final Node node = startNode();
+
+  @Test
+  void historyAndLiveWrites_reachWeirsReaders() {
+    long old = MessageId.floor(Instant.parse("2019-01-01T00:00:00Z").toEpochMilli()).value();
+    try (CqlSession application = connect(node.cqlAddress().orElseThrow())) {
+      application.execute(
+          "CREATE KEYSPACE copy_into_app"
+              + " WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}");
+      application.execute(
+          "CREATE TABLE copy_into_app.said (channel_id bigint, message_id bigint,"
+              + " author_id bigint, content text, PRIMARY KEY (channel_id, message_id))");
+      application.execute(INSERT, old, "first");
+      application.execute(INSERT, old + 1, "second");
+
+      String file = "{\"tables\": [\"copy_into_app.said\"], \"into\": {}}";
+      assertThat(call("POST", "/copy/plan", file, CopyPlanView.class).obstacles()).isEmpty();
+      post("/copy/start");
+      awaitStatus(view -> view.history().filter(CopyView.Pass::ended).isPresent());
+      assertThat(texts()).containsExactly("second", "first");
+
+      application.execute(INSERT, MessageId.floor(System.currentTimeMillis()).value(), "live");
+      application.execute("UPDATE copy_into_app.said SET content = 'changed'" + ROW, old + 1);
+      application.execute("DELETE FROM copy_into_app.said" + ROW, old);
+      await().atMost(PATIENCE).until(() -> texts().equals(List.of("live", "changed")));
+
+      post("/copy/compare");
+      CopyView compared = awaitStatus(view -> view.comparison().orElseThrow().ended());
+      assertThat(compared.unproven()).isEmpty();
+      post("/copy/stop");
+      assertThat(call("POST", "/copy/plan", file, CopyPlanView.class).obstacles())
+          .singleElement()
+          .asString()
+          .contains("--overwrite");
+    }
+  }
+
+  private List<String> texts() {
+    var newest = new History(new ChannelId(42), Slice.newest(), 10);
+    Call call = Call.by(Deadline.in(Deadline.MAX, System::nanoTime));
+    return node
+        .core()
+        .handler()
+        .history(newest, call)
+        .toCompletableFuture()
+        .join()
+        .messages()
+        .stream()
+        .map(Message::content)
+        .toList();
+  }
+
+  private static Node startNode() {
+    SharedCassandra database = SharedCassandra.get();
+    Map<String, String> flags =
+        Map.of(
+            "listen", "127.0.0.1:0",
+            "admin.listen", "127.0.0.1:0",
+            "cql.listen", "127.0.0.1:0",
+            "warm-up", "0s",
+            "drain.timeout", "0s",
+            "database.contact-points", database.host() + ":" + database.port(),
+            "database.local-datacenter", database.dataCenter(),
+            "database.keyspace", "copy_into_node",
+            "database.create-replication", database.dataCenter() + "=1");
+    return Node.start(NodeConfig.read(Optional.empty(), Map.of(), flags));
+  }
+
+  private static CqlSession connect(NodeAddress endpoint) {
+    return CqlSession.builder()
+        .addContactPoint(new InetSocketAddress(endpoint.host(), endpoint.port()))
+        .withLocalDatacenter(SharedCassandra.get().dataCenter())
+        .withConfigLoader(
+            DriverConfigLoader.programmaticBuilder()
+                .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, PATIENCE)
+                .withDuration(DefaultDriverOption.CONNECTION_INIT_QUERY_TIMEOUT, PATIENCE)
+                .withBoolean(DefaultDriverOption.METADATA_SCHEMA_ENABLED, false)
+                .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
+                .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0)
+                .build())
+        .build();
+  }
+
+  private CopyView awaitStatus(Predicate<CopyView> wanted) {
+    return await().atMost(PATIENCE).until(() -> call("GET", "/copy", "", CopyView.class), wanted);
+  }
+
+  private void post(String path) {
+    var _ = call("POST", path, "", CopyView.class);
+  }
+
+  private <T> T call(String method, String path, String body, Class<T> type) {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://" + node.adminAddress() + path))
+            .method(method, HttpRequest.BodyPublishers.ofString(body))
+            .build();
+    HttpResponse<byte[]> response =
+        http.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray()).join();
+    assertThat(response.statusCode()).as(new String(response.body(), UTF_8)).isEqualTo(200);
+    return AdminJson.read(response.body(), type);
+  }
+}

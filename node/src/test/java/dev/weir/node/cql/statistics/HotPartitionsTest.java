@@ -1,0 +1,139 @@
+package dev.weir.node.cql.statistics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.datastax.oss.driver.api.core.CqlIdentifier;
+import com.datastax.oss.driver.api.core.metadata.schema.ColumnMetadata;
+import com.datastax.oss.driver.api.core.type.DataTypes;
+import com.datastax.oss.driver.internal.core.metadata.schema.DefaultColumnMetadata;
+import com.datastax.oss.protocol.internal.ProtocolConstants;
+import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
+import com.datastax.oss.protocol.internal.response.result.RawType;
+import dev.weir.node.cql.protocol.RequestKind;
+import dev.weir.node.cql.protocol.StatementFrame.Value;
+import dev.weir.node.cql.routing.Ring;
+import dev.weir.node.cql.statements.Shape;
+import dev.weir.node.cql.statements.Statement;
+import dev.weir.node.cql.statistics.CqlReport.Caller;
+import dev.weir.node.cql.statistics.CqlReport.Partition;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class HotPartitionsTest {
+  private static final class FakeRing implements Ring {
+    @Override
+    public List<UUID> replicas(String keyspace, long token) {
+      return List.of();
+    }
+
+    @Override
+    public List<ColumnMetadata> partitionKey(String keyspace, String table) {
+      CqlIdentifier name = CqlIdentifier.fromInternal("id");
+      return List.of(new DefaultColumnMetadata(name, name, name, DataTypes.INT, false));
+    }
+  }
+
+  private final HotPartitions partitions = new HotPartitions(new FakeRing());
+
+  /** Every second read shares a query. */
+  private void read(String key, int times) {
+    var read =
+        new Statement(key, RequestKind.READ, "k.t", true, false, Shape.NONE, Shape.idOf(key));
+    for (int i = 0; i < times; i++) {
+      var counts = partitions.countRead(read, List.of(), List.of(), "shop");
+      if (i % 2 == 1) {
+        counts.countJoined(false);
+      }
+    }
+  }
+
+  private static Partition counted(String key, long reads) {
+    return new Partition("k.t", key, reads, reads / 2, false, List.of(new Caller("shop", reads)));
+  }
+
+  @Test
+  void window_ranksByItsOwnReads_andLeavesTheTotals() {
+    read("old", 1_000);
+    assertThat(partitions.endWindow(2)).containsExactly(counted("old", 1_000));
+    read("old", 10);
+    read("new", 50);
+
+    assertThat(partitions.top(1)).containsExactly(counted("old", 1_010));
+    assertThat(partitions.endWindow(2)).containsExactly(counted("new", 50), counted("old", 10));
+    assertThat(partitions.endWindow(2)).isEmpty();
+    assertThat(partitions.top(2)).containsExactly(counted("old", 1_010), counted("new", 50));
+  }
+
+  @Test
+  void text_showsNoLiteralButItsPartitionKey() {
+    read("select v from t where id = 1 and c = 'secret'", 10);
+    read("select v from t where id = 1 and c = 'other' -- secret", 10);
+    read("select v from t where id = 2 and c = 'secret'", 8);
+    read("select v from t where c = 'it's secret'", 6);
+    read("%400s".formatted("select v from t where id = 12"), 4);
+    read(" ".repeat(400), 2);
+
+    assertThat(partitions.top(10))
+        .containsExactly(
+            counted("SELECT v FROM k.t WHERE id = ? AND c = ? (1)", 20),
+            counted("SELECT v FROM k.t WHERE id = ? AND c = ? (2)", 8),
+            counted("SELECT v FROM k.t WHERE c = ?…", 6),
+            counted("SELECT v FROM k.t WHERE id…", 4),
+            counted("…", 2));
+  }
+
+  @Test
+  void boundKey_countsItsReadsOfAnyStatement_andNoOtherKeys() {
+    readBound("SELECT a FROM t WHERE c < ? AND id = ?", "first", "channel-1");
+    readBound("SELECT b FROM t WHERE c > ? AND id = ?", "second", "channel-1");
+    readBound("SELECT a FROM t WHERE c < ? AND id = ?", "first", "channel-2");
+    readBound("SELECT a FROM t WHERE c < ? AND id = ?", "first", "Channel-1");
+    readBound("SELECT a FROM u WHERE c < ? AND id = ?", "first", "channel-1");
+
+    assertThat(partitions.top(10))
+        .map(each -> each.table() + " " + each.key() + " " + each.reads())
+        .containsExactlyInAnyOrder(
+            "k.t ('channel-1') 2",
+            "k.t ('channel-2') 1",
+            "k.t ('Channel-1') 1",
+            "k.u ('channel-1') 1");
+    assertThat(partitions.top(1).getFirst().reads()).isEqualTo(2);
+  }
+
+  @Test
+  void textsThatDifferBeyondTheirName_haveOneCount() {
+    String start = "SELECT v FROM t WHERE id = 1" + " ".repeat(Statement.NAMED_TEXT) + "AND c < ";
+    for (int cursor = 0; cursor < 5; cursor++) {
+      partitions.countRead(Statement.of(start + cursor, "k"), List.of(), List.of(), "shop");
+    }
+
+    assertThat(partitions.top(1).getFirst().reads()).isEqualTo(5);
+  }
+
+  /** The second value is the partition key. Each value lies within a longer frame. */
+  private void readBound(String text, String... bound) {
+    var key =
+        new ColumnSpec(
+            "k", "t", "id", 1, RawType.PRIMITIVES.get(ProtocolConstants.DataType.VARCHAR));
+    List<Value> values =
+        Stream.of(bound)
+            .map(each -> (text + each).getBytes(StandardCharsets.UTF_8))
+            .map(frame -> new Value("", ByteBuffer.wrap(frame).position(text.length()), false))
+            .toList();
+    partitions.countRead(Statement.of(text, "k"), List.of(key), values, "shop");
+  }
+
+  @Test
+  void unlistedPartition_carriesNoReadsIntoTheNextWindow() {
+    read("first", 20);
+    read("second", 10);
+    assertThat(partitions.endWindow(1)).containsExactly(counted("first", 20));
+    read("second", 4);
+
+    assertThat(partitions.endWindow(1)).containsExactly(counted("second", 4));
+  }
+}
