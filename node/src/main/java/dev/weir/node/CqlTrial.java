@@ -3,9 +3,9 @@ package dev.weir.node;
 import dev.weir.client.Ground;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.CqlView;
-import dev.weir.node.admin.HeldView;
 import dev.weir.node.admin.RecentRequests;
 import dev.weir.node.admin.RequestMetrics;
+import dev.weir.node.admin.ThrottledView;
 import dev.weir.node.admin.TrafficView;
 import dev.weir.node.admission.AdmissionControl;
 import dev.weir.node.config.NodeConfig;
@@ -21,8 +21,8 @@ import dev.weir.node.foundation.eventloops.PipelineTimer;
 import dev.weir.node.foundation.requests.RequestObservers;
 import dev.weir.node.foundation.requests.RetryBudget;
 import dev.weir.node.operations.CqlViewMapper;
-import dev.weir.node.operations.HeldViewMapper;
-import dev.weir.node.operations.LargestHolds;
+import dev.weir.node.operations.PeakThrottling;
+import dev.weir.node.operations.ThrottledViewMapper;
 import dev.weir.node.store.driver.DatabaseTopology;
 import dev.weir.node.store.driver.StoreConnection;
 import dev.weir.topology.NodeAddress;
@@ -41,12 +41,12 @@ public final class CqlTrial implements AutoCloseable {
       CqlView reads,
       TrafficView traffic,
       List<SlowdownEstimate.Saving> slower,
-      List<HeldView> held) {}
+      List<ThrottledView> held) {}
 
   private static final Duration HOLDS_INTERVAL = Duration.ofSeconds(10);
 
   private final Ground ground = Ground.machine();
-  private final LargestHolds holds = new LargestHolds();
+  private final PeakThrottling holds = new PeakThrottling();
   private final StopList started = new StopList();
   private final String datacenter;
   private final SlowdownEstimate slowdown;
@@ -148,8 +148,9 @@ public final class CqlTrial implements AutoCloseable {
         CqlViewMapper.of("trial", address, endpoint), requests.view(), slower, held());
   }
 
-  private List<HeldView> held() {
-    return holds.update(HeldViewMapper.of(datacenter, admission.held()), ground.ticker().nanos());
+  private List<ThrottledView> held() {
+    return holds.update(
+        ThrottledViewMapper.of(datacenter, admission.held()), ground.ticker().nanos());
   }
 
   /** Finishes the running requests, then stops. Blocks. */

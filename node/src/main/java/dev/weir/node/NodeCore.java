@@ -7,8 +7,8 @@ import dev.weir.messages.WorkerGrant;
 import dev.weir.messages.WorkerLease;
 import dev.weir.node.admin.ReadinessCheck;
 import dev.weir.node.admin.RequestMetrics;
-import dev.weir.node.admission.HeldPartition;
 import dev.weir.node.admission.SharedStage;
+import dev.weir.node.admission.ThrottleReport;
 import dev.weir.node.config.NodeConfig;
 import dev.weir.node.config.NodePlatform;
 import dev.weir.node.cql.config.CqlConfig;
@@ -348,7 +348,7 @@ public final class NodeCore implements AutoCloseable {
   }
 
   /** Returns the partitions of both ports that were held back within a minute, most held first. */
-  public List<HeldPartition> held() {
+  public List<ThrottleReport> held() {
     return pipeline.held();
   }
 

@@ -11,7 +11,7 @@ import dev.weir.node.failover.catchup.CatchUp;
 import dev.weir.node.failover.catchup.DriverReadRepair;
 import dev.weir.node.failover.decision.CqlJournalTable;
 import dev.weir.node.failover.decision.RegionLock;
-import dev.weir.node.failover.decision.Stance;
+import dev.weir.node.failover.decision.RoutingMode;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.foundation.metrics.Metric;
 import dev.weir.node.operations.DecisionOperations;
@@ -67,7 +67,7 @@ final class NodeFailover {
     RegionLock.Status status = decision.lock().status();
     return !decision.lock().allowsFallbacks()
         && status.problem().isPresent()
-        && status.term().stance() == Stance.BOTH;
+        && status.term().stance() == RoutingMode.BOTH;
   }
 
   private void probe() {

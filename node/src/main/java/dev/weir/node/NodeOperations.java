@@ -4,7 +4,6 @@ import dev.weir.messages.Ticker;
 import dev.weir.node.admin.AdminOperations;
 import dev.weir.node.admin.CqlView;
 import dev.weir.node.admin.EpochView;
-import dev.weir.node.admin.HeldView;
 import dev.weir.node.admin.HotChannel;
 import dev.weir.node.admin.MemberView;
 import dev.weir.node.admin.NodeView;
@@ -13,12 +12,13 @@ import dev.weir.node.admin.RangesView;
 import dev.weir.node.admin.ReadinessCheck;
 import dev.weir.node.admin.RegionCommand;
 import dev.weir.node.admin.RegionsView;
+import dev.weir.node.admin.ThrottledView;
 import dev.weir.node.membership.HotChannelTracker;
 import dev.weir.node.membership.Membership;
 import dev.weir.node.operations.DecisionOperations;
-import dev.weir.node.operations.HeldViewMapper;
 import dev.weir.node.operations.NodeStatusSampler;
 import dev.weir.node.operations.RegionOperations;
+import dev.weir.node.operations.ThrottledViewMapper;
 import dev.weir.node.ownership.OwnershipStatus;
 import dev.weir.node.ownership.OwnershipStatus.MemberStatus;
 import dev.weir.node.ownership.route.TopChannels;
@@ -186,8 +186,8 @@ final class NodeOperations implements AdminOperations {
   }
 
   @Override
-  public List<HeldView> held() {
-    return HeldViewMapper.of(identity.region().name(), core.held());
+  public List<ThrottledView> held() {
+    return ThrottledViewMapper.of(identity.region().name(), core.held());
   }
 
   @Override

@@ -1,8 +1,8 @@
 package dev.weir.node;
 
 import dev.weir.client.Ground;
-import dev.weir.node.admin.HeldView;
 import dev.weir.node.admin.ReadinessCheck;
+import dev.weir.node.admin.ThrottledView;
 import dev.weir.node.cluster.PeerChannel;
 import dev.weir.node.config.NodeConfig;
 import dev.weir.node.cql.CqlEndpoint;
@@ -17,9 +17,9 @@ import dev.weir.node.foundation.WeirVersion;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.foundation.metrics.Metric;
 import dev.weir.node.foundation.requests.SlowRequest;
-import dev.weir.node.operations.HeldViewMapper;
 import dev.weir.node.operations.NodeStatusSampler;
 import dev.weir.node.operations.OlderNodes;
+import dev.weir.node.operations.ThrottledViewMapper;
 import dev.weir.node.operations.advice.Advice;
 import dev.weir.node.operations.telemetry.CopyEvent;
 import dev.weir.node.operations.telemetry.CqlActivity;
@@ -188,8 +188,8 @@ final class NodeTelemetry implements AutoCloseable {
     }
 
     @Override
-    public List<HeldView> held() {
-      return HeldViewMapper.of(region, core.held());
+    public List<ThrottledView> held() {
+      return ThrottledViewMapper.of(region, core.held());
     }
 
     @Override

@@ -9,11 +9,11 @@ import dev.weir.messages.Served;
 import dev.weir.messages.Ticker;
 import dev.weir.node.admission.AdmissionControl;
 import dev.weir.node.admission.AdmissionMetrics;
-import dev.weir.node.admission.HeldPartition;
 import dev.weir.node.admission.InFlightLimitHandler;
 import dev.weir.node.admission.NativeWork;
 import dev.weir.node.admission.RequestValidation;
 import dev.weir.node.admission.SharedStage;
+import dev.weir.node.admission.ThrottleReport;
 import dev.weir.node.coalesce.Coalescer;
 import dev.weir.node.coalesce.CrossRegionReads;
 import dev.weir.node.coalesce.FlightEvents;
@@ -336,7 +336,7 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
     return stage(Failover.class).status();
   }
 
-  List<HeldPartition> held() {
+  List<ThrottleReport> held() {
     return stage(AdmissionControl.class).held();
   }
 

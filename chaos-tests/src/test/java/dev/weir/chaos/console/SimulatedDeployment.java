@@ -2,7 +2,7 @@ package dev.weir.chaos.console;
 
 import dev.weir.node.admin.AdminOperations;
 import dev.weir.node.admin.AdminServer;
-import dev.weir.node.admin.HeldView;
+import dev.weir.node.admin.ThrottledView;
 import dev.weir.node.foundation.auth.ClientAuthenticator;
 import dev.weir.node.foundation.metrics.LatencyHistogram;
 import dev.weir.node.foundation.requests.SlowRequest;
@@ -292,11 +292,11 @@ final class SimulatedDeployment implements AutoCloseable {
         list(HotKey.MAX_CALLERS, rank -> new HotKey.CallerRate(text, reads / (rank + 2))));
   }
 
-  private HeldView held(int number) {
+  private ThrottledView held(int number) {
     boolean cql = number == 1;
     String key = cql ? text : CHANNEL.toString();
-    var callers = List.of(new HeldView.Caller(text, 9_000));
-    return new HeldView(
+    var callers = List.of(new ThrottledView.Caller(text, 9_000));
+    return new ThrottledView(
         "eu",
         cql,
         cql ? "chat.messages" : "",

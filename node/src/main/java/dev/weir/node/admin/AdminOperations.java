@@ -18,7 +18,7 @@ public interface AdminOperations {
   List<HotChannel> top(int limit);
 
   /** Returns the channels and partitions that this node has held back in the last minute. */
-  List<HeldView> held();
+  List<ThrottledView> held();
 
   /** Returns the reads of this node's CQL endpoint. */
   CqlView cql();

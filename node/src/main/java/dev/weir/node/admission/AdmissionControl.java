@@ -141,11 +141,11 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
   }
 
   /** The partitions that were throttled within a minute, most throttled first. */
-  public List<HeldPartition> held() {
+  public List<ThrottleReport> held() {
     long now = ticker.nanos();
     return gates.asMap().values().stream()
         .flatMap(gate -> gate.report(now).stream())
-        .sorted(Comparator.comparingLong(HeldPartition::held).reversed())
+        .sorted(Comparator.comparingLong(ThrottleReport::held).reversed())
         .toList();
   }
 
@@ -158,12 +158,12 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
   public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
     var work = new NativeWork<>(request, call, placement);
     work.onQueued();
-    return Reply.future(
+    return Callback.future(
         reply -> run(work, later -> later.await(() -> next.handle(request, call)), reply));
   }
 
   @Override
-  public <T> void run(Work<T> work, Consumer<Reply<T>> rest, Reply<T> reply) {
+  public <T> void run(Work<T> work, Consumer<Callback<T>> rest, Callback<T> reply) {
     if (!work.isCounted()) {
       rest.accept(reply);
       return;

@@ -487,7 +487,7 @@ final class Gate {
     node.limiting.remove(this);
   }
 
-  synchronized List<HeldPartition> report(long nowNanos) {
+  synchronized List<ThrottleReport> report(long nowNanos) {
     return throttled.values().stream()
         .flatMap(known -> known.report(key, nowNanos).stream())
         .toList();

@@ -54,7 +54,7 @@ public final class InFlightLimitHandler implements RequestHandler, SharedStage {
 
   @Override
   public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
-    return Reply.future(reply ->
+    return Callback.future(reply ->
         run(
             new NativeWork<>(request, call, NativeWork.Placement.UNKNOWN),
             later -> later.await(() -> next.handle(request, call)),
@@ -62,7 +62,7 @@ public final class InFlightLimitHandler implements RequestHandler, SharedStage {
   }
 
   @Override
-  public <T> void run(Work<T> work, Consumer<Reply<T>> rest, Reply<T> reply) {
+  public <T> void run(Work<T> work, Consumer<Callback<T>> rest, Callback<T> reply) {
     if (work.isDryRun()) {
       rest.accept(reply);
       return;

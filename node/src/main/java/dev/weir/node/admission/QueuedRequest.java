@@ -18,8 +18,8 @@ final class QueuedRequest<T> {
   private static final double MARGIN = 0.125;
 
   final Work<T> work;
-  final Consumer<Reply<T>> rest;
-  final Reply<T> reply;
+  final Consumer<Callback<T>> rest;
+  final Callback<T> reply;
   final Gate gate;
   final Baseline baseline;
   final long key;
@@ -49,8 +49,8 @@ final class QueuedRequest<T> {
 
   QueuedRequest(
       Work<T> work,
-      Consumer<Reply<T>> rest,
-      Reply<T> reply,
+      Consumer<Callback<T>> rest,
+      Callback<T> reply,
       Gate gate,
       Baseline baseline,
       long nowNanos) {

@@ -10,14 +10,14 @@ public interface SharedStage {
    *
    * @param rest runs the later stages; any thread may call it
    */
-  <T> void run(Work<T> work, Consumer<Reply<T>> rest, Reply<T> reply);
+  <T> void run(Work<T> work, Consumer<Callback<T>> rest, Callback<T> reply);
 
   /** Returns a stage that runs this one, and then {@code next}. */
   default SharedStage then(SharedStage next) {
     SharedStage first = this;
     return new SharedStage() {
       @Override
-      public <T> void run(Work<T> work, Consumer<Reply<T>> rest, Reply<T> reply) {
+      public <T> void run(Work<T> work, Consumer<Callback<T>> rest, Callback<T> reply) {
         first.run(work, later -> next.run(work, rest, later), reply);
       }
     };

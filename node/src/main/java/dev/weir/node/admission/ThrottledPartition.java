@@ -88,11 +88,11 @@ final class ThrottledPartition {
     spared += idleNanos(nowNanos) < Sample.LONG_DELAY_NANOS ? requests : 0;
   }
 
-  Optional<HeldPartition> report(GateKey gate, long nowNanos) {
+  Optional<ThrottleReport> report(GateKey gate, long nowNanos) {
     return held == 0 || idleNanos(nowNanos) > REPORTED_NANOS
         ? Optional.empty()
         : Optional.of(
-            new HeldPartition(
+            new ThrottleReport(
                 port,
                 name,
                 gate.writes(),

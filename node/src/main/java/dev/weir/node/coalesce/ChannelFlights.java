@@ -46,10 +46,10 @@ final class ChannelFlights {
   private final TailReadBatches tailBatches;
 
   /** For flights served by this node. */
-  private final FlightSlots localSlots;
+  private final FlightPermits localSlots;
 
   /** For flights forwarded to a peer. Separate, because they may wait for a local slot there. */
-  private final FlightSlots forwardedSlots;
+  private final FlightPermits forwardedSlots;
 
   /** Orders flights and batches, so that none waits for a later one. */
   private long lastSequence;
@@ -61,8 +61,8 @@ final class ChannelFlights {
     this.settings = settings;
     this.events = events;
     this.tailBatches = new TailReadBatches(settings);
-    this.localSlots = new FlightSlots(settings);
-    this.forwardedSlots = new FlightSlots(settings);
+    this.localSlots = new FlightPermits(settings);
+    this.forwardedSlots = new FlightPermits(settings);
   }
 
   /** Flights that have waiters. */
@@ -119,7 +119,7 @@ final class ChannelFlights {
   /** Queues a read for a slot, unless it would add too many distinct requests. */
   private <A extends Answer> boolean awaitSlot(
       Waiter<A> waiter, Request<A> request, Call call, JoinContext context) {
-    FlightSlots slots = slots(context.here());
+    FlightPermits slots = slots(context.here());
     boolean mayBeFirst =
         latest.containsKey(new FlightKey(request, context.crossRegion()))
             || latest.size() + slots.wanted() < settings.flightsPerChannel();
@@ -128,7 +128,7 @@ final class ChannelFlights {
     return waits;
   }
 
-  private FlightSlots slots(boolean isHere) {
+  private FlightPermits slots(boolean isHere) {
     return isHere ? localSlots : forwardedSlots;
   }
 
@@ -219,7 +219,7 @@ final class ChannelFlights {
         }
       }
     }
-    for (FlightSlots slots : List.of(localSlots, forwardedSlots)) {
+    for (FlightPermits slots : List.of(localSlots, forwardedSlots)) {
       for (WaiterBatch<?> ready : slots.pollReady(nowNanos)) {
         started.add(start(ready, ready.startContext(nowNanos)));
       }

@@ -8,8 +8,8 @@ import dev.weir.messages.Page;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
-import dev.weir.node.foundation.requests.SharedAnswer;
-import dev.weir.node.foundation.requests.SharedAnswer.EncodeOnce;
+import dev.weir.node.foundation.requests.CoalescedAnswer;
+import dev.weir.node.foundation.requests.CoalescedAnswer.EncodeOnce;
 import dev.weir.topology.ChannelId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -115,7 +115,7 @@ final class FlightCompletion<A extends Answer> {
     private final EncodeOnce whole;
 
     /** The response for waiters that need neither a part nor an explanation. */
-    private final SharedAnswer<A> all;
+    private final CoalescedAnswer<A> all;
 
     private final List<Waiter<A>> waiters = new ArrayList<>();
     private int delivered;
@@ -123,7 +123,7 @@ final class FlightCompletion<A extends Answer> {
     Delivery(Executor thread) {
       this.thread = thread;
       this.whole = new EncodeOnce(served.answer());
-      this.all = new SharedAnswer<>(whole, Optional.empty(), receipt);
+      this.all = new CoalescedAnswer<>(whole, Optional.empty(), receipt);
     }
 
     void add(Waiter<A> waiter) {
@@ -161,17 +161,17 @@ final class FlightCompletion<A extends Answer> {
     /** An exception for one waiter must not leave the others waiting. */
     private void deliver(Waiter<A> waiter) {
       try {
-        SharedAnswer<A> share = shareOf(waiter);
+        CoalescedAnswer<A> share = shareOf(waiter);
         waiter.complete(waiters.size() == 1 ? Served.of(share.answer(), share.receipt()) : share);
       } catch (RuntimeException e) {
         waiter.completeExceptionally(WeirException.of(e));
       }
     }
 
-    private SharedAnswer<A> shareOf(Waiter<A> waiter) {
+    private CoalescedAnswer<A> shareOf(Waiter<A> waiter) {
       return waiter.part.isEmpty() && !waiter.explained
           ? all
-          : new SharedAnswer<>(whole, waiter.part, receiptOf(waiter));
+          : new CoalescedAnswer<>(whole, waiter.part, receiptOf(waiter));
     }
   }
 }

@@ -5,7 +5,7 @@ import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.Slice;
-import dev.weir.node.foundation.requests.SharedAnswer.PagePart;
+import dev.weir.node.foundation.requests.CoalescedAnswer.PagePart;
 import java.util.List;
 import java.util.Optional;
 

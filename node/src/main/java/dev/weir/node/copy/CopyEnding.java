@@ -93,7 +93,7 @@ record CopyEnding(CopyHost host, CopyTables tables, CopyStatus status) {
 
   /** Returns the last roster. A node that does not answer in time has turned its reads back. */
   private Roster await(CopyRecord record, Predicate<Roster> condition) {
-    return await(record.id(), ReadTurner.MAX_POLL_AGE, condition);
+    return await(record.id(), ReadShifter.MAX_POLL_AGE, condition);
   }
 
   private Roster await(UUID rows, Duration limit, Predicate<Roster> condition) {

@@ -37,7 +37,7 @@ final class CopyRun implements CopyPart {
   private final CopySessions sessions;
   private final RunParts run;
   private final MirrorPlans mirrorPlans;
-  private final ReadTurner reads;
+  private final ReadShifter reads;
   private final Repairs repairs;
   private final RunCounts counts;
   private final GapRecorder gaps;
@@ -48,7 +48,7 @@ final class CopyRun implements CopyPart {
   private Optional<CopyRecord.Finish> servedFinish = Optional.empty();
   private long beats;
   private int acknowledgedRound;
-  private ReadTurner.Share reported = new ReadTurner.Share(0, Optional.empty());
+  private ReadShifter.Share reported = new ReadShifter.Share(0, Optional.empty());
 
   /** Connects to the source, and starts to mirror. The first {@link #poll} must follow at once. */
   CopyRun(CopyRecord record, CopyHost host, CopyTables tables, CopyMetrics metrics) {
@@ -63,7 +63,7 @@ final class CopyRun implements CopyPart {
     var copiers = new Copiers(lease, sessions, missed, host);
     this.run =
         new RunParts(host, tables, metrics, record.id(), incarnation, lease, copiers, keys, missed);
-    this.reads = new ReadTurner(run);
+    this.reads = new ReadShifter(run);
     this.repairs = new Repairs(run);
     this.gaps = new GapRecorder(run);
     this.counts = new RunCounts(host, metrics);

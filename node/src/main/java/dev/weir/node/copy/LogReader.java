@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.UUID;
 
 /** Reads all nodes' logs of missed keys, and deletes what every node has passed. Blocks. */
-record LogReader(RunParts run, RepairShares shares) {
+record LogReader(RunParts run, RepairAssignment shares) {
 
   private static final int MAX_ROUND_KEYS = 10_000;
   private static final long MAX_ROUND_BYTES = 8 << 20;

@@ -61,7 +61,7 @@ final class Repairs {
 
   private final RunParts run;
   private final CopyHost host;
-  private final RepairShares shares;
+  private final RepairAssignment shares;
   private final LogReader logs;
 
   /** Each repair reads the source, which also serves the application. */
@@ -79,7 +79,7 @@ final class Repairs {
   Repairs(RunParts run) {
     this.run = run;
     this.host = run.host();
-    this.shares = new RepairShares(run.incarnation());
+    this.shares = new RepairAssignment(run.incarnation());
     this.logs = new LogReader(run, shares);
   }
 

@@ -5,7 +5,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admission.SharedStage;
-import dev.weir.node.cql.coalesce.SharedReads;
+import dev.weir.node.cql.coalesce.CoalescingStep;
 import dev.weir.node.cql.coalesce.SlowdownEstimate;
 import dev.weir.node.cql.config.CqlConfig;
 import dev.weir.node.cql.discovery.CqlMember;
@@ -15,8 +15,8 @@ import dev.weir.node.cql.frontend.BufferBudget;
 import dev.weir.node.cql.frontend.ConnectionTimers;
 import dev.weir.node.cql.frontend.DriverAccess;
 import dev.weir.node.cql.mirror.Mirror;
+import dev.weir.node.cql.rules.CoalescingMode;
 import dev.weir.node.cql.rules.Rules;
-import dev.weir.node.cql.rules.Share;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.cql.statistics.CqlMetrics;
 import dev.weir.node.cql.statistics.CqlReport;
@@ -163,7 +163,7 @@ public final class CqlEndpoint implements AutoCloseable {
             () -> topology.orElseThrow(),
             prepared,
             new Mirror(prepared, loops, ticker),
-            new SharedReads(config, metrics, instruments.slowdown(), ticker),
+            new CoalescingStep(config, metrics, instruments.slowdown(), ticker),
             new HotPartitions(database.ring()),
             new StatementStatistics(ticker),
             new Rules(database.ring(), wall, ticker),
@@ -345,7 +345,7 @@ public final class CqlEndpoint implements AutoCloseable {
 
   /** Whether every read gets its own query, so that {@link #saved} is an estimate. */
   public boolean isMeasuring() {
-    return context.config().share() == Share.MEASURE;
+    return context.config().share() == CoalescingMode.MEASURE;
   }
 
   /** Returns the number of reads so far that needed no query of their own. Any thread may call. */

@@ -14,9 +14,9 @@ import dev.weir.node.cql.protocol.DecodedRequest;
 import dev.weir.node.cql.protocol.DriverCodec;
 import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.FallbackMark;
+import dev.weir.node.cql.protocol.ForwardFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.FrameWriter;
-import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.protocol.MalformedFrameException;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.statistics.CqlFailures;
@@ -211,7 +211,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   @Override
   public boolean reserve(Frame header, long length) {
     releaseArriving();
-    if (peer != null && HopFrames.isWithdrawal(header)) {
+    if (peer != null && ForwardFrames.isWithdrawal(header)) {
       // It comes before the limits, because a refusal on its stream would answer the write.
       peer.onWithdrawal(header.stream());
       context.metrics().requests.increment();

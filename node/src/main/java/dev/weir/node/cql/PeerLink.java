@@ -2,8 +2,8 @@ package dev.weir.node.cql;
 
 import dev.weir.node.cql.frontend.DriverRequest;
 import dev.weir.node.cql.protocol.DriverCodec;
+import dev.weir.node.cql.protocol.ForwardFrames;
 import dev.weir.node.cql.protocol.Frame;
-import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.steps.EndpointContext;
 import java.util.HashMap;
 import java.util.Map;
@@ -66,7 +66,7 @@ final class PeerLink {
     if (context.pools().isCutOff()) {
       codec.send(
           Frame.EVENT_STREAM,
-          HopFrames.cutOff(codec.innerVersion(), context.topology().get().self().address()));
+          ForwardFrames.cutOff(codec.innerVersion(), context.topology().get().self().address()));
     }
   }
 }

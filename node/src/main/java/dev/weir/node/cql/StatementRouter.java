@@ -3,27 +3,27 @@ package dev.weir.node.cql;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ResultKind;
 import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
+import dev.weir.node.cql.coalesce.CoalescingStep;
 import dev.weir.node.cql.coalesce.ReadKey;
-import dev.weir.node.cql.coalesce.SharedReads;
 import dev.weir.node.cql.config.CqlConfig;
 import dev.weir.node.cql.discovery.SystemTables;
 import dev.weir.node.cql.frontend.DriverRequest;
 import dev.weir.node.cql.frontend.DriverSession;
 import dev.weir.node.cql.mirror.MirroredWrites;
-import dev.weir.node.cql.mirror.TurnedReads;
+import dev.weir.node.cql.mirror.ShiftedReads;
 import dev.weir.node.cql.protocol.ErrorFrames;
+import dev.weir.node.cql.protocol.ForwardFrames;
 import dev.weir.node.cql.protocol.Frame;
-import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.protocol.MalformedFrameException;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.protocol.StatementFrame;
-import dev.weir.node.cql.rules.Ruling;
-import dev.weir.node.cql.rules.Share;
+import dev.weir.node.cql.rules.CoalescingMode;
+import dev.weir.node.cql.rules.MatchedRules;
 import dev.weir.node.cql.statements.CqlHandler;
 import dev.weir.node.cql.statements.CqlRequest;
+import dev.weir.node.cql.statements.Fingerprint;
 import dev.weir.node.cql.statements.PreparedStatements;
-import dev.weir.node.cql.statements.Shape;
 import dev.weir.node.cql.statements.Statement;
 import dev.weir.node.cql.statistics.CqlFailures;
 import dev.weir.node.cql.statistics.CqlMetrics;
@@ -94,8 +94,8 @@ final class StatementRouter {
   }
 
   /** The steps of a peer's statement. That peer has dated it, counted it and served the copy. */
-  private CqlHandler stepsOfPeer(HopFrames.Caller caller) {
-    if (caller.equals(HopFrames.Caller.NODE)) {
+  private CqlHandler stepsOfPeer(ForwardFrames.Caller caller) {
+    if (caller.equals(ForwardFrames.Caller.NODE)) {
       // A region's switch waits for these few statements, so none queues behind its crowd.
       return link(List.of(this::findPartition));
     }
@@ -146,7 +146,7 @@ final class StatementRouter {
   private final Preparation preparation;
   private final SystemTables systemTables;
   private final MirroredWrites mirror;
-  private final TurnedReads turnedReads;
+  private final ShiftedReads turnedReads;
   private final WriteClock clock;
   private final RuleSteps rules;
   private final CqlWork.Origin origin;
@@ -163,7 +163,7 @@ final class StatementRouter {
     this.preparation = new Preparation(context.prepared(), upstream);
     this.systemTables = new SystemTables(context.topology(), context.database(), upstream, loop);
     this.mirror = new MirroredWrites(context.mirror());
-    this.turnedReads = new TurnedReads(context.mirror(), loop, session::hasLogin);
+    this.turnedReads = new ShiftedReads(context.mirror(), loop, session::hasLogin);
     this.clock = new WriteClock(context);
     this.origin = new CqlWork.Origin(context, upstream, loop, clock);
     this.rules = new RuleSteps(context, session, loop);
@@ -206,7 +206,7 @@ final class StatementRouter {
   }
 
   private Route inspectForwarded(DriverRequest request, Frame frame) {
-    HopFrames.Unwrapped plain = HopFrames.unwrap(frame, session.asCaller());
+    ForwardFrames.Unwrapped plain = ForwardFrames.unwrap(frame, session.asCaller());
     plain.left().ifPresent(request::onForwarded);
     Route route = inspect(request, plain.frame());
     boolean runsOnData = route.handler().equals(steps) && route.request().isOnData();
@@ -235,7 +235,7 @@ final class StatementRouter {
       return unprepared(request, unknown.get());
     }
     String keyspace = request.keyspace();
-    Shape shape = preparation.shapeOf(batch, keyspace);
+    Fingerprint shape = preparation.shapeOf(batch, keyspace);
     return new Route(
         CqlRequest.other(batch.frame(), RequestKind.WRITE, shape, keyspace, request), steps);
   }
@@ -304,7 +304,7 @@ final class StatementRouter {
     respondDecoded(request, rewritten, respond);
   }
 
-  private Step judge(Supplier<HopFrames.Caller> caller) {
+  private Step judge(Supplier<ForwardFrames.Caller> caller) {
     return (request, next, respond) -> rules.judge(request, caller.get().name(), next, respond);
   }
 
@@ -326,7 +326,7 @@ final class StatementRouter {
             .countRead(statement, variables, parameters.values(), session.caller());
     ReadKey key = keyOf(request, false, false);
     CqlHandler query = next;
-    Ruling ruling = DriverRequest.of(request).ruling();
+    MatchedRules ruling = DriverRequest.of(request).ruling();
     if (ruling.scope().isEmpty()
         && context.sharedReads().isForwardedToo(key)
         && context.mirror().turnedPercent() == 0) {
@@ -336,7 +336,9 @@ final class StatementRouter {
     }
     CqlRequest read =
         ruling.maxAgeNanos() > 0 ? context.pools().partitions().locate(request) : request;
-    context.sharedReads().share(new SharedReads.Request(read, key, counts, loop, query, respond));
+    context
+        .sharedReads()
+        .share(new CoalescingStep.Request(read, key, counts, loop, query, respond));
   }
 
   private Step shareForwardedRead(boolean forwarded, boolean regional) {
@@ -345,7 +347,7 @@ final class StatementRouter {
         ReadKey key = keyOf(request, forwarded, regional);
         context
             .sharedReads()
-            .shareForwarded(new SharedReads.Request(request, key, null, loop, next, respond));
+            .shareForwarded(new CoalescingStep.Request(request, key, null, loop, next, respond));
       } else {
         next.handle(request, respond);
       }
@@ -364,12 +366,12 @@ final class StatementRouter {
   }
 
   private boolean mayShare(CqlRequest request) {
-    Share ruled = DriverRequest.of(request).ruling().share().orElse(null);
+    CoalescingMode ruled = DriverRequest.of(request).ruling().share().orElse(null);
     return request.isShareable()
         && request.frame().body().length <= MAX_SHARED_BYTES
         && (ruled == null
             ? context.config().shares(request.statement().table())
-            : ruled != Share.OFF);
+            : ruled != CoalescingMode.OFF);
   }
 
   private void findPartition(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
@@ -377,7 +379,7 @@ final class StatementRouter {
         request.isOnData() ? context.pools().partitions().locate(request) : request, respond);
   }
 
-  private Step protect(Supplier<HopFrames.Caller> caller, boolean forwarded) {
+  private Step protect(Supplier<ForwardFrames.Caller> caller, boolean forwarded) {
     return (request, next, respond) -> {
       CqlWork regional =
           request.isOnData()

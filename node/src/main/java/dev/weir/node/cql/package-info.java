@@ -4,7 +4,7 @@
  * the rules.
  *
  * <pre>
- *   driver ─► DriverConnection ─► StatementRouter ─► SharedReads ─► Upstream ─► database
+ *   driver ─► DriverConnection ─► StatementRouter ─► CoalescingStep ─► Upstream ─► database
  *             limits, ordering    the steps          ReadCoalescer   pools
  * </pre>
  *

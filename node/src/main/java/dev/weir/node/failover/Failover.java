@@ -6,7 +6,7 @@ import dev.weir.messages.Request;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Ticker;
-import dev.weir.node.admission.Reply;
+import dev.weir.node.admission.Callback;
 import dev.weir.node.admission.SharedStage;
 import dev.weir.node.admission.Work;
 import dev.weir.node.failover.decision.RegionDecision;
@@ -87,7 +87,7 @@ public final class Failover implements RequestHandler, SharedStage {
   }
 
   @Override
-  public <T> void run(Work<T> work, Consumer<Reply<T>> rest, Reply<T> reply) {
+  public <T> void run(Work<T> work, Consumer<Callback<T>> rest, Callback<T> reply) {
     if (work instanceof RegionalWork<T> regional && statements.routes().mayLeave(regional)) {
       var pending =
           new FailoverStatement<>(begun.getAndIncrement(), regional, rest, reply, statements);

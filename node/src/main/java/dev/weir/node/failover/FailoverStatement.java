@@ -2,17 +2,17 @@ package dev.weir.node.failover;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.admission.Reply;
+import dev.weir.node.admission.Callback;
 import dev.weir.node.failover.Failover.FailoverContext;
 import dev.weir.node.failover.GuardedRegion.AttemptOutcome;
 import dev.weir.node.failover.RegionalWork.Reach;
 import dev.weir.node.failover.StatementRoutes.Notice;
 import dev.weir.node.failover.StatementRoutes.Route;
-import dev.weir.node.failover.decision.Conditions;
 import dev.weir.node.failover.decision.JournalEntry;
+import dev.weir.node.failover.decision.LwtRegion;
+import dev.weir.node.failover.decision.ModeLease;
 import dev.weir.node.failover.decision.RegionDecision;
-import dev.weir.node.failover.decision.Stance;
-import dev.weir.node.failover.decision.Term;
+import dev.weir.node.failover.decision.RoutingMode;
 import dev.weir.node.foundation.breaker.CrossRegionLimit;
 import dev.weir.node.foundation.requests.Outcome;
 import dev.weir.node.foundation.requests.Outcome.Cause;
@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A write that may have run is sent again only if it is idempotent, and is never reported as
  *       not run.
- *   <li>An answer under a revoked {@link Term} is discarded, because the region may have moved.
+ *   <li>An answer under a revoked {@link ModeLease} is discarded, because the region may have
+ *       moved.
  *   <li>A write that only the failover region has is acknowledged after its journal entries, and
  *       only under a lease.
  * </ul>
@@ -78,16 +79,16 @@ final class FailoverStatement<T> {
   @SuppressWarnings("UnnecessaryLambda") // Names the step that does nothing.
   private static final Runnable WAIT = () -> {};
 
-  private final class Attempt implements Reply<T> {
+  private final class Attempt implements Callback<T> {
     final Route route;
 
     /** Null unless the statement follows the region's decision. */
-    final @Nullable Term term;
+    final @Nullable ModeLease term;
 
     /** Gives the write of its journal entries once it has succeeded; null if it needs none. */
     volatile @Nullable Supplier<CompletionStage<?>> journaled;
 
-    Attempt(Route route, @Nullable Term term) {
+    Attempt(Route route, @Nullable ModeLease term) {
       this.route = route;
       this.term = term;
     }
@@ -124,15 +125,15 @@ final class FailoverStatement<T> {
 
   private final int number;
   private final RegionalWork<T> work;
-  private final Consumer<Reply<T>> rest;
-  private final Reply<T> reply;
+  private final Consumer<Callback<T>> rest;
+  private final Callback<T> reply;
   private final Shared shared;
   private final FailoverContext context;
 
   /** This field and those below are guarded by this. */
   private final List<Route> failed = new ArrayList<>();
 
-  private @Nullable Term latestTerm;
+  private @Nullable ModeLease latestTerm;
   private @Nullable Attempt running;
   private @Nullable Throwable failure;
   private long waitingNanos;
@@ -150,7 +151,11 @@ final class FailoverStatement<T> {
   private boolean finished;
 
   FailoverStatement(
-      int number, RegionalWork<T> work, Consumer<Reply<T>> rest, Reply<T> reply, Shared shared) {
+      int number,
+      RegionalWork<T> work,
+      Consumer<Callback<T>> rest,
+      Callback<T> reply,
+      Shared shared) {
     this.number = number;
     this.work = work;
     this.rest = rest;
@@ -254,7 +259,7 @@ final class FailoverStatement<T> {
   }
 
   private Runnable nextByDecision(long now) {
-    Term term = shared.decision().current();
+    ModeLease term = shared.decision().current();
     if (!term.equals(latestTerm)) {
       // A new term may reopen a route, and the wait for it has used up no patience.
       latestTerm = term;
@@ -262,8 +267,8 @@ final class FailoverStatement<T> {
       waitingNanos = now;
     }
     if (work.isForwarded()
-        && (term.stance() == Stance.BOTH || term.stance() == Stance.FALLBACK)
-        && term.conditions() == Conditions.NOWHERE) {
+        && (term.stance() == RoutingMode.BOTH || term.stance() == RoutingMode.FALLBACK)
+        && term.conditions() == LwtRegion.NOWHERE) {
       return giveUp("this node does not know its region's decision, so the sender serves");
     }
     Route route = best(term);
@@ -272,7 +277,7 @@ final class FailoverStatement<T> {
       route = best(term);
     }
     if (route != null) {
-      Term entered = shared.decision().enter(work.isWrite() && !route.isHome());
+      ModeLease entered = shared.decision().enter(work.isWrite() && !route.isHome());
       Route taken = entered.equals(term) ? take(route, term) : null;
       if (taken != null) {
         return start(new Attempt(taken, term));
@@ -286,7 +291,7 @@ final class FailoverStatement<T> {
       // Only a part of the ring has failed, so no switch will follow.
       return giveUp(NO_ROUTE);
     }
-    return term.stance() == Stance.WAITING ? WAIT : waitOrGiveUp(now);
+    return term.stance() == RoutingMode.WAITING ? WAIT : waitOrGiveUp(now);
   }
 
   /** False for an error that the statement would get in any region. */
@@ -335,7 +340,7 @@ final class FailoverStatement<T> {
     return now - waitingNanos < PATIENCE.toNanos() ? WAIT : giveUp(NO_ROUTE);
   }
 
-  private @Nullable Route best(Term term) {
+  private @Nullable Route best(ModeLease term) {
     for (Route route : shared.routes().of(work, term)) {
       if (!failed.contains(route)) {
         return route;
@@ -348,7 +353,7 @@ final class FailoverStatement<T> {
    * Takes a route's permit; null if the statement has to wait. In a stall it waits at the local
    * database, as it would without Weir.
    */
-  private @Nullable Route take(Route route, Term term) {
+  private @Nullable Route take(Route route, ModeLease term) {
     if (tryTake(route)) {
       return route;
     }
@@ -395,7 +400,7 @@ final class FailoverStatement<T> {
    * The entries travel beside the write. That of a whole table follows it, because an invalid key
    * must cause no scan.
    */
-  private Supplier<CompletionStage<?>> journal(Term term) {
+  private Supplier<CompletionStage<?>> journal(ModeLease term) {
     List<JournalEntry> entries = work.journalEntries();
     if (entries.isEmpty()) {
       return () -> CompletableFuture.failedFuture(NOT_JOURNALED);
@@ -409,8 +414,8 @@ final class FailoverStatement<T> {
 
   /** A level such as ONE promises no local replica, so its answer does not wait for the journal. */
   private CompletionStage<?> journalIfAway() {
-    if (shared.decision().current().stance() == Stance.AWAY) {
-      Term term = shared.decision().enter(true);
+    if (shared.decision().current().stance() == RoutingMode.AWAY) {
+      ModeLease term = shared.decision().enter(true);
       var _ = journal(term).get().whenComplete((_, _) -> term.leave());
     }
     return CompletableFuture.completedFuture(true);

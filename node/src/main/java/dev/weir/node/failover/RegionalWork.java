@@ -1,6 +1,6 @@
 package dev.weir.node.failover;
 
-import dev.weir.node.admission.Reply;
+import dev.weir.node.admission.Callback;
 import dev.weir.node.admission.Work;
 import dev.weir.node.failover.decision.JournalEntry;
 import dev.weir.topology.Region;
@@ -51,7 +51,7 @@ public interface RegionalWork<T> extends Work<T> {
   /** Keeps the later stages from sending it. False if they have. */
   boolean withdrawFromHome();
 
-  void sendTo(Region region, boolean spanning, Reply<T> reply);
+  void sendTo(Region region, boolean spanning, Callback<T> reply);
 
   /** Declares that an answer of this region may lack another region's last writes. */
   T markIncomplete(T answer, Region servedBy);

@@ -4,10 +4,10 @@ import dev.weir.messages.Deadline;
 import dev.weir.messages.Ticker;
 import dev.weir.node.failover.Failover.FailoverContext;
 import dev.weir.node.failover.RegionalWork.Reach;
-import dev.weir.node.failover.decision.Conditions;
+import dev.weir.node.failover.decision.LwtRegion;
+import dev.weir.node.failover.decision.ModeLease;
 import dev.weir.node.failover.decision.RegionDecision;
-import dev.weir.node.failover.decision.Stance;
-import dev.weir.node.failover.decision.Term;
+import dev.weir.node.failover.decision.RoutingMode;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,7 +76,7 @@ final class StatementRoutes {
   }
 
   /** Returns the routes that keep the statement's promise, best first, and then its fallbacks. */
-  List<Route> of(RegionalWork<?> work, Term term) {
+  List<Route> of(RegionalWork<?> work, ModeLease term) {
     return switch (work.reach()) {
       case ANY_REPLICA, ANY_COORDINATOR -> anywhere(work, false);
       case LOCAL_REPLICA -> withFallbacks(ofOneReplica(work, term), work, term);
@@ -85,7 +85,7 @@ final class StatementRoutes {
     };
   }
 
-  private List<Route> ofStance(RegionalWork<?> work, Stance stance) {
+  private List<Route> ofStance(RegionalWork<?> work, RoutingMode stance) {
     return switch (stance) {
       case HOME -> List.of(new Route(home, false, Notice.NONE));
       case WAITING, FALLBACK -> List.of();
@@ -94,12 +94,12 @@ final class StatementRoutes {
     };
   }
 
-  private List<Route> ofOneReplica(RegionalWork<?> work, Term term) {
-    if (term.stance() != Stance.BOTH && term.stance() != Stance.WAITING) {
+  private List<Route> ofOneReplica(RegionalWork<?> work, ModeLease term) {
+    if (term.stance() != RoutingMode.BOTH && term.stance() != RoutingMode.WAITING) {
       return ofStance(work, term.stance());
     }
     if (decision.isDeclaredLost() && term.isBehind()) {
-      return ofStance(work, Stance.AWAY);
+      return ofStance(work, RoutingMode.AWAY);
     }
     return anywhere(work, false).stream()
         .map(route -> route.isHome() ? new Route(home, false, noticeAtHome(term)) : route)
@@ -110,16 +110,16 @@ final class StatementRoutes {
    * A write never falls back to the failover region, because no journal would bring it home. A read
    * starts in the region that most likely has the latest writes.
    */
-  private List<Route> withFallbacks(List<Route> regular, RegionalWork<?> work, Term term) {
+  private List<Route> withFallbacks(List<Route> regular, RegionalWork<?> work, ModeLease term) {
     if (!decision.allowsFallbacks()) {
       return regular;
     }
     List<Route> routes = new ArrayList<>(regular);
-    if (term.stance() != Stance.HOME && mayFallBackHome(term)) {
+    if (term.stance() != RoutingMode.HOME && mayFallBackHome(term)) {
       routes.add(new Route(home, false, Notice.FALLBACK));
     }
-    if (!work.isWrite() && term.stance() != Stance.AWAY && remotes.getFirst().isUsable()) {
-      boolean first = home.isDown() || (term.stance() == Stance.BOTH && term.isBehind());
+    if (!work.isWrite() && term.stance() != RoutingMode.AWAY && remotes.getFirst().isUsable()) {
+      boolean first = home.isDown() || (term.stance() == RoutingMode.BOTH && term.isBehind());
       routes.addAll(first ? regular.size() : routes.size(), atRefuge(work, false, Notice.FALLBACK));
     }
     return routes;
@@ -129,10 +129,10 @@ final class StatementRoutes {
    * A dead database would leave a write's outcome unknown, so it gets one only if no switch can
    * follow.
    */
-  private boolean mayFallBackHome(Term term) {
+  private boolean mayFallBackHome(ModeLease term) {
     return decision.allowsFallbacks()
         && !decision.isDeclaredLost()
-        && (term.stance() == Stance.FALLBACK || !home.isDown());
+        && (term.stance() == RoutingMode.FALLBACK || !home.isDown());
   }
 
   /**
@@ -144,33 +144,33 @@ final class StatementRoutes {
   }
 
   /** A condition reads only its own region's replicas, whatever the level of its write. */
-  private List<Route> ofCondition(RegionalWork<?> work, Term term) {
-    if (term.stance() == Stance.WAITING
-        || term.conditions() == Conditions.NOWHERE
+  private List<Route> ofCondition(RegionalWork<?> work, ModeLease term) {
+    if (term.stance() == RoutingMode.WAITING
+        || term.conditions() == LwtRegion.NOWHERE
         || isCutOffFromConditions(term)) {
       return List.of();
     }
-    if (term.conditions() == Conditions.REFUGE) {
-      return atRefuge(work, term.stance() != Stance.AWAY, Notice.INCOMPLETE);
+    if (term.conditions() == LwtRegion.REFUGE) {
+      return atRefuge(work, term.stance() != RoutingMode.AWAY, Notice.INCOMPLETE);
     }
     var fallback = new Route(home, false, Notice.FALLBACK);
-    if (term.stance() == Stance.FALLBACK) {
+    if (term.stance() == RoutingMode.FALLBACK) {
       return List.of(fallback);
     }
-    var regular = new Route(home, term.stance() != Stance.HOME, noticeAtHome(term));
+    var regular = new Route(home, term.stance() != RoutingMode.HOME, noticeAtHome(term));
     return regular.spanning() && mayFallBackHome(term)
         ? List.of(regular, fallback)
         : List.of(regular);
   }
 
-  private static Notice noticeAtHome(Term term) {
+  private static Notice noticeAtHome(ModeLease term) {
     return term.isBehind() ? Notice.INCOMPLETE : Notice.NONE;
   }
 
   /** Whether conditions stay at a database that this node has left. A peer may still reach it. */
-  boolean isCutOffFromConditions(Term term) {
-    return (term.stance() == Stance.AWAY || term.stance() == Stance.BOTH)
-        && term.conditions() != Conditions.REFUGE
+  boolean isCutOffFromConditions(ModeLease term) {
+    return (term.stance() == RoutingMode.AWAY || term.stance() == RoutingMode.BOTH)
+        && term.conditions() != LwtRegion.REFUGE
         && home.isDown();
   }
 
@@ -178,7 +178,7 @@ final class StatementRoutes {
    * Whether a statement should skip a raised level that keeps failing, and take its fallback. A
    * write that cannot be repeated has no second try, so one failure counts.
    */
-  boolean skips(Route route, RegionalWork<?> work, Term term) {
+  boolean skips(Route route, RegionalWork<?> work, ModeLease term) {
     if (!route.spanning() || of(work, term).getLast().notice() != Notice.FALLBACK) {
 
       return false;

@@ -7,10 +7,10 @@ import dev.weir.node.failover.catchup.CatchUp;
 import dev.weir.node.failover.catchup.CatchUpProgress;
 import dev.weir.node.failover.decision.Claim;
 import dev.weir.node.failover.decision.Claims;
-import dev.weir.node.failover.decision.Conditions;
+import dev.weir.node.failover.decision.LwtRegion;
+import dev.weir.node.failover.decision.ModeLease;
 import dev.weir.node.failover.decision.RegionLock;
-import dev.weir.node.failover.decision.Stance;
-import dev.weir.node.failover.decision.Term;
+import dev.weir.node.failover.decision.RoutingMode;
 import dev.weir.node.foundation.metrics.Metric;
 import dev.weir.node.foundation.metrics.MetricGroup;
 import dev.weir.node.foundation.text.ShellQuoting;
@@ -38,7 +38,7 @@ public final class DecisionOperations {
   private static final Metric STANCE =
       METRICS
           .gauge("weir.failover.stance")
-          .label("stance", Stance.class)
+          .label("stance", RoutingMode.class)
           .help("1 for the stance in which the node serves LOCAL_ONE and LOCAL_QUORUM, else 0.");
   public static final Metric BEHIND =
       METRICS
@@ -103,7 +103,7 @@ public final class DecisionOperations {
   }
 
   public void registerMetrics(MeterRegistry registry) {
-    for (Stance stance : Stance.values()) {
+    for (RoutingMode stance : RoutingMode.values()) {
       STANCE.observe(
           registry, () -> lock.current().stance() == stance ? 1 : 0, Metric.labelValue(stance));
     }
@@ -136,7 +136,7 @@ public final class DecisionOperations {
         catchUp.progress().map(CatchUpProgress::describe));
   }
 
-  private String callers(Term term) {
+  private String callers(ModeLease term) {
     String plain =
         switch (term.stance()) {
           case HOME -> "run in " + region;
@@ -150,7 +150,7 @@ public final class DecisionOperations {
     String serial =
         switch (term.conditions()) {
           case HOME ->
-              term.stance() == Stance.AWAY
+              term.stance() == RoutingMode.AWAY
                   ? "fails until %s's database is back, or is declared lost".formatted(region)
                   : "runs in " + region;
           case REFUGE -> "runs in " + refuge;
@@ -160,7 +160,7 @@ public final class DecisionOperations {
         .formatted(
             plain,
             serial,
-            term.stance() == Stance.AWAY ? "fail over too" : "follow each node's breaker");
+            term.stance() == RoutingMode.AWAY ? "fail over too" : "follow each node's breaker");
   }
 
   private Stream<DecisionView.Step> obstacles(RegionLock.Status status) {
@@ -169,7 +169,7 @@ public final class DecisionOperations {
     }
     if (status.problem().isPresent()) {
       String effect =
-          status.term().stance() == Stance.HOME
+          status.term().stance() == RoutingMode.HOME
               ? "its CQL traffic cannot fail over."
               : "its LOCAL_* statements %s. If %s is gone, declare it lost."
                   .formatted(lock.allowsFallbacks() ? "get the fallback mark" : "may fail", refuge);
@@ -203,7 +203,7 @@ public final class DecisionOperations {
 
   /** An expired claim is in the way only when lightweight transactions have to move. */
   private Stream<DecisionView.Step> absentNodes(RegionLock.Status status) {
-    boolean expires = lock.allowsFallbacks() && status.term().conditions() != Conditions.NOWHERE;
+    boolean expires = lock.allowsFallbacks() && status.term().conditions() != LwtRegion.NOWHERE;
     return names(
             status.claims(), claim -> !isPresent(claim.node()) && !(expires && claim.isLeased()))
         .map(node ->
@@ -224,7 +224,8 @@ public final class DecisionOperations {
     }
     if (claims.outage().isEmpty()) {
       String away =
-          names(claims, claim -> claim.stance() == Stance.AWAY).collect(Collectors.joining(", "));
+          names(claims, claim -> claim.stance() == RoutingMode.AWAY)
+              .collect(Collectors.joining(", "));
       String cause =
           "%s serves CQL through %s, on %s. Bring its database back; the catch-up or a repair follows."
               .formatted(region, refuge, away);

@@ -7,8 +7,8 @@ import dev.weir.messages.Found;
 import dev.weir.messages.Message;
 import dev.weir.messages.Page;
 import dev.weir.messages.WeirException;
-import dev.weir.node.foundation.requests.SharedAnswer;
-import dev.weir.node.foundation.requests.SharedAnswer.PagePart;
+import dev.weir.node.foundation.requests.CoalescedAnswer;
+import dev.weir.node.foundation.requests.CoalescedAnswer.PagePart;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;
@@ -28,7 +28,7 @@ final class EncodedMessages implements AutoCloseable {
   private final int[] starts;
 
   private final BufferSlicer heads;
-  private @Nullable SharedAnswer<?> latestShare;
+  private @Nullable CoalescedAnswer<?> latestShare;
 
   /** The frame head for {@code latestShare}; each copy gets its own request id. */
   private byte[] latestHead = {};
@@ -82,7 +82,7 @@ final class EncodedMessages implements AutoCloseable {
    * @param reply supplies the frame without messages; called only when {@code share} changes
    */
   @SuppressWarnings("ReferenceEquality")
-  HeadAndBody frame(SharedAnswer<?> share, long id, Supplier<ResponseFrame> reply) {
+  HeadAndBody frame(CoalescedAnswer<?> share, long id, Supplier<ResponseFrame> reply) {
     int from = share.part().map(PagePart::from).orElse(0);
     int to = share.part().map(PagePart::to).orElse(starts.length - 1);
     int size = starts[to] - starts[from];

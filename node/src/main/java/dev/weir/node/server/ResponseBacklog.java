@@ -10,7 +10,7 @@ import dev.weir.messages.ImportDeletions;
 import dev.weir.messages.Message;
 import dev.weir.messages.Page;
 import dev.weir.messages.Served;
-import dev.weir.node.foundation.requests.SharedAnswer;
+import dev.weir.node.foundation.requests.CoalescedAnswer;
 import dev.weir.topology.ChannelId;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;
@@ -122,7 +122,7 @@ final class ResponseBacklog {
 
   /** The answer retained in memory. A part retains its whole page. */
   private static Answer wholeOf(Served<?> served) {
-    return served instanceof SharedAnswer<?> shared ? shared.whole().answer() : served.answer();
+    return served instanceof CoalescedAnswer<?> shared ? shared.whole().answer() : served.answer();
   }
 
   private static long bytesOf(Answer answer) {

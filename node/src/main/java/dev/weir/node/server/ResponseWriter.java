@@ -11,7 +11,7 @@ import dev.weir.messages.Found;
 import dev.weir.messages.Page;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
-import dev.weir.node.foundation.requests.SharedAnswer;
+import dev.weir.node.foundation.requests.CoalescedAnswer;
 import dev.weir.node.server.EncodedMessages.HeadAndBody;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.Epoch;
@@ -178,7 +178,7 @@ final class ResponseWriter {
 
   /** If the answer is the one written last, adds the request to its repeats and returns true. */
   private boolean isRepeated(long id, Served<?> served) {
-    if (served instanceof SharedAnswer<?> shared
+    if (served instanceof CoalescedAnswer<?> shared
         && EncodedMessages.canHold(shared.whole().answer())) {
       sendTable();
       if (repeated.tryAdd(shared, id)) {
@@ -191,7 +191,7 @@ final class ResponseWriter {
   }
 
   private void respondNow(long id, Optional<ChannelId> read, Served<?> served) {
-    if (served instanceof SharedAnswer<?> shared
+    if (served instanceof CoalescedAnswer<?> shared
         && EncodedMessages.canHold(shared.whole().answer())) {
       Optional<HeadAndBody> split = split(id, read, shared);
       if (split.isPresent()) {
@@ -241,7 +241,8 @@ final class ResponseWriter {
   }
 
   /** Empty if the shared bytes are already released or the messages cannot be encoded. */
-  private Optional<HeadAndBody> split(long id, Optional<ChannelId> read, SharedAnswer<?> shared) {
+  private Optional<HeadAndBody> split(
+      long id, Optional<ChannelId> read, CoalescedAnswer<?> shared) {
     try {
       return shared
           .whole()
@@ -255,7 +256,7 @@ final class ResponseWriter {
   }
 
   /** The answer without its messages, which avoids building a list for each part. */
-  private static Reply headOf(SharedAnswer<?> shared) {
+  private static Reply headOf(CoalescedAnswer<?> shared) {
     Answer head = FOUND;
     if (shared.whole().answer() instanceof Page whole) {
       head =
@@ -360,18 +361,18 @@ final class ResponseWriter {
   private static final class RepeatedAnswers {
 
     private List<Long> ids = new ArrayList<>(0);
-    private @Nullable SharedAnswer<?> answer;
+    private @Nullable CoalescedAnswer<?> answer;
     private long answered;
 
     /** Records the answer just written. */
-    void begin(SharedAnswer<?> share, long id) {
+    void begin(CoalescedAnswer<?> share, long id) {
       answer = share;
       answered = id;
     }
 
     /** Adds the request if it gets the answer written last. */
     @SuppressWarnings("ReferenceEquality")
-    boolean tryAdd(SharedAnswer<?> share, long id) {
+    boolean tryAdd(CoalescedAnswer<?> share, long id) {
       return share == answer && ids.size() < Reply.Ditto.MAX_IDS && ids.add(id);
     }
 

@@ -22,7 +22,7 @@ public final class FakeOperations implements AdminOperations {
   public volatile RangesView ranges =
       new RangesView(Optional.empty(), List.of(), List.of(), List.of());
   public volatile List<HotChannel> top = List.of();
-  public volatile List<HeldView> held = List.of();
+  public volatile List<ThrottledView> held = List.of();
   public volatile CqlView cql;
   public volatile Optional<RegionView.Database> database = Optional.empty();
   public volatile Optional<TrafficView> traffic = Optional.empty();
@@ -107,7 +107,7 @@ public final class FakeOperations implements AdminOperations {
   }
 
   @Override
-  public List<HeldView> held() {
+  public List<ThrottledView> held() {
     return held;
   }
 

@@ -181,7 +181,7 @@ class HotPartitionTest {
     assertThat(crowd.millis.size()).isGreaterThan(7_500);
     assertThat(admission.isThrottled(HOT, false)).isTrue();
     assertThat(admission.isThrottled(HOT, true)).isFalse();
-    HeldPartition held = admission.held().getFirst();
+    ThrottleReport held = admission.held().getFirst();
     assertThat(held.name()).hasToString("chat.messages (-1)");
     assertThat(held.shard()).isEqualTo(SHARD);
     assertThat(held.callers()).containsOnlyKeys("shop");

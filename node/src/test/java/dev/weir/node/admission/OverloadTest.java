@@ -166,7 +166,7 @@ class OverloadTest {
               false,
               false,
               () -> 0);
-      return Reply.future(reply ->
+      return Callback.future(reply ->
           work.run(
               statement,
               later ->
@@ -333,6 +333,6 @@ class OverloadTest {
     database.pass(10);
     assertThat(work.node.ramp.share()).isGreaterThan(0.2);
     assertThat(remote.good()).isGreaterThan((int) (0.8 * CAPACITY * 10));
-    assertThat(work.held()).extracting(HeldPartition::name).containsExactly(Work.Name.MANY);
+    assertThat(work.held()).extracting(ThrottleReport::name).containsExactly(Work.Name.MANY);
   }
 }

@@ -13,9 +13,9 @@ import dev.weir.messages.Page;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Served;
 import dev.weir.messages.Slice;
-import dev.weir.node.foundation.requests.SharedAnswer;
-import dev.weir.node.foundation.requests.SharedAnswer.EncodeOnce;
-import dev.weir.node.foundation.requests.SharedAnswer.PagePart;
+import dev.weir.node.foundation.requests.CoalescedAnswer;
+import dev.weir.node.foundation.requests.CoalescedAnswer.EncodeOnce;
+import dev.weir.node.foundation.requests.CoalescedAnswer.PagePart;
 import dev.weir.node.store.memory.InMemoryStore;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -44,7 +44,7 @@ class PageOverlapTest {
     assertThat(fixture.queries).hasSize(2);
     fixture.complete(fixture.queries.getFirst(), CoalescerFixture.page(9, 1));
     assertThat(CoalescerFixture.numbers(few.join().answer())).containsExactly(9L, 8L);
-    assertThat(few.join()).isInstanceOf(SharedAnswer.class);
+    assertThat(few.join()).isInstanceOf(CoalescedAnswer.class);
   }
 
   @Test
@@ -88,7 +88,7 @@ class PageOverlapTest {
         if (part.isPresent()) {
           held++;
           Page own = read(wanted);
-          Page given = new SharedAnswer<Page>(new EncodeOnce(page), part, Receipt.NONE).answer();
+          Page given = new CoalescedAnswer<Page>(new EncodeOnce(page), part, Receipt.NONE).answer();
           assertSame(given, own, asked, wanted);
         }
       }

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import com.datastax.oss.protocol.internal.request.Execute;
 import com.datastax.oss.protocol.internal.request.Query;
-import dev.weir.node.admission.HeldPartition;
+import dev.weir.node.admission.ThrottleReport;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.rules.Action;
 import dev.weir.node.cql.rules.Target;
@@ -164,7 +164,7 @@ class CqlProtectionIT {
       crowd(weir, weir.connect(), CqlProtectionIT::write);
 
       eventually(() -> likes() == before + PERMITS + 100);
-      assertThat(weir.admission.held()).hasSize(reported).allMatch(HeldPartition::dryRun);
+      assertThat(weir.admission.held()).hasSize(reported).allMatch(ThrottleReport::dryRun);
     }
   }
 }

@@ -16,12 +16,12 @@ import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.rules.Action;
-import dev.weir.node.cql.rules.Places;
+import dev.weir.node.cql.rules.CoalescingMode;
 import dev.weir.node.cql.rules.Rule;
-import dev.weir.node.cql.rules.Share;
+import dev.weir.node.cql.rules.RuleLimiter;
 import dev.weir.node.cql.rules.Target;
 import dev.weir.node.cql.statements.CqlHandler;
-import dev.weir.node.cql.statements.Shape;
+import dev.weir.node.cql.statements.Fingerprint;
 import dev.weir.node.cql.statements.Statement;
 import dev.weir.node.cql.statistics.CqlFailures;
 import dev.weir.node.cql.statistics.CqlReport;
@@ -81,7 +81,7 @@ class CqlRulesIT {
     driver.query("USE ruled");
     Rule rule =
         set(
-            new Target("", Shape.format(Statement.of(WRITE, "").shape().id()), "", ""),
+            new Target("", Fingerprint.format(Statement.of(WRITE, "").shape().id()), "", ""),
             new Action.Block());
     String simple = "update T set v='x' where k=10";
 
@@ -145,7 +145,7 @@ class CqlRulesIT {
   void writeThatWaitsTooLongAtALimit_isRefusedUnrun() throws IOException {
     Rule rule = set(TABLE, new Action.Limit(1));
     Execute write = driver.prepare(WRITE, key(40));
-    Places places = takeTablesPlace();
+    RuleLimiter places = takeTablesPlace();
     send(driver, List.of(write));
     weir.pass(Duration.ofMillis(1_001));
 
@@ -175,7 +175,7 @@ class CqlRulesIT {
         .submit(() -> steps.limit(work.request, throwing, answers::add))
         .awaitUninterruptibly();
 
-    Places places = takeTablesPlace();
+    RuleLimiter places = takeTablesPlace();
     late.getFirst().accept(work.request.frame());
     assertThat(places.tryTake()).isFalse();
     assertThat(answers).singleElement().matches(ErrorFrames::isOutcomeUnknown);
@@ -184,7 +184,7 @@ class CqlRulesIT {
   @Test
   void block_stopsTheStatementsThatWaitAtALimit() throws IOException {
     Rule limit = set(TABLE, new Action.Limit(1));
-    Places places = takeTablesPlace();
+    RuleLimiter places = takeTablesPlace();
     send(driver, List.of(driver.prepare(WRITE, key(42)), read(42), read(42), read(42), read(43)));
 
     weir.endpoint
@@ -230,9 +230,9 @@ class CqlRulesIT {
     assertThat(weir.endpoint.rules().report().getFirst().matched()).isEqualTo(4);
   }
 
-  private Places takeTablesPlace() {
-    Shape shape = Statement.of(WRITE, "").shape();
-    Places places =
+  private RuleLimiter takeTablesPlace() {
+    Fingerprint shape = Statement.of(WRITE, "").shape();
+    RuleLimiter places =
         weir.endpoint
             .rules()
             .judge(shape, List.of(), List.of(), false)
@@ -245,8 +245,8 @@ class CqlRulesIT {
 
   @ParameterizedTest
   @CsvSource({"off, ON, 8, 0", "measure, ON, 8, 0", "on, MEASURE, 0, 8", "on, OFF, 0, 0"})
-  void shareRule_overridesTheSetting(String setting, Share share, long coalesced, long would)
-      throws IOException {
+  void shareRule_overridesTheSetting(
+      String setting, CoalescingMode share, long coalesced, long would) throws IOException {
     weir.close();
     weir = new TestEndpoint(Map.of("cql.share", setting));
     driver = weir.connect();

@@ -14,8 +14,8 @@ import com.datastax.oss.protocol.internal.request.Register;
 import com.datastax.oss.protocol.internal.request.Startup;
 import com.datastax.oss.protocol.internal.response.Supported;
 import dev.weir.messages.WeirException;
+import dev.weir.node.cql.protocol.ForwardFrames;
 import dev.weir.node.cql.protocol.Frame;
-import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.upstream.PeerPools;
 import dev.weir.node.foundation.auth.TestCertificateAuthority;
 import dev.weir.topology.NodeId;
@@ -151,7 +151,13 @@ class OtherRegionIT {
     RawDriver regional = far.open();
     regional.call(
         new Startup(
-            Map.of("CQL_VERSION", "3.0.0", HopFrames.OPTION, "", HopFrames.REGION_OPTION, "")));
+            Map.of(
+                "CQL_VERSION",
+                "3.0.0",
+                ForwardFrames.OPTION,
+                "",
+                ForwardFrames.REGION_OPTION,
+                "")));
     far.relay.hold();
     for (RawDriver driver : List.of(regional, local)) {
       for (int stream = 1; stream <= 3; stream++) {
@@ -162,7 +168,7 @@ class OtherRegionIT {
     assertThat(far.admission.count()).isEqualTo(2);
     far.relay.release();
 
-    assertThat(regional.receive(3).values()).filteredOn(HopFrames::isJoined).hasSize(1);
+    assertThat(regional.receive(3).values()).filteredOn(ForwardFrames::isJoined).hasSize(1);
     local.receive(3);
     assertThat(far.metric("reads.joined")).isOne();
   }
@@ -170,7 +176,7 @@ class OtherRegionIT {
   @Test
   void olderEndpoint_getsOnlyOptions() throws IOException {
     start(Map.of());
-    link.replace(_ -> Optional.of(new Supported(Map.of(HopFrames.OPTION, List.of("")))));
+    link.replace(_ -> Optional.of(new Supported(Map.of(ForwardFrames.OPTION, List.of("")))));
 
     assertThat(failureOf(query(READ))).isEqualTo("NOT_CONNECTED");
     assertThat(far.metric("requests")).isOne();

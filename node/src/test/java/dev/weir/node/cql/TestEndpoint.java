@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.request.Startup;
 import dev.weir.node.admission.AdmissionControl;
-import dev.weir.node.admission.Reply;
+import dev.weir.node.admission.Callback;
 import dev.weir.node.admission.Work;
 import dev.weir.node.config.NodeConfig;
 import dev.weir.node.cql.discovery.CqlMember;
@@ -178,7 +178,7 @@ final class TestEndpoint implements AutoCloseable {
     }
   }
 
-  private <T> void serve(Work<T> work, Consumer<Reply<T>> rest, Reply<T> reply) {
+  private <T> void serve(Work<T> work, Consumer<Callback<T>> rest, Callback<T> reply) {
     latest = work;
     if (away && work instanceof RegionalWork<T> regional) {
       regional.sendTo(

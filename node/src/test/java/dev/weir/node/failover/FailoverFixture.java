@@ -18,8 +18,8 @@ import dev.weir.messages.Served;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
 import dev.weir.node.failover.Failover.FailoverTargets;
+import dev.weir.node.failover.decision.ModeLease;
 import dev.weir.node.failover.decision.RegionDecision;
-import dev.weir.node.failover.decision.Term;
 import dev.weir.node.foundation.requests.RetryBudget;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.Region;
@@ -149,7 +149,7 @@ final class FailoverFixture implements FailoverEvents, RegionDecision {
   boolean replicated = true;
   boolean lost;
   boolean leaves;
-  Term term = RegionDecision.atHome().current();
+  ModeLease term = RegionDecision.atHome().current();
 
   /** Runs once, just before the next request's first attempt. */
   Runnable meanwhile = () -> {};
@@ -287,12 +287,12 @@ final class FailoverFixture implements FailoverEvents, RegionDecision {
   }
 
   @Override
-  public Term enter(boolean writes) {
+  public ModeLease enter(boolean writes) {
     return term;
   }
 
   @Override
-  public Term current() {
+  public ModeLease current() {
     return term;
   }
 

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.weir.messages.ErrorCode;
 import dev.weir.node.failover.FakeStatement.Kind;
 import dev.weir.node.failover.RegionalWork.Reach;
-import dev.weir.node.failover.decision.Conditions;
-import dev.weir.node.failover.decision.Stance;
-import dev.weir.node.failover.decision.Term;
+import dev.weir.node.failover.decision.LwtRegion;
+import dev.weir.node.failover.decision.ModeLease;
+import dev.weir.node.failover.decision.RoutingMode;
 import dev.weir.node.foundation.requests.Outcome;
 import dev.weir.node.foundation.requests.Outcome.Cause;
 import dev.weir.node.foundation.requests.OutcomeException;
@@ -29,9 +29,9 @@ class FailoverStatementTest {
     return new FakeStatement(node, reach, kind);
   }
 
-  private void switchTo(Stance stance) {
+  private void switchTo(RoutingMode stance) {
     node.term.revoke();
-    node.term = new Term(stance, Conditions.HOME, false);
+    node.term = new ModeLease(stance, LwtRegion.HOME, false);
   }
 
   @ParameterizedTest
@@ -49,8 +49,8 @@ class FailoverStatementTest {
     "ANY_REPLICA, WAITING, NOWHERE, eu, rows"
   })
   void decision_picksTheRoute(
-      Reach reach, Stance stance, Conditions conditions, String route, String answer) {
-    node.term = new Term(stance, conditions, false);
+      Reach reach, RoutingMode stance, LwtRegion conditions, String route, String answer) {
+    node.term = new ModeLease(stance, conditions, false);
 
     FakeStatement read = start(reach, Kind.READ);
     read.answer();
@@ -92,9 +92,9 @@ class FailoverStatementTest {
     refused.fail(ErrorCode.NOT_CONNECTED);
     FakeStatement queued = start(Reach.STANCE, kind);
     queued.queued = true;
-    switchTo(Stance.WAITING);
+    switchTo(RoutingMode.WAITING);
     node.pass(2_000);
-    switchTo(Stance.AWAY);
+    switchTo(RoutingMode.AWAY);
     node.pass(10);
 
     assertThat(refused.routes).isEqualTo(queued.routes).containsExactly("eu", "us");
@@ -140,7 +140,7 @@ class FailoverStatementTest {
   void answerOfARevokedTerm_reachesNoCaller() {
     FakeStatement insert = start(Reach.STANCE, Kind.INSERT);
     FakeStatement counter = start(Reach.STANCE, Kind.COUNTER);
-    switchTo(Stance.AWAY);
+    switchTo(RoutingMode.AWAY);
 
     insert.answer();
     counter.answer();
@@ -177,7 +177,7 @@ class FailoverStatementTest {
 
   @ParameterizedTest
   @EnumSource(names = {"AWAY", "BOTH"})
-  void localCondition_isRefusedAtOnce_withoutItsDatabase(Stance stance) {
+  void localCondition_isRefusedAtOnce_withoutItsDatabase(RoutingMode stance) {
     node.stallLocalDatabase();
     node.pass(5_000);
     switchTo(stance);
@@ -190,7 +190,7 @@ class FailoverStatementTest {
 
   @Test
   void lockWhoseSpanningCommitIsRefused_hasAnUnknownOutcome() {
-    switchTo(Stance.BOTH);
+    switchTo(RoutingMode.BOTH);
     FakeStatement lock = start(Reach.CONDITION, Kind.COUNTER);
 
     lock.fail(ErrorCode.DRAINING);
@@ -201,7 +201,7 @@ class FailoverStatementTest {
   @Test
   void evacuation_fallsBackToTheHealthyDatabase() {
     node.away = 100;
-    switchTo(Stance.BOTH);
+    switchTo(RoutingMode.BOTH);
     FakeStatement counter = start(Reach.STANCE, Kind.COUNTER);
 
     counter.fail(ErrorCode.NOT_CONNECTED);
@@ -212,7 +212,7 @@ class FailoverStatementTest {
   @Test
   void keyspaceWithoutRemoteReplicas_stays() {
     node.replicated = false;
-    switchTo(Stance.AWAY);
+    switchTo(RoutingMode.AWAY);
 
     assertThat(start(Reach.STANCE, Kind.READ).routes).containsExactly("eu");
   }
@@ -288,9 +288,9 @@ class FailoverStatementTest {
   void switchThatEndsAtHome_triesHomeAgain() {
     FakeStatement write = start(Reach.STANCE, Kind.INSERT);
     write.fail(ErrorCode.NOT_CONNECTED);
-    switchTo(Stance.WAITING);
+    switchTo(RoutingMode.WAITING);
     node.pass(2_000);
-    switchTo(Stance.HOME);
+    switchTo(RoutingMode.HOME);
     node.pass(10);
 
     assertThat(write.routes).containsExactly("eu", "eu");
@@ -298,7 +298,7 @@ class FailoverStatementTest {
 
   @Test
   void conditionAtHome_warnsWhileTheRegionIsBehind() {
-    node.term = new Term(Stance.BOTH, Conditions.HOME, true);
+    node.term = new ModeLease(RoutingMode.BOTH, LwtRegion.HOME, true);
     FakeStatement read = start(Reach.CONDITION, Kind.READ);
     read.answer();
 

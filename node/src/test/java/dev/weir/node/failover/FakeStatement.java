@@ -2,10 +2,10 @@ package dev.weir.node.failover;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.admission.Callback;
 import dev.weir.node.admission.GateKey;
 import dev.weir.node.admission.Port;
 import dev.weir.node.admission.Priority;
-import dev.weir.node.admission.Reply;
 import dev.weir.node.failover.decision.JournalEntry;
 import dev.weir.node.foundation.requests.DatabaseShard;
 import dev.weir.node.foundation.requests.Outcome;
@@ -27,7 +27,7 @@ final class FakeStatement implements RegionalWork<String> {
 
   private final FailoverFixture node;
   final List<String> routes = new ArrayList<>();
-  final List<Reply<String>> replies = new ArrayList<>();
+  final List<Callback<String>> replies = new ArrayList<>();
   final CompletableFuture<String> outcome;
   private final Reach reach;
   private final Kind kind;
@@ -41,7 +41,7 @@ final class FakeStatement implements RegionalWork<String> {
     this.reach = reach;
     this.kind = kind;
     this.outcome =
-        Reply.<String>future(reply ->
+        Callback.<String>future(reply ->
                 node.failover.run(
                     this, later -> sendTo(node.eu.region, spansFromHome, later), reply))
             .toCompletableFuture();
@@ -65,7 +65,7 @@ final class FakeStatement implements RegionalWork<String> {
   }
 
   @Override
-  public void sendTo(Region region, boolean spanning, Reply<String> reply) {
+  public void sendTo(Region region, boolean spanning, Callback<String> reply) {
     routes.add(region + (spanning ? " spanning" : ""));
     replies.add(reply);
   }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.weir.messages.ErrorCode;
 import dev.weir.node.failover.FakeStatement.Kind;
 import dev.weir.node.failover.RegionalWork.Reach;
-import dev.weir.node.failover.decision.Conditions;
-import dev.weir.node.failover.decision.Stance;
-import dev.weir.node.failover.decision.Term;
+import dev.weir.node.failover.decision.LwtRegion;
+import dev.weir.node.failover.decision.ModeLease;
+import dev.weir.node.failover.decision.RoutingMode;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -23,9 +23,10 @@ class StatementFallbackTest {
   private final CompletableFuture<Boolean> entry = new CompletableFuture<>();
   private boolean leased = true;
 
-  private void begin(Stance stance) {
+  private void begin(RoutingMode stance) {
     node.auto = true;
-    node.term = new Term(stance, Conditions.HOME, stance == Stance.BOTH, () -> leased, _ -> entry);
+    node.term =
+        new ModeLease(stance, LwtRegion.HOME, stance == RoutingMode.BOTH, () -> leased, _ -> entry);
   }
 
   private FakeStatement start(Kind kind) {
@@ -45,7 +46,8 @@ class StatementFallbackTest {
         "BOTH; INSERT; [eu spanning, eu]",
         "BOTH; COUNTER; [eu spanning]"
       })
-  void statementWithoutReplicas_takesItsFallbacksInOrder(Stance stance, Kind kind, String routes) {
+  void statementWithoutReplicas_takesItsFallbacksInOrder(
+      RoutingMode stance, Kind kind, String routes) {
     begin(stance);
 
     assertThat(refusedEverywhere(kind).routes).hasToString(routes);
@@ -53,7 +55,7 @@ class StatementFallbackTest {
 
   @Test
   void regionThatIsDeclaredLost_getsNoFallback() {
-    begin(Stance.BOTH);
+    begin(RoutingMode.BOTH);
     node.lost = true;
 
     assertThat(refusedEverywhere(Kind.READ).routes).containsExactly("eu spanning", "us");
@@ -70,7 +72,7 @@ class StatementFallbackTest {
   @ParameterizedTest
   @CsvSource({"READ, 4, us, 1100", "INSERT, 4, eu, 1100", "COUNTER, 1, eu, 30100"})
   void raisedLevelThatFails_isSkippedForAWhile(Kind kind, int failures, String region, int millis) {
-    begin(Stance.BOTH);
+    begin(RoutingMode.BOTH);
     IntStream.range(0, failures).forEach(_ -> refusedEverywhere(kind));
     node.pass(millis - 200);
     FakeStatement skipping = start(kind);
@@ -84,7 +86,7 @@ class StatementFallbackTest {
 
   @ParameterizedTest
   @CsvSource({"HOME, READ, eu", "HOME, COUNTER, eu", "AWAY, READ, us"})
-  void answerAfterTheLease_isMarked(Stance stance, Kind kind, String region) {
+  void answerAfterTheLease_isMarked(RoutingMode stance, Kind kind, String region) {
     begin(stance);
     FakeStatement statement = start(kind);
     leased = false;
@@ -117,7 +119,7 @@ class StatementFallbackTest {
   }
 
   private FakeStatement answeredRemoteWrite() {
-    begin(Stance.AWAY);
+    begin(RoutingMode.AWAY);
     FakeStatement counter = start(Kind.COUNTER);
     counter.answer();
     assertThat(counter.outcome).isNotDone();

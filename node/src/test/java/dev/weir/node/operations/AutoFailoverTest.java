@@ -1,23 +1,23 @@
 package dev.weir.node.operations;
 
-import static dev.weir.node.failover.decision.Stance.AWAY;
-import static dev.weir.node.failover.decision.Stance.BOTH;
-import static dev.weir.node.failover.decision.Stance.FALLBACK;
-import static dev.weir.node.failover.decision.Stance.HOME;
+import static dev.weir.node.failover.decision.RoutingMode.AWAY;
+import static dev.weir.node.failover.decision.RoutingMode.BOTH;
+import static dev.weir.node.failover.decision.RoutingMode.FALLBACK;
+import static dev.weir.node.failover.decision.RoutingMode.HOME;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.node.admin.DecisionView;
 import dev.weir.node.failover.catchup.CatchUp;
 import dev.weir.node.failover.catchup.ReadRepair;
-import dev.weir.node.failover.decision.Conditions;
 import dev.weir.node.failover.decision.InMemoryClaimTable;
 import dev.weir.node.failover.decision.InMemoryJournalTable;
 import dev.weir.node.failover.decision.JournalEntry;
+import dev.weir.node.failover.decision.LwtRegion;
+import dev.weir.node.failover.decision.ModeLease;
 import dev.weir.node.failover.decision.Orders;
 import dev.weir.node.failover.decision.RegionLock;
-import dev.weir.node.failover.decision.Stance;
-import dev.weir.node.failover.decision.Term;
+import dev.weir.node.failover.decision.RoutingMode;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;
 import java.io.IOException;
@@ -85,7 +85,7 @@ class AutoFailoverTest {
     kill("eu-2");
     down = true;
 
-    assertThat(stancesAfter(5)).containsOnly(Stance.WAITING);
+    assertThat(stancesAfter(5)).containsOnly(RoutingMode.WAITING);
     assertThat(stancesAfter(2)).containsOnly(AWAY);
     assertThat(first.view().next())
         .extracting(DecisionView.Step::rule)
@@ -106,11 +106,11 @@ class AutoFailoverTest {
 
   @Test
   void nodeWithoutItsClaims_fallsBack_andKeepsItsLightweightTransactions() {
-    Term old = first.lock().enter(true);
+    ModeLease old = first.lock().enter(true);
     claims.reachable = false;
     assertThat(stancesAfter(3)).containsOnly(HOME);
     assertThat(stancesAfter(2)).containsOnly(FALLBACK);
-    assertThat(first.lock().current().conditions()).isEqualTo(Conditions.HOME);
+    assertThat(first.lock().current().conditions()).isEqualTo(LwtRegion.HOME);
     claims.reachable = true;
 
     assertThat(stancesAfter(1)).containsOnly(HOME);
@@ -214,7 +214,7 @@ class AutoFailoverTest {
   }
 
   private static void write(DecisionOperations node, List<JournalEntry> entries) {
-    Term term = node.lock().enter(true);
+    ModeLease term = node.lock().enter(true);
     assertThat(term.journal().record(entries)).isCompleted();
     term.leave();
   }
@@ -235,7 +235,7 @@ class AutoFailoverTest {
     settings.remove(name);
   }
 
-  private List<Stance> stancesAfter(int seconds) {
+  private List<RoutingMode> stancesAfter(int seconds) {
     var dependencies =
         new CatchUp.Dependencies(journal, entry -> repair.read(entry), 4, thread::add, () -> nanos);
     for (int tick = 0; tick < 10 * seconds; tick++) {

@@ -1,19 +1,19 @@
 package dev.weir.node.operations;
 
-import static dev.weir.node.failover.decision.Stance.AWAY;
-import static dev.weir.node.failover.decision.Stance.BOTH;
-import static dev.weir.node.failover.decision.Stance.HOME;
+import static dev.weir.node.failover.decision.RoutingMode.AWAY;
+import static dev.weir.node.failover.decision.RoutingMode.BOTH;
+import static dev.weir.node.failover.decision.RoutingMode.HOME;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.weir.node.admin.DecisionView;
-import dev.weir.node.failover.decision.Conditions;
 import dev.weir.node.failover.decision.InMemoryClaimTable;
 import dev.weir.node.failover.decision.InMemoryJournalTable;
+import dev.weir.node.failover.decision.LwtRegion;
+import dev.weir.node.failover.decision.ModeLease;
 import dev.weir.node.failover.decision.Orders;
 import dev.weir.node.failover.decision.RegionLock;
-import dev.weir.node.failover.decision.Stance;
-import dev.weir.node.failover.decision.Term;
+import dev.weir.node.failover.decision.RoutingMode;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;
 import java.time.Duration;
@@ -61,7 +61,7 @@ class RegionDecisionTest {
 
   @Test
   void outageWithoutWrites_needsNoRepair() {
-    Term old = first.enter(true);
+    ModeLease old = first.enter(true);
     assertThat(stancesWithout(first, second)).containsOnly(AWAY);
     assertThat(old.isRevoked()).isTrue();
     first.enter(false).leave();
@@ -101,7 +101,7 @@ class RegionDecisionTest {
 
   @Test
   void wronglyForgottenNode_givesHomeUp() {
-    Term old = second.enter(true);
+    ModeLease old = second.enter(true);
     running.remove("eu-2");
     operator.forget("eu-2");
     stancesWithout(first);
@@ -115,13 +115,13 @@ class RegionDecisionTest {
     table.reachable = false;
     RegionLock third = start("eu-3");
     assertThat(stancesWithout(first, second)).containsExactly(HOME, HOME, BOTH);
-    assertThat(third.current().conditions()).isEqualTo(Conditions.NOWHERE);
+    assertThat(third.current().conditions()).isEqualTo(LwtRegion.NOWHERE);
     assertThat(operator.view().problem()).contains("no endpoint");
     orders = new Orders(false, false, true);
     assertThat(stancesWithout()).containsOnly(HOME);
     table.reachable = true;
     stancesWithout();
-    Term term = third.current();
+    ModeLease term = third.current();
     orders = Orders.NONE;
     assertThat(stancesWithout(first, second)).containsExactly(BOTH, BOTH, HOME);
     assertThat(third.current()).isSameAs(term);
@@ -131,19 +131,19 @@ class RegionDecisionTest {
   void conditions_leaveOnlyALostDatabase_andStayAwayUntilTheRepair() {
     orders = new Orders(false, true, false);
     stancesWithout();
-    assertThat(second.current().conditions()).isEqualTo(Conditions.HOME);
+    assertThat(second.current().conditions()).isEqualTo(LwtRegion.HOME);
     int outage = outage();
     orders = Orders.NONE;
     stancesWithout();
-    assertThat(second.current().conditions()).isEqualTo(Conditions.REFUGE);
+    assertThat(second.current().conditions()).isEqualTo(LwtRegion.REFUGE);
     operator.markRepaired(outage);
     stancesWithout();
-    assertThat(second.current().conditions()).isEqualTo(Conditions.HOME);
+    assertThat(second.current().conditions()).isEqualTo(LwtRegion.HOME);
   }
 
   @Test
   void evacuation_revokesNothing_andNeedsNoRepair() {
-    Term old = first.enter(true);
+    ModeLease old = first.enter(true);
     orders = new Orders(true, false, false);
     assertThat(stancesWithout()).containsOnly(BOTH);
     first.enter(true).leave();
@@ -183,7 +183,7 @@ class RegionDecisionTest {
   }
 
   /** Lets five seconds pass, in which these nodes lack the database. */
-  private List<Stance> stancesWithout(RegionLock... lacking) {
+  private List<RoutingMode> stancesWithout(RegionLock... lacking) {
     for (int tick = 0; tick < 50; tick++) {
       nanos += Duration.ofMillis(100).toNanos();
       for (RegionLock lock : running.values()) {

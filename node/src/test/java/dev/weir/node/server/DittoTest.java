@@ -15,8 +15,8 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Slice;
-import dev.weir.node.foundation.requests.SharedAnswer;
-import dev.weir.node.foundation.requests.SharedAnswer.EncodeOnce;
+import dev.weir.node.foundation.requests.CoalescedAnswer;
+import dev.weir.node.foundation.requests.CoalescedAnswer.EncodeOnce;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.Epoch;
 import dev.weir.topology.Member;
@@ -74,8 +74,8 @@ class DittoTest {
   @Test
   void consecutiveEqualAnswers_areSentOnce() throws Exception {
     List<FakeMessages.Asked> asked = ask(6);
-    SharedAnswer<Answer> one = share(whole);
-    SharedAnswer<Answer> two = share(other);
+    CoalescedAnswer<Answer> one = share(whole);
+    CoalescedAnswer<Answer> two = share(other);
     together(asked, List.of(one, one, one, two, one, one));
 
     assertThat(receive()).isEqualTo("1 page 1");
@@ -88,7 +88,7 @@ class DittoTest {
   @Test
   void clientWithoutTheFeature_getsEveryAnswerInFull() throws Exception {
     try (RawClient older = RawClient.welcomed(address)) {
-      SharedAnswer<Answer> one = share(whole);
+      CoalescedAnswer<Answer> one = share(whole);
       together(ask(older, 3), List.of(one, one, one));
 
       assertThat(receive(older)).isEqualTo("1 page 1");
@@ -99,7 +99,7 @@ class DittoTest {
 
   @Test
   void answer_isResentAfterAnotherFrame() throws Exception {
-    SharedAnswer<Answer> one = share(whole);
+    CoalescedAnswer<Answer> one = share(whole);
     for (int round = 0; round < 2; round++) {
       ask(1).get(0).tell(one);
       assertThat(receive()).isEqualTo("1 page 1");
@@ -114,7 +114,7 @@ class DittoTest {
     client.send(9, new Query.FollowTable(Optional.empty()));
     assertThat(client.receive().reply()).isEqualTo(new Reply.Table(table(1)));
     List<FakeMessages.Asked> asked = ask(4);
-    SharedAnswer<Answer> one = share(whole);
+    CoalescedAnswer<Answer> one = share(whole);
     CompletableFuture.runAsync(
             () -> {
               asked.get(0).serve(one);
@@ -136,7 +136,7 @@ class DittoTest {
   @Test
   void moreIdsThanOneRepeatHolds_getThePageAgain() throws Exception {
     int readers = Reply.Ditto.MAX_IDS + 3;
-    SharedAnswer<Answer> one = share(whole);
+    CoalescedAnswer<Answer> one = share(whole);
     together(ask(readers), LongStream.range(0, readers).mapToObj(i -> one).toList());
 
     assertThat(receive()).isEqualTo("1 page 1");
@@ -151,7 +151,7 @@ class DittoTest {
     List<FakeMessages.Asked> asked = ask(3);
     server.acceptor().drain();
     assertThat(client.refusal().message()).contains("is draining");
-    SharedAnswer<Answer> one = share(whole);
+    CoalescedAnswer<Answer> one = share(whole);
     together(asked, List.of(one, one, one));
 
     assertThat(receive()).isEqualTo("1 page 1");
@@ -173,7 +173,8 @@ class DittoTest {
   }
 
   /** Answers all requests in one event loop task. */
-  private static void together(List<FakeMessages.Asked> asked, List<SharedAnswer<Answer>> answers) {
+  private static void together(
+      List<FakeMessages.Asked> asked, List<CoalescedAnswer<Answer>> answers) {
     CompletableFuture.runAsync(
             () -> {
               for (int i = 0; i < asked.size(); i++) {
@@ -197,8 +198,8 @@ class DittoTest {
     return "%d page %d".formatted(frame.id(), page.messages().getFirst().author());
   }
 
-  private static SharedAnswer<Answer> share(EncodeOnce whole) {
-    return new SharedAnswer<>(whole, Optional.empty(), Receipt.NONE);
+  private static CoalescedAnswer<Answer> share(EncodeOnce whole) {
+    return new CoalescedAnswer<>(whole, Optional.empty(), Receipt.NONE);
   }
 
   private static Page page(int number) {

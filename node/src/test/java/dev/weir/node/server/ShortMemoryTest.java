@@ -7,7 +7,7 @@ import dev.weir.messages.Body;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
-import dev.weir.node.foundation.requests.SharedAnswer.EncodeOnce;
+import dev.weir.node.foundation.requests.CoalescedAnswer.EncodeOnce;
 import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;

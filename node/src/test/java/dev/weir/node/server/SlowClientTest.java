@@ -20,8 +20,8 @@ import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Slice;
-import dev.weir.node.foundation.requests.SharedAnswer;
-import dev.weir.node.foundation.requests.SharedAnswer.EncodeOnce;
+import dev.weir.node.foundation.requests.CoalescedAnswer;
+import dev.weir.node.foundation.requests.CoalescedAnswer.EncodeOnce;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;
@@ -162,7 +162,7 @@ class SlowClientTest {
     server.runTasks();
     long before = acceptor.unsentBytes();
     try (EncodeOnce whole = new EncodeOnce(page())) {
-      SharedAnswer<Answer> share = new SharedAnswer<>(whole, Optional.empty(), Receipt.NONE);
+      CoalescedAnswer<Answer> share = new CoalescedAnswer<>(whole, Optional.empty(), Receipt.NONE);
       for (int i = 0; i < 50; i++) {
         messages.take().serve(share);
       }
@@ -236,8 +236,8 @@ class SlowClientTest {
     server.runTasks();
     try (EncodeOnce first = new EncodeOnce(page());
         EncodeOnce second = new EncodeOnce(page())) {
-      messages.take().serve(new SharedAnswer<>(first, Optional.empty(), Receipt.NONE));
-      messages.take().serve(new SharedAnswer<>(second, Optional.empty(), Receipt.NONE));
+      messages.take().serve(new CoalescedAnswer<>(first, Optional.empty(), Receipt.NONE));
+      messages.take().serve(new CoalescedAnswer<>(second, Optional.empty(), Receipt.NONE));
       server.runTasks();
       acceptor.drain();
       server.runTasks();

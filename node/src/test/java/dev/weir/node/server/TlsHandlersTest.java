@@ -28,8 +28,8 @@ import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
 import dev.weir.node.foundation.auth.TestCertificateAuthority;
-import dev.weir.node.foundation.requests.SharedAnswer;
-import dev.weir.node.foundation.requests.SharedAnswer.EncodeOnce;
+import dev.weir.node.foundation.requests.CoalescedAnswer;
+import dev.weir.node.foundation.requests.CoalescedAnswer.EncodeOnce;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.Epoch;
 import dev.weir.topology.Member;
@@ -157,7 +157,7 @@ class TlsHandlersTest {
     Found found = new Found(Optional.of(message(300)));
     try (EncodeOnce whole = new EncodeOnce(found)) {
       for (int i = 0; i < asked.size(); i++) {
-        secured.messages.take().tell(new SharedAnswer<>(whole, Optional.empty(), Receipt.NONE));
+        secured.messages.take().tell(new CoalescedAnswer<>(whole, Optional.empty(), Receipt.NONE));
       }
       for (CompletableFuture<Found> each : asked) {
         assertThat(each.get()).isEqualTo(found);

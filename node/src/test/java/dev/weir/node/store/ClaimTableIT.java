@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.node.failover.decision.Claim;
 import dev.weir.node.failover.decision.ClaimTable;
-import dev.weir.node.failover.decision.Conditions;
 import dev.weir.node.failover.decision.CqlClaimTable;
-import dev.weir.node.failover.decision.Stance;
+import dev.weir.node.failover.decision.LwtRegion;
+import dev.weir.node.failover.decision.RoutingMode;
 import dev.weir.node.store.driver.CqlSessions;
 import dev.weir.topology.Region;
 import java.util.List;
@@ -51,7 +51,7 @@ class ClaimTableIT {
 
   private static Claim claim(long holder, long version, long repaired) {
     return new Claim(
-        holder, "eu-" + holder, version, Stance.AWAY, Conditions.REFUGE, version, 1, repaired);
+        holder, "eu-" + holder, version, RoutingMode.AWAY, LwtRegion.REFUGE, version, 1, repaired);
   }
 
   private static List<Claim> read(ClaimTable table) {

@@ -3,9 +3,9 @@ package dev.weir.chaos.sim.decision;
 import dev.weir.chaos.checker.Invariant;
 import dev.weir.chaos.sim.kernel.EventQueue;
 import dev.weir.node.failover.catchup.ReadRepair;
-import dev.weir.node.failover.decision.Conditions;
-import dev.weir.node.failover.decision.Stance;
-import dev.weir.node.failover.decision.Term;
+import dev.weir.node.failover.decision.LwtRegion;
+import dev.weir.node.failover.decision.ModeLease;
+import dev.weir.node.failover.decision.RoutingMode;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -65,17 +65,17 @@ final class DataCentres {
    * Reads all keys and writes one in this stance. Run the result if the caller gets an answer
    * without a mark.
    */
-  Runnable readAndWrite(Stance stance, int key) {
+  Runnable readAndWrite(RoutingMode stance, int key) {
     long startNanos = events.nanos();
-    long write = stance == Stance.AWAY ? ++written[key] : 0;
+    long write = stance == RoutingMode.AWAY ? ++written[key] : 0;
     boolean stale =
-        stance == Stance.HOME
+        stance == RoutingMode.HOME
             && IntStream.range(0, KEYS).anyMatch(each -> acknowledged[each] > repaired[each]);
     return () -> {
       acknowledged[key] = Math.max(acknowledged[key], write);
       check(Invariant.CQL_STALE, stale, "a read at home misses a write of the outage");
-      if (stance != Stance.BOTH) {
-        Stance rival = stance == Stance.HOME ? Stance.AWAY : Stance.HOME;
+      if (stance != RoutingMode.BOTH) {
+        RoutingMode rival = stance == RoutingMode.HOME ? RoutingMode.AWAY : RoutingMode.HOME;
         check(Invariant.CQL_STALE, overlaps(stance, rival, startNanos), "HOME and AWAY overlap");
       }
     };
@@ -85,15 +85,15 @@ final class DataCentres {
    * Tries to take a lock. Run the result if the caller gets the answer. Locks from home always
    * reach the refuge, because {@code declare-lost} waives the others.
    */
-  Runnable takeLock(long lock, Term term) {
+  Runnable takeLock(long lock, ModeLease term) {
     long startNanos = events.nanos();
-    boolean atHome = term.conditions() == Conditions.HOME;
+    boolean atHome = term.conditions() == LwtRegion.HOME;
     boolean applied = (atHome ? locksAtHome : locksAtRefuge).add(lock);
     return () -> {
-      if (applied && (atHome || term.stance() != Stance.AWAY)) {
+      if (applied && (atHome || term.stance() != RoutingMode.AWAY)) {
         (atHome ? locksAtRefuge : locksAtHome).add(lock);
       }
-      Conditions rival = atHome ? Conditions.REFUGE : Conditions.HOME;
+      LwtRegion rival = atHome ? LwtRegion.REFUGE : LwtRegion.HOME;
       check(Invariant.CQL_LOCK, applied && !granted.add(lock), "a lock is granted twice");
       check(
           Invariant.CQL_LOCK,

@@ -5,13 +5,13 @@ import dev.weir.chaos.sim.kernel.SeededRandom;
 import dev.weir.messages.Ticker;
 import dev.weir.node.failover.catchup.CatchUp;
 import dev.weir.node.failover.catchup.ReadRepair;
-import dev.weir.node.failover.decision.Conditions;
 import dev.weir.node.failover.decision.JournalEntry;
 import dev.weir.node.failover.decision.JournalTable;
+import dev.weir.node.failover.decision.LwtRegion;
+import dev.weir.node.failover.decision.ModeLease;
 import dev.weir.node.failover.decision.Orders;
 import dev.weir.node.failover.decision.RegionLock;
-import dev.weir.node.failover.decision.Stance;
-import dev.weir.node.failover.decision.Term;
+import dev.weir.node.failover.decision.RoutingMode;
 import dev.weir.topology.NodeId;
 import java.util.List;
 import java.util.Optional;
@@ -182,27 +182,27 @@ final class DecidingNode {
 
   /** Follows the rules of the production failover stage for terms, leases and the journal. */
   private void serve(RegionLock lock) {
-    Term term = lock.enter(true);
-    if (term.stance() == Stance.WAITING) {
+    ModeLease term = lock.enter(true);
+    if (term.stance() == RoutingMode.WAITING) {
       term.leave();
       return;
     }
     long startNanos = events.nanos();
     long recentLock = startNanos / (200 * MILLI) - SeededRandom.logUniform(random, 1, 100);
     int key = random.nextInt(DataCentres.KEYS);
-    boolean locks = term.conditions() != Conditions.NOWHERE && random.nextBoolean();
+    boolean locks = term.conditions() != LwtRegion.NOWHERE && random.nextBoolean();
     Runnable answer =
         locks ? data.takeLock(recentLock, term) : data.readAndWrite(term.stance(), key);
     CompletionStage<?> journaled =
         term.journal().record(locks ? List.of() : List.of(new JournalEntry("app.rows", key)));
     BiConsumer<Object, @Nullable Throwable> end =
         (_, failure) -> {
-          boolean marked = term.hasLapsed() || term.stance() == Stance.FALLBACK;
+          boolean marked = term.hasLapsed() || term.stance() == RoutingMode.FALLBACK;
           if (marked) {
             data.onFallbackMark(startNanos);
           }
           // The mark excuses no lock.
-          boolean counts = !marked || (locks && term.stance() != Stance.AWAY);
+          boolean counts = !marked || (locks && term.stance() != RoutingMode.AWAY);
           if (failure == null && !term.isRevoked() && counts) {
             answer.run();
           }

@@ -5,10 +5,10 @@ import dev.weir.chaos.checker.evidence.InvariantBreach;
 import dev.weir.chaos.sim.kernel.EventQueue;
 import dev.weir.chaos.sim.kernel.SeededRandom;
 import dev.weir.node.failover.catchup.CatchUp;
-import dev.weir.node.failover.decision.Conditions;
+import dev.weir.node.failover.decision.LwtRegion;
 import dev.weir.node.failover.decision.Orders;
 import dev.weir.node.failover.decision.RegionLock;
-import dev.weir.node.failover.decision.Stance;
+import dev.weir.node.failover.decision.RoutingMode;
 import dev.weir.topology.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -99,12 +99,12 @@ public final class DecisionRun {
 
   private Result run() {
     nodes.forEach(DecidingNode::start);
-    expect(Stance.HOME, 2 * SECOND, "after the start");
+    expect(RoutingMode.HOME, 2 * SECOND, "after the start");
     data.setCalm(true);
     anyNode().setDatabase(false);
     events.runUntil(events.nanos() + 2 * SECOND);
     setDatabase(true);
-    expect(Stance.HOME, RETURN_NANOS, "after one has lost the database");
+    expect(RoutingMode.HOME, RETURN_NANOS, "after one has lost the database");
 
     data.setCalm(false);
     if (hasOperator) {
@@ -118,25 +118,25 @@ public final class DecisionRun {
     }
     replicas.setFlaky(false);
     events.runUntil(events.nanos() + HEALING_NANOS);
-    expect(Stance.HOME, RETURN_NANOS, "after the faults");
+    expect(RoutingMode.HOME, RETURN_NANOS, "after the faults");
     for (DecidingNode node : nodes) {
       node.stop(true);
       node.upgrade(kind);
       node.start();
     }
-    expect(Stance.HOME, RETURN_NANOS, "after a restart");
+    expect(RoutingMode.HOME, RETURN_NANOS, "after a restart");
     data.setCalm(true);
     long expiryNanos = loseNodeForGood();
     setDatabase(false);
     events.runUntil(
         () -> nodes.stream().allMatch(DecidingNode::hasFailedOver), events.nanos() + RETURN_NANOS);
     expect(
-        Stance.AWAY,
+        RoutingMode.AWAY,
         expiryNanos + SWITCH_NANOS + SWITCH_HOPS * replicas.hopNanos(),
         "after their breakers");
     events.runUntil(events.nanos() + SECOND);
     setDatabase(true);
-    expect(Stance.HOME, RETURN_NANOS, "after the last outage");
+    expect(RoutingMode.HOME, RETURN_NANOS, "after the last outage");
     return new Result(random.nextLong(), data.judged(), List.copyOf(breaches.values()));
   }
 
@@ -215,12 +215,12 @@ public final class DecisionRun {
     return nodes.get(random.nextInt(nodes.size()));
   }
 
-  private void expect(Stance stance, long withinNanos, String when) {
+  private void expect(RoutingMode stance, long withinNanos, String when) {
     BooleanSupplier reached =
         () ->
             nodes.stream()
                 .map(node -> node.process().orElseThrow().current())
-                .allMatch(term -> term.stance() == stance && term.conditions() == Conditions.HOME);
+                .allMatch(term -> term.stance() == stance && term.conditions() == LwtRegion.HOME);
     if (!events.runUntil(reached, events.nanos() + withinNanos)) {
       violated(Invariant.RECOVERED, "the nodes are not %s in time %s".formatted(stance, when));
     }

@@ -5,8 +5,8 @@ import dev.weir.chaos.sim.kernel.SeededRandom;
 import dev.weir.node.failover.decision.Claim;
 import dev.weir.node.failover.decision.ClaimTable;
 import dev.weir.node.failover.decision.Claims;
-import dev.weir.node.failover.decision.Conditions;
-import dev.weir.node.failover.decision.Stance;
+import dev.weir.node.failover.decision.LwtRegion;
+import dev.weir.node.failover.decision.RoutingMode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -157,6 +157,6 @@ final class SimClaimReplicas {
   }
 
   private static Claim blank(long holder, long version, long repaired) {
-    return new Claim(holder, "", version, Stance.WAITING, Conditions.NOWHERE, 0, 0, repaired);
+    return new Claim(holder, "", version, RoutingMode.WAITING, LwtRegion.NOWHERE, 0, 0, repaired);
   }
 }

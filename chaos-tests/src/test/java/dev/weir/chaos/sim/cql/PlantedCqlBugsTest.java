@@ -36,10 +36,10 @@ class PlantedCqlBugsTest {
   private static final ReplacementValue A_DAY = ReplacementValue.of(Duration.ofDays(1).toNanos());
 
   enum Bug {
-    LOST_FORWARD_NEVER_ENDS(Check.ONE_ANSWER, "cql.upstream.Hop", "onLost", returns(NOTHING)),
+    LOST_FORWARD_NEVER_ENDS(Check.ONE_ANSWER, "cql.upstream.Forward", "onLost", returns(NOTHING)),
     USING_TIMEOUT_WAITS_A_DAY(
         Check.ONE_ANSWER,
-        "cql.upstream.Call",
+        "cql.upstream.DatabaseCall",
         "isPastClause",
         callGives("Duration.toNanos", A_DAY)),
     STATEMENT_ID_IGNORES_KEYSPACE(
@@ -55,7 +55,7 @@ class PlantedCqlBugsTest {
         "fail",
         fieldGives("FailoverStatement.mayHaveRun", FALSE)),
     INCREMENT_REPEATED_AT_NEXT_NODE(
-        Check.AT_MOST_ONCE, "cql.upstream.Call", "mayRunTwice", returns(TRUE)),
+        Check.AT_MOST_ONCE, "cql.upstream.DatabaseCall", "mayRunTwice", returns(TRUE)),
     INCREMENT_REPEATED_AFTER_FORWARD(
         Check.AT_MOST_ONCE, "cql.steps.CqlWork", "isRepeatable", returns(TRUE)),
     INCREMENT_REPEATED_IN_OTHER_REGION(

@@ -14,7 +14,7 @@ public final class BugZoo {
             FlightBugs.all(),
             LimitBugs.all(),
             ClientBugs.all(),
-            SharedReadBugs.all(),
+            CoalescingBugs.all(),
             FailoverBugs.all(),
             DecisionBugs.all(),
             OwnershipBugs.all(),

@@ -39,7 +39,7 @@ final class DecisionBugs {
         PlantedBug.of("repair-too-early", "The outage has a number while a node is away.", STALE)
             .in(CLAIMS, "outage", callGives("Claims.has", ReplacementValue.of(false))),
         PlantedBug.of("lease-not-checked", "An answer counts after its lease has lapsed.", STALE)
-            .in(DECISION + "Term", "hasLapsed", returns(ReplacementValue.of(false))),
+            .in(DECISION + "ModeLease", "hasLapsed", returns(ReplacementValue.of(false))),
         PlantedBug.of("acknowledged-before-journal", "A write does not wait for its entry.", STALE)
             .in(
                 DECISION + "JournalWriter",
@@ -53,7 +53,7 @@ final class DecisionBugs {
                 "record",
                 callGives("List.stream", ReplacementValue.made(Stream.class, "empty"))),
         PlantedBug.of("term-not-revoked", "Answers outlive the right to give them.", STALE)
-            .in(DECISION + "Term", "revoke", returns(ReplacementValue.none())),
+            .in(DECISION + "ModeLease", "revoke", returns(ReplacementValue.none())),
         PlantedBug.of("absence-dies-with-node", "A retired claim loses its absence.", STALE)
             .in(
                 DECISION + "Claim",

@@ -7,7 +7,7 @@ import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.LintResult;
 import dev.weir.node.config.NodeConfig;
 import dev.weir.node.cql.config.CqlConfig;
-import dev.weir.node.cql.rules.Share;
+import dev.weir.node.cql.rules.CoalescingMode;
 import dev.weir.node.failover.RemoteRegionConfig;
 import dev.weir.node.foundation.auth.AccessConfig;
 import dev.weir.node.foundation.config.ConfigKey;
@@ -98,7 +98,7 @@ class ValuesIT {
   void cqlEndpoint_advertisesThePodsAddress() throws IOException {
     CqlConfig cql = kubelet.load(Release.of("cql")).cql().orElseThrow();
     assertThat(cql.advertise()).hasValue(new NodeAddress(FakeKubelet.POD_IP, cql.listen().port()));
-    assertThat(cql.share()).isEqualTo(Share.OFF);
+    assertThat(cql.share()).isEqualTo(CoalescingMode.OFF);
     assertThat(cql.tables()).containsOnly("chat.messages", "chat.users");
   }
 

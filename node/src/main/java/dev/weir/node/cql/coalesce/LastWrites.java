@@ -2,8 +2,8 @@ package dev.weir.node.cql.coalesce;
 
 import dev.weir.messages.Ticker;
 import dev.weir.node.cql.statements.CqlRequest;
+import dev.weir.node.cql.statements.Fingerprint;
 import dev.weir.node.cql.statements.Partition;
-import dev.weir.node.cql.statements.Shape;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -36,7 +36,7 @@ final class LastWrites {
    *
    * @param partitions empty unless all are known
    */
-  void add(Shape write, List<Partition> partitions) {
+  void add(Fingerprint write, List<Partition> partitions) {
     long after = ticker.nanos() - originNanos + 1;
     if (!write.complete()) {
       everything.accumulateAndGet(after, Math::max);

@@ -1,6 +1,6 @@
 package dev.weir.node.cql.config;
 
-import dev.weir.node.cql.rules.Share;
+import dev.weir.node.cql.rules.CoalescingMode;
 import dev.weir.node.cql.statements.CqlTokenizer;
 import dev.weir.node.cql.statements.Statement;
 import dev.weir.node.foundation.config.ConfigKey;
@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 public record CqlConfig(
     NodeAddress listen,
     Optional<NodeAddress> advertise,
-    Share share,
+    CoalescingMode share,
     Protect protect,
     Failover failover,
     Set<String> tables,
@@ -70,8 +70,8 @@ public record CqlConfig(
           .help(
               "The address that drivers connect to. If empty, cql.listen, with the host of"
                   + " advertise in place of a wildcard.");
-  private static final ConfigKey<Share> SHARE =
-      KEYS.oneOf("cql.share", Share.ON)
+  private static final ConfigKey<CoalescingMode> SHARE =
+      KEYS.oneOf("cql.share", CoalescingMode.ON)
           .help(
               "Whether identical reads share a query. With measure, every read goes to the"
                   + " database, and the node counts those that would have shared.");
@@ -174,7 +174,7 @@ public record CqlConfig(
   }
 
   public boolean shares(String table) {
-    return share != Share.OFF && (tables.isEmpty() || tables.contains(table));
+    return share != CoalescingMode.OFF && (tables.isEmpty() || tables.contains(table));
   }
 
   private static Set<String> parseTables(String text) {

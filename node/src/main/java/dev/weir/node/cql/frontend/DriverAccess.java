@@ -3,7 +3,7 @@ package dev.weir.node.cql.frontend;
 import dev.weir.client.tls.Tls;
 import dev.weir.messages.Payload;
 import dev.weir.messages.WeirException;
-import dev.weir.node.cql.protocol.HopFrames;
+import dev.weir.node.cql.protocol.ForwardFrames;
 import dev.weir.node.cql.upstream.Database;
 import dev.weir.node.foundation.auth.ServerSecurity;
 import dev.weir.node.foundation.eventloops.TlsHandshakePool;
@@ -94,7 +94,8 @@ public final class DriverAccess {
     Optional<X509Certificate> certificate = certificateOf(channel);
     boolean trustsNodes = security.drivers().isEmpty() || channel.hasAttr(TRUSTS_NODES);
     if (session.isPeer() && !(trustsNodes && certificate.isPresent())) {
-      return Optional.of("the option %s needs a node's certificate".formatted(HopFrames.OPTION));
+      return Optional.of(
+          "the option %s needs a node's certificate".formatted(ForwardFrames.OPTION));
     }
     if (certificate.isPresent()) {
       try {

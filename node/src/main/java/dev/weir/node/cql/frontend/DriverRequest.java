@@ -7,7 +7,7 @@ import dev.weir.node.cql.config.CqlConfig;
 import dev.weir.node.cql.protocol.DecodedRequest;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.RequestKind;
-import dev.weir.node.cql.rules.Ruling;
+import dev.weir.node.cql.rules.MatchedRules;
 import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.cql.statements.StatementProgress;
@@ -52,7 +52,7 @@ public final class DriverRequest extends StatementProgress implements AnsweredRe
   private boolean queued;
 
   private @Nullable WeirException failure;
-  private Ruling ruling = Ruling.NONE;
+  private MatchedRules ruling = MatchedRules.NONE;
   private Source source = Source.OWN_QUERY;
 
   public DriverRequest(
@@ -79,11 +79,11 @@ public final class DriverRequest extends StatementProgress implements AnsweredRe
     return (DriverRequest) request.progress().leader();
   }
 
-  public Ruling ruling() {
+  public MatchedRules ruling() {
     return ruling;
   }
 
-  public void onJudged(Ruling found) {
+  public void onJudged(MatchedRules found) {
     ruling = found;
     if (leftAtPeer.isEmpty() && found.timeoutNanos() > 0) {
       timeoutNanos = found.timeoutNanos();

@@ -7,8 +7,8 @@ import com.datastax.oss.protocol.internal.response.Supported;
 import com.datastax.oss.protocol.internal.response.result.SetKeyspace;
 import dev.weir.node.cql.discovery.DriverKind;
 import dev.weir.node.cql.protocol.DriverCodec;
+import dev.weir.node.cql.protocol.ForwardFrames;
 import dev.weir.node.cql.protocol.Frame;
-import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.protocol.MalformedFrameException;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.routing.Sharding;
@@ -36,7 +36,7 @@ public final class DriverSession {
   /** STARTUP and each AUTH_RESPONSE that the database has accepted. */
   private int loginSteps;
 
-  private HopFrames.Caller caller;
+  private ForwardFrames.Caller caller;
   private CallerIdentity identity;
   private DriverKind driver = DriverKind.OTHER;
 
@@ -45,7 +45,7 @@ public final class DriverSession {
 
   public DriverSession(int connection, String host) {
     this.host = host;
-    this.caller = new HopFrames.Caller(connection, host, false, false);
+    this.caller = new ForwardFrames.Caller(connection, host, false, false);
     this.identity = new CallerIdentity("", "", host);
   }
 
@@ -64,9 +64,9 @@ public final class DriverSession {
     }
     options.put(COMPRESSION, DriverCodec.COMPRESSIONS);
     options.replace("PROTOCOL_VERSIONS", DriverCodec.versionsUpTo(greatestVersion));
-    options.put(HopFrames.REGION_OPTION, List.of(datacenter));
+    options.put(ForwardFrames.REGION_OPTION, List.of(datacenter));
     if (servesHops) {
-      options.put(HopFrames.OPTION, List.of(""));
+      options.put(ForwardFrames.OPTION, List.of(""));
     }
     return MessageCodec.encode(version, new Supported(options));
   }
@@ -76,8 +76,8 @@ public final class DriverSession {
     return !Login.PASSED_EXTENSIONS.contains(option)
         && (option.toUpperCase(Locale.ROOT).startsWith("SCYLLA_")
             || option.startsWith("TABLETS_")
-            || option.equals(HopFrames.OPTION)
-            || option.equals(HopFrames.REGION_OPTION));
+            || option.equals(ForwardFrames.OPTION)
+            || option.equals(ForwardFrames.REGION_OPTION));
   }
 
   /** Whether the database has accepted the handshake. */
@@ -126,7 +126,7 @@ public final class DriverSession {
   }
 
   /** This connection as admission control knows it, here and at an owner. */
-  public HopFrames.Caller asCaller() {
+  public ForwardFrames.Caller asCaller() {
     return caller;
   }
 
@@ -167,12 +167,12 @@ public final class DriverSession {
     Map<String, String> options = request.message().readStringMap();
     options.keySet().removeIf(COMPRESSION::equalsIgnoreCase);
     driver =
-        options.containsKey(HopFrames.OPTION)
+        options.containsKey(ForwardFrames.OPTION)
             ? DriverKind.PEER
             : DriverKind.of(
                 options.getOrDefault("DRIVER_NAME", ""),
                 options.getOrDefault("DRIVER_VERSION", ""));
-    boolean regional = isPeer() && options.containsKey(HopFrames.REGION_OPTION);
+    boolean regional = isPeer() && options.containsKey(ForwardFrames.REGION_OPTION);
     options.keySet().removeIf(DriverSession::isHidden);
     String name = options.getOrDefault("APPLICATION_NAME", "");
     identity = new CallerIdentity(name, "", host);
@@ -180,7 +180,7 @@ public final class DriverSession {
         name.isEmpty()
             ? host
             : "%s (%s)".formatted(host, name.substring(0, Math.min(name.length(), MAX_NAME)));
-    caller = new HopFrames.Caller(caller.connection(), described, false, regional);
+    caller = new ForwardFrames.Caller(caller.connection(), described, false, regional);
     return MessageCodec.encode(request.version(), new Startup(options));
   }
 

@@ -5,7 +5,7 @@ import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.statements.CqlRequest;
-import dev.weir.node.cql.upstream.Call;
+import dev.weir.node.cql.upstream.DatabaseCall;
 import dev.weir.node.cql.upstream.DatabasePools;
 import dev.weir.node.cql.upstream.Login;
 import dev.weir.node.cql.upstream.LoginPool;
@@ -32,14 +32,14 @@ final class CopyTarget {
    *
    * @param keyspace that of the copied table; the target may lack the driver's
    */
-  Call call(CqlRequest request, RequestStatements statements, String keyspace) {
+  DatabaseCall call(CqlRequest request, RequestStatements statements, String keyspace) {
     // The comparison and the repairs read a local quorum, which has to hold every mirrored write.
     int consistency =
         request.kind() == RequestKind.WRITE && statements.isBelowQuorum()
             ? ConsistencyLevel.LOCAL_QUORUM
             : statements.consistency();
     Frame frame = statements.withIds(id -> id, consistency);
-    return new Call(
+    return new DatabaseCall(
         byVersion.computeIfAbsent(
             frame.version(), version -> pools.join(Login.of(version, saslToken))),
         new UpstreamRequest(

@@ -3,7 +3,7 @@ package dev.weir.node.cql.routing;
 import com.datastax.oss.protocol.internal.ProtocolConstants.DataType;
 import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
 import dev.weir.node.cql.protocol.StatementFrame;
-import dev.weir.node.cql.statements.Shape;
+import dev.weir.node.cql.statements.Fingerprint;
 import dev.weir.node.cql.statements.Statement;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
@@ -102,7 +102,7 @@ public record PartitionKey(String table, String statement, List<Component> compo
   public static long fingerprintOf(
       Statement statement, List<ColumnSpec> variables, List<StatementFrame.Value> values) {
     boolean bound = isKeyBound(variables, values);
-    long hash = bound ? Shape.idOf(statement.table()) : statement.hash();
+    long hash = bound ? Fingerprint.idOf(statement.table()) : statement.hash();
     int count = bound ? variables.size() : Math.min(values.size(), MAX_VALUES);
     for (int i = 0; i < count; i++) {
       hash = mix(hash, values.get(bound ? variables.get(i).index : i).bytes());
@@ -160,7 +160,9 @@ public record PartitionKey(String table, String statement, List<Component> compo
                 .components()
             : List.of();
     return new PartitionKey(
-        table, Shape.excerpt(statement, keyspace, complete), key.isEmpty() ? components : key);
+        table,
+        Fingerprint.excerpt(statement, keyspace, complete),
+        key.isEmpty() ? components : key);
   }
 
   public String describe() {

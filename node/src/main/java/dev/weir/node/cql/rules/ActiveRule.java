@@ -11,13 +11,13 @@ import java.util.concurrent.atomic.LongAdder;
 public final class ActiveRule {
 
   final LongAdder matched = new LongAdder();
-  final Places places;
+  final RuleLimiter places;
   volatile Rule rule;
 
   private final String id;
   private final LongAdder refused = new LongAdder();
 
-  ActiveRule(Rule rule, Places places) {
+  ActiveRule(Rule rule, RuleLimiter places) {
     this.rule = rule;
     this.id = rule.id();
     this.places = places;
@@ -39,7 +39,7 @@ public final class ActiveRule {
   }
 
   /** Only a limit uses them. */
-  public Places places() {
+  public RuleLimiter places() {
     return places;
   }
 

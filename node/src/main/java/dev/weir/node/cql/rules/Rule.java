@@ -1,7 +1,7 @@
 package dev.weir.node.cql.rules;
 
 import dev.weir.messages.WeirException;
-import dev.weir.node.cql.statements.Shape;
+import dev.weir.node.cql.statements.Fingerprint;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -38,7 +38,7 @@ public record Rule(
             target.caller(),
             action.kind(),
             Boolean.toString(dryRun));
-    return "r" + Shape.format(Shape.idOf(identity));
+    return "r" + Fingerprint.format(Fingerprint.idOf(identity));
   }
 
   public boolean hasEnded(Instant now) {

@@ -2,8 +2,8 @@ package dev.weir.node.cql.rules;
 
 import dev.weir.node.cql.routing.Partitions;
 import dev.weir.node.cql.routing.Ring;
+import dev.weir.node.cql.statements.Fingerprint;
 import dev.weir.node.cql.statements.Partition;
-import dev.weir.node.cql.statements.Shape;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -28,7 +28,7 @@ final class RuleIndex {
    *
    * @param alone the ruling of a request that fits no other rule
    */
-  record Entry(ActiveRule active, Target target, Optional<String> problem, Ruling alone) {}
+  record Entry(ActiveRule active, Target target, Optional<String> problem, MatchedRules alone) {}
 
   private final Map<Long, List<Entry>> byStatement = new HashMap<>();
   private final Map<Long, List<Entry>> byToken = new HashMap<>();
@@ -49,7 +49,7 @@ final class RuleIndex {
       if (!target.table().isEmpty()) {
         schema.computeIfAbsent(target.table(), table -> Partitions.describeKey(table, ring));
       }
-      var entry = new Entry(each, target, target.problem(ring), Ruling.of(Stream.of(each)));
+      var entry = new Entry(each, target, target.problem(ring), MatchedRules.of(Stream.of(each)));
       entries.add(entry);
       if (!target.partition().isEmpty()) {
         tablesWithPartitions.add(target.table());
@@ -81,14 +81,14 @@ final class RuleIndex {
         .anyMatch(each -> !each.getValue().equals(Partitions.describeKey(each.getKey(), ring)));
   }
 
-  boolean needsPartitions(Shape shape) {
+  boolean needsPartitions(Fingerprint shape) {
     return shape.tables().size() == 1
         ? tablesWithPartitions.contains(shape.tables().get(0))
         : !Collections.disjoint(tablesWithPartitions, shape.tables());
   }
 
   /** Returns the rules that fit, each once. Indexed loops, because each request passes here. */
-  List<Entry> find(Shape shape, List<Partition> partitions, List<String> callerNames) {
+  List<Entry> find(Fingerprint shape, List<Partition> partitions, List<String> callerNames) {
     List<Entry> found = new ArrayList<>(0);
     collect(byStatement.get(shape.id()), shape, callerNames, found);
     for (int i = 0; i < shape.parts().size(); i++) {
@@ -116,7 +116,7 @@ final class RuleIndex {
   }
 
   private static void collect(
-      @Nullable List<Entry> filed, Shape shape, List<String> callerNames, List<Entry> found) {
+      @Nullable List<Entry> filed, Fingerprint shape, List<String> callerNames, List<Entry> found) {
     for (int i = 0; filed != null && i < filed.size(); i++) {
       if (fits(filed.get(i).target(), shape, callerNames) && !found.contains(filed.get(i))) {
         found.add(filed.get(i));
@@ -125,7 +125,7 @@ final class RuleIndex {
   }
 
   /** A target's table is never a system table. */
-  private static boolean fits(Target target, Shape shape, List<String> callerNames) {
+  private static boolean fits(Target target, Fingerprint shape, List<String> callerNames) {
     return (target.table().isEmpty()
             ? !shape.isOnSystemTables()
             : shape.tables().contains(target.table()))

@@ -2,8 +2,8 @@ package dev.weir.node.cql.rules;
 
 import dev.weir.messages.Ticker;
 import dev.weir.node.cql.routing.Ring;
+import dev.weir.node.cql.statements.Fingerprint;
 import dev.weir.node.cql.statements.Partition;
-import dev.weir.node.cql.statements.Shape;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
@@ -46,7 +46,7 @@ public final class Rules {
         active.values().stream().filter(each -> !wanted.containsKey(each.id())).toList();
     active.keySet().retainAll(wanted.keySet());
     wanted.forEach((id, rule) ->
-        active.computeIfAbsent(id, _ -> new ActiveRule(rule, new Places(ticker))).rule = rule);
+        active.computeIfAbsent(id, _ -> new ActiveRule(rule, new RuleLimiter(ticker))).rule = rule);
     inForce = active.values().stream().map(each -> each.rule).toList();
     limits =
         active.values().stream()
@@ -104,7 +104,7 @@ public final class Rules {
   }
 
   /** Whether {@link #judge} looks at this statement's partitions. */
-  public boolean needsPartitions(Shape shape) {
+  public boolean needsPartitions(Fingerprint shape) {
     return index.needsPartitions(shape);
   }
 
@@ -113,32 +113,33 @@ public final class Rules {
    *
    * @param counted false if another node of this region has counted the request
    */
-  public Ruling judge(
-      Shape shape, List<Partition> partitions, List<String> callerNames, boolean counted) {
+  public MatchedRules judge(
+      Fingerprint shape, List<Partition> partitions, List<String> callerNames, boolean counted) {
     RuleIndex current = index;
     List<RuleIndex.Entry> found = current.find(shape, partitions, callerNames);
     for (int i = 0; counted && i < found.size(); i++) {
       found.get(i).active().matched.increment();
     }
-    Ruling ruling =
+    MatchedRules ruling =
         switch (found.size()) {
-          case 0 -> Ruling.NONE;
+          case 0 -> MatchedRules.NONE;
           case 1 -> found.getFirst().alone();
-          default -> Ruling.of(found.stream().map(RuleIndex.Entry::active));
+          default -> MatchedRules.of(found.stream().map(RuleIndex.Entry::active));
         };
     return ruling.limits().isEmpty()
         ? ruling
-        : ruling.withBasis(new Ruling.Basis(current.version(), callerNames));
+        : ruling.withBasis(new MatchedRules.Basis(current.version(), callerNames));
   }
 
   /** Whether the rules have changed since a ruling with limits. */
-  public boolean isOutdated(Ruling ruling) {
+  public boolean isOutdated(MatchedRules ruling) {
     return !ruling.limits().isEmpty() && ruling.basis().version() != index.version();
   }
 
   /** Replaces an {@link #isOutdated outdated} ruling. Only the request's new rules count it. */
-  public Ruling judgeAgain(Ruling earlier, Shape shape, List<Partition> partitions) {
-    Ruling ruling = judge(shape, partitions, earlier.basis().callerNames(), false);
+  public MatchedRules judgeAgain(
+      MatchedRules earlier, Fingerprint shape, List<Partition> partitions) {
+    MatchedRules ruling = judge(shape, partitions, earlier.basis().callerNames(), false);
     ruling.rules().stream()
         .filter(each -> !earlier.rules().contains(each))
         .forEach(each -> each.matched.increment());

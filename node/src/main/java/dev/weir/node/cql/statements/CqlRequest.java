@@ -59,12 +59,16 @@ public record CqlRequest(
   /** Returns a request that is neither a QUERY nor an EXECUTE. */
   public static CqlRequest other(
       Frame frame, RequestKind kind, String keyspace, StatementProgress progress) {
-    return other(frame, kind, Shape.NONE, keyspace, progress);
+    return other(frame, kind, Fingerprint.NONE, keyspace, progress);
   }
 
   /** Like the other method, for a BATCH. */
   public static CqlRequest other(
-      Frame frame, RequestKind kind, Shape shape, String keyspace, StatementProgress progress) {
+      Frame frame,
+      RequestKind kind,
+      Fingerprint shape,
+      String keyspace,
+      StatementProgress progress) {
     var statement = new Statement("", kind, "", false, false, shape, 0);
     return new CqlRequest(frame, statement, keyspace, Optional.empty(), Optional.empty(), progress);
   }

@@ -20,7 +20,7 @@ public record Statement(
     String table,
     boolean shareable,
     boolean wildcard,
-    Shape shape,
+    Fingerprint shape,
     long hash) {
   static final int MAX_TEXT = 65_536;
 
@@ -72,8 +72,10 @@ public record Statement(
     RequestKind kind = kindOf(String.join("", CqlTokenizer.tokens(text, 1)));
     boolean onRows = kind == RequestKind.READ || kind == RequestKind.WRITE;
     List<String> tokens = onRows ? CqlTokenizer.tokens(text, MAX_TEXT) : List.of();
-    Shape shape =
-        onRows ? ShapeParser.parse(tokens, keyspace, tokens.size() < MAX_TEXT) : Shape.NONE;
+    Fingerprint shape =
+        onRows
+            ? FingerprintParser.parse(tokens, keyspace, tokens.size() < MAX_TEXT)
+            : Fingerprint.NONE;
     if (text.length() > MAX_TEXT) {
       return new Statement("", kind, "", false, kind == RequestKind.READ, shape, 0);
     }
@@ -104,8 +106,8 @@ public record Statement(
   }
 
   private static long hashOf(String table, String text) {
-    return 31 * Shape.idOf(table)
-        + Shape.idOf(text.substring(0, Math.min(text.length(), NAMED_TEXT)));
+    return 31 * Fingerprint.idOf(table)
+        + Fingerprint.idOf(text.substring(0, Math.min(text.length(), NAMED_TEXT)));
   }
 
   /** Whether a table is one of the database's own, which differ between its nodes. */

@@ -1,6 +1,6 @@
 package dev.weir.node.cql.statistics;
 
-import dev.weir.node.cql.rules.Share;
+import dev.weir.node.cql.rules.CoalescingMode;
 import dev.weir.node.foundation.metrics.Metric;
 import dev.weir.node.foundation.metrics.MetricGroup;
 import io.micrometer.core.instrument.Counter;
@@ -96,7 +96,7 @@ public final class CqlMetrics {
 
   public CqlMetrics(
       MeterRegistry registry,
-      Share share,
+      CoalescingMode share,
       DoubleSupplier connections,
       DoubleSupplier bufferedBytes) {
     requests = REQUESTS.counter(registry);
@@ -109,7 +109,7 @@ public final class CqlMetrics {
     reconnects = RECONNECTS.counter(registry);
     evictions = EVICTIONS.counter(registry);
     refused = REFUSED.counters(registry, Refusal.class);
-    MEASURING.observe(registry, () -> share == Share.MEASURE ? 1 : 0);
+    MEASURING.observe(registry, () -> share == CoalescingMode.MEASURE ? 1 : 0);
     CONNECTIONS.observe(registry, connections);
     BUFFERED.observe(registry, bufferedBytes);
   }

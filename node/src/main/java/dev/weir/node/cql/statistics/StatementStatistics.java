@@ -2,9 +2,9 @@ package dev.weir.node.cql.statistics;
 
 import dev.weir.messages.Ticker;
 import dev.weir.node.cql.protocol.Frame;
-import dev.weir.node.cql.rules.Ruling;
+import dev.weir.node.cql.rules.MatchedRules;
 import dev.weir.node.cql.statements.CqlRequest;
-import dev.weir.node.cql.statements.Shape;
+import dev.weir.node.cql.statements.Fingerprint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Counts the requests of the last 10 to 15 s by their {@link Shape}. A short window lets a new
- * statement rise at once.
+ * Counts the requests of the last 10 to 15 s by their {@link Fingerprint}. A short window lets a
+ * new statement rise at once.
  *
  * <p>A full slice keeps the statements with the most database time, and sums up the others. So a
  * flood of distinct texts cannot push a slow statement out.
@@ -31,11 +31,12 @@ public final class StatementStatistics {
   private static final int SLICES = 3;
 
   /** How a driver's request has ended. */
-  public record Outcome(Frame answer, long nanos, Source source, String caller, Ruling ruling) {}
+  public record Outcome(
+      Frame answer, long nanos, Source source, String caller, MatchedRules ruling) {}
 
-  private record Slice(long startNanos, Map<Long, StripedTally> statements, Tally others) {
+  private record Slice(long startNanos, Map<Long, StripedStats> statements, StatementStats others) {
     Slice(long startNanos) {
-      this(startNanos, new ConcurrentHashMap<>(), new Tally());
+      this(startNanos, new ConcurrentHashMap<>(), new StatementStats());
     }
 
     /** A count that races with its statement's removal may be lost. */
@@ -72,21 +73,21 @@ public final class StatementStatistics {
     tallyOf(request).countQuery(request, answer, nanos);
   }
 
-  private Tally tallyOf(CqlRequest request) {
+  private StatementStats tallyOf(CqlRequest request) {
     Slice slice = current;
     Long id = request.statement().shape().id();
-    StripedTally known = slice.statements().get(id);
+    StripedStats known = slice.statements().get(id);
     return (known == null ? add(id, slice) : known).own();
   }
 
-  private StripedTally add(Long id, Slice slice) {
+  private StripedStats add(Long id, Slice slice) {
     slice.trim(MAX_STATEMENTS, MAX_STATEMENTS / 2);
-    StripedTally fresh =
+    StripedStats fresh =
         slices.stream()
             .flatMap(each -> Stream.ofNullable(each.statements().get(id)))
             .findFirst()
-            .map(StripedTally::successor)
-            .orElseGet(StripedTally::new);
+            .map(StripedStats::successor)
+            .orElseGet(StripedStats::new);
     return slice.statements().computeIfAbsent(id, _ -> fresh);
   }
 
@@ -108,11 +109,11 @@ public final class StatementStatistics {
       slice
           .statements()
           .forEach((id, tally) ->
-              tally.addTo(sum.statements().computeIfAbsent(id, _ -> new StripedTally()).own()));
+              tally.addTo(sum.statements().computeIfAbsent(id, _ -> new StripedStats()).own()));
     }
     sum.trim(limit, limit);
     List<StatementCounts> listed = new ArrayList<>();
-    sum.statements().forEach((id, tally) -> listed.add(tally.own().report(Shape.format(id))));
+    sum.statements().forEach((id, tally) -> listed.add(tally.own().report(Fingerprint.format(id))));
     listed.sort(Comparator.comparingLong(StatementCounts::databaseNanos).reversed());
     if (sum.others().weight() > 0) {
       listed.add(sum.others().report(""));

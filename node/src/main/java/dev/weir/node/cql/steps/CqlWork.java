@@ -3,16 +3,16 @@ package dev.weir.node.cql.steps;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.admission.Callback;
 import dev.weir.node.admission.GateKey;
 import dev.weir.node.admission.Port;
 import dev.weir.node.admission.Priority;
-import dev.weir.node.admission.Reply;
-import dev.weir.node.cql.coalesce.SharedQuery;
+import dev.weir.node.cql.coalesce.CoalescedQuery;
 import dev.weir.node.cql.config.CqlConfig;
 import dev.weir.node.cql.frontend.DriverRequest;
 import dev.weir.node.cql.protocol.ErrorFrames;
+import dev.weir.node.cql.protocol.ForwardFrames;
 import dev.weir.node.cql.protocol.Frame;
-import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.routing.PartitionKey;
@@ -76,13 +76,13 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
 
   /** Sends a statement to the local database. */
   @FunctionalInterface
-  interface Sender {
+  public interface Sender {
     void send(CqlRequest request, Consumer<Outcome<Frame>> callback);
   }
 
   public final Origin origin;
   public final CqlRequest request;
-  final HopFrames.Caller caller;
+  final ForwardFrames.Caller caller;
   private final boolean forwarded;
   private final long key;
   private final int level;
@@ -99,9 +99,10 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
   private volatile LongPredicate hot = _ -> false;
 
   /** Takes the outcome at the local database; null while the statement is not there. */
-  private @Nullable Reply<Frame> homeReply;
+  private @Nullable Callback<Frame> homeReply;
 
-  public CqlWork(Origin origin, CqlRequest request, HopFrames.Caller caller, boolean forwarded) {
+  public CqlWork(
+      Origin origin, CqlRequest request, ForwardFrames.Caller caller, boolean forwarded) {
     this.caller = caller;
     this.forwarded = forwarded;
     this.origin = origin;
@@ -144,7 +145,7 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
     return request;
   }
 
-  private void send(Sender next, Reply<Frame> reply) {
+  private void send(Sender next, Callback<Frame> reply) {
     if (movesToOwner()) {
       onSending();
       reply.accept(null, REDIRECT);
@@ -182,7 +183,7 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
   }
 
   /** A call that has thrown may still answer. */
-  private boolean tryEnd(Reply<Frame> reply) {
+  private boolean tryEnd(Callback<Frame> reply) {
     boolean first = reply.equals(homeReply);
     homeReply = first ? null : homeReply;
     return first;
@@ -196,7 +197,7 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
     state = State.LEFT;
   }
 
-  final void complete(Reply<Frame> reply, Outcome<Frame> outcome) {
+  final void complete(Callback<Frame> reply, Outcome<Frame> outcome) {
     WeirException meaning = CqlFailures.of(outcome, request.kind());
     if (meaning == null) {
       reply.accept(outcome.received().orElseThrow(), null);
@@ -212,7 +213,9 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
       Frame frame =
           failure == null ? Objects.requireNonNull(answer) : frameOf(WeirException.of(failure));
       respond.accept(
-          forwarded && throttledAtOwner && failure == null ? HopFrames.throttled(frame) : frame);
+          forwarded && throttledAtOwner && failure == null
+              ? ForwardFrames.throttled(frame)
+              : frame);
     } catch (RuntimeException e) {
       log.error("cannot answer a CQL request", e);
     }
@@ -243,7 +246,7 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
   /** Whether another Weir node could take its login and its size. */
   final boolean fitsHop() {
     return origin.upstream().mayHop()
-        && bytes() + HopFrames.MAX_ADDED_BYTES <= origin.context().config().requestBytes();
+        && bytes() + ForwardFrames.MAX_ADDED_BYTES <= origin.context().config().requestBytes();
   }
 
   @Override
@@ -268,12 +271,12 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
 
   @Override
   public int requests() {
-    return request.progress() instanceof SharedQuery query ? query.firstReads() : 1;
+    return request.progress() instanceof CoalescedQuery query ? query.firstReads() : 1;
   }
 
   @Override
   public CompletionStage<Frame> sendTo(NodeId peer, boolean throttled) {
-    HopFrames.Caller sender = caller.withThrottled(throttled);
+    ForwardFrames.Caller sender = caller.withThrottled(throttled);
     var answer = new CompletableFuture<Outcome<Frame>>();
     EventLoops.runOn(
         origin.loop(),
@@ -294,11 +297,11 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
     return answer.thenApply(outcome -> {
       Frame frame = outcome.received().orElseThrow(() -> Outcomes.failureOfForward(outcome));
       request.progress().onSentToPeer(peer);
-      throttledAtOwner = HopFrames.isThrottled(frame);
-      if (HopFrames.isJoined(frame) && request.progress() instanceof SharedQuery query) {
+      throttledAtOwner = ForwardFrames.isThrottled(frame);
+      if (ForwardFrames.isJoined(frame) && request.progress() instanceof CoalescedQuery query) {
         query.onJoinedAtOwner();
       }
-      return HopFrames.forDriver(frame);
+      return ForwardFrames.forDriver(frame);
     });
   }
 

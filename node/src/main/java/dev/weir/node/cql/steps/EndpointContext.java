@@ -3,7 +3,7 @@ package dev.weir.node.cql.steps;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Version;
 import dev.weir.messages.Ticker;
 import dev.weir.node.admission.SharedStage;
-import dev.weir.node.cql.coalesce.SharedReads;
+import dev.weir.node.cql.coalesce.CoalescingStep;
 import dev.weir.node.cql.config.CqlConfig;
 import dev.weir.node.cql.discovery.CqlTopology;
 import dev.weir.node.cql.frontend.BufferBudget;
@@ -35,7 +35,7 @@ public record EndpointContext(
     Supplier<CqlTopology> topology,
     PreparedStatements prepared,
     Mirror mirror,
-    SharedReads sharedReads,
+    CoalescingStep sharedReads,
     HotPartitions hotPartitions,
     StatementStatistics statistics,
     Rules rules,

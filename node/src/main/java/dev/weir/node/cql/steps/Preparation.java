@@ -8,9 +8,9 @@ import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.statements.CqlHandler;
 import dev.weir.node.cql.statements.CqlRequest;
+import dev.weir.node.cql.statements.Fingerprint;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.cql.statements.RowAccess;
-import dev.weir.node.cql.statements.Shape;
 import dev.weir.node.cql.statements.Statement;
 import dev.weir.node.cql.upstream.Upstream;
 import java.nio.ByteBuffer;
@@ -51,8 +51,8 @@ public final class Preparation {
         .findFirst();
   }
 
-  public Shape shapeOf(RequestStatements batch, String keyspace) {
-    return Shape.ofBatch(
+  public Fingerprint shapeOf(RequestStatements batch, String keyspace) {
+    return Fingerprint.ofBatch(
         batch.parts().stream()
             .map(part ->
                 part.id()

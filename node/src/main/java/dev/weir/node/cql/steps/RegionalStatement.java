@@ -2,11 +2,11 @@ package dev.weir.node.cql.steps;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ResultKind;
-import dev.weir.node.admission.Reply;
+import dev.weir.node.admission.Callback;
 import dev.weir.node.cql.config.CqlConfig;
 import dev.weir.node.cql.protocol.FallbackMark;
+import dev.weir.node.cql.protocol.ForwardFrames;
 import dev.weir.node.cql.protocol.Frame;
-import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.statements.CqlRequest;
@@ -41,7 +41,7 @@ public final class RegionalStatement extends CqlWork implements RegionalWork<Fra
   private RegionalStatement(
       Origin origin,
       CqlRequest request,
-      HopFrames.Caller caller,
+      ForwardFrames.Caller caller,
       boolean forwarded,
       Effects effects,
       Reach reach) {
@@ -55,7 +55,7 @@ public final class RegionalStatement extends CqlWork implements RegionalWork<Fra
 
   /** Returns null for a statement that stays in this region, whatever happens. */
   public static @Nullable CqlWork of(
-      Origin origin, CqlRequest request, HopFrames.Caller caller, boolean forwarded) {
+      Origin origin, CqlRequest request, ForwardFrames.Caller caller, boolean forwarded) {
     CqlConfig.Failover mode = origin.context().config().failover();
     if (caller.regional() || origin.context().regions().isEmpty()) {
       return null;
@@ -166,12 +166,12 @@ public final class RegionalStatement extends CqlWork implements RegionalWork<Fra
   }
 
   @Override
-  public void sendTo(Region region, boolean spanning, Reply<Frame> reply) {
+  public void sendTo(Region region, boolean spanning, Callback<Frame> reply) {
     var answer = new CompletableFuture<Outcome<Frame>>();
     var _ =
         answer.thenAccept(outcome -> {
           if (outcome.received().isPresent()) {
-            complete(reply, outcome.map(HopFrames::forDriver));
+            complete(reply, outcome.map(ForwardFrames::forDriver));
           } else {
             reply.accept(null, Outcomes.failureOfForward(outcome));
           }

@@ -1,18 +1,18 @@
 package dev.weir.node.cql.steps;
 
-import dev.weir.node.cql.coalesce.SharedQuery;
+import dev.weir.node.cql.coalesce.CoalescedQuery;
 import dev.weir.node.cql.frontend.DriverRequest;
 import dev.weir.node.cql.frontend.DriverSession;
 import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.routing.Partitions;
 import dev.weir.node.cql.rules.ActiveRule;
+import dev.weir.node.cql.rules.MatchedRules;
 import dev.weir.node.cql.rules.Rules;
-import dev.weir.node.cql.rules.Ruling;
 import dev.weir.node.cql.statements.CqlHandler;
 import dev.weir.node.cql.statements.CqlRequest;
+import dev.weir.node.cql.statements.Fingerprint;
 import dev.weir.node.cql.statements.Partition;
-import dev.weir.node.cql.statements.Shape;
 import dev.weir.node.cql.statistics.CqlMetrics;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
@@ -46,11 +46,11 @@ public final class RuleSteps {
   public void judge(CqlRequest arrived, String caller, CqlHandler next, Consumer<Frame> respond) {
     Rules rules = context.rules();
     if (rules.isEmpty() || !arrived.isOnData()) {
-      DriverRequest.of(arrived).onJudged(Ruling.NONE);
+      DriverRequest.of(arrived).onJudged(MatchedRules.NONE);
       next.handle(arrived, respond);
       return;
     }
-    Shape shape = arrived.statement().shape();
+    Fingerprint shape = arrived.statement().shape();
     List<Partition> partitions = List.of();
     CqlRequest request = arrived;
     if (rules.needsPartitions(shape)) {
@@ -58,7 +58,7 @@ public final class RuleSteps {
       partitions = context.pools().partitions().allOf(request).known();
     }
     boolean judgedBefore = session.isPeer() && !session.isRegional();
-    Ruling ruling = rules.judge(shape, partitions, namesOf(caller), !judgedBefore);
+    MatchedRules ruling = rules.judge(shape, partitions, namesOf(caller), !judgedBefore);
     if (session.isPeer()) {
       ruling = judgedBefore ? ruling.onlySharing() : ruling.withoutMaxAge();
     }
@@ -120,7 +120,7 @@ public final class RuleSteps {
     private final CqlHandler next;
     private final Consumer<Frame> respond;
     private final List<ActiveRule> held = new ArrayList<>(1);
-    private Ruling ruling;
+    private MatchedRules ruling;
     private boolean waited;
     private boolean answered;
 
@@ -164,7 +164,7 @@ public final class RuleSteps {
     /** A shared query may serve other callers, so a caller's block ends it as its limit would. */
     private void block(ActiveRule rule) {
       if (rule.namesCaller()
-          && request.progress() instanceof SharedQuery query
+          && request.progress() instanceof CoalescedQuery query
           && query.firstReads() > 1) {
         refuse(
             ErrorFrames.limited(

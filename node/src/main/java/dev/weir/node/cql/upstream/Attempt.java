@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A request's try on one database node. If the node has forgotten a statement, the attempt prepares
- * it and sends the request again. Runs on the event loop of its {@link Call}.
+ * it and sends the request again. Runs on the event loop of its {@link DatabaseCall}.
  */
 final class Attempt {
 

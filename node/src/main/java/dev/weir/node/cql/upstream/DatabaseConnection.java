@@ -4,10 +4,10 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.request.Options;
 import dev.weir.node.cql.protocol.ErrorFrames;
+import dev.weir.node.cql.protocol.ForwardFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.FrameDecoder;
 import dev.weir.node.cql.protocol.FrameWriter;
-import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.foundation.requests.Outcome;
@@ -160,7 +160,7 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
   /** The stream is still taken, so the peer gets this before the stream's next request. */
   void withdrawAtPeer(Exchange exchange) {
     if (exchange.equals(inFlight.get(exchange.stream))) {
-      Objects.requireNonNull(writer).write(exchange.stream, HopFrames.withdrawal(version));
+      Objects.requireNonNull(writer).write(exchange.stream, ForwardFrames.withdrawal(version));
     }
   }
 

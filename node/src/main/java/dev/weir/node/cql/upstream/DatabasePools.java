@@ -206,7 +206,7 @@ public final class DatabasePools implements AutoCloseable {
       probed.add(node);
       LoginPool alone = privatePool(new Login(Version.V4, List.of(), false));
       Frame options = MessageCodec.encode(Version.V4, Options.INSTANCE);
-      new Call(alone, UpstreamRequest.atHome(options, RequestKind.READ, ""))
+      new DatabaseCall(alone, UpstreamRequest.atHome(options, RequestKind.READ, ""))
           .startAt(
               node,
               takesBack,

@@ -88,12 +88,12 @@ final class DriverLogin {
   }
 
   /** Sends OPTIONS, which needs no login, on a new connection. */
-  void askSupported(Frame options, Call.Ending ending) {
+  void askSupported(Frame options, DatabaseCall.Ending ending) {
     callAlone(pools, options, (_, _, _) -> {}, ending);
   }
 
   /** Lets the local database check a step of the login. */
-  void send(Frame step, Call.Ending ending) {
+  void send(Frame step, DatabaseCall.Ending ending) {
     callAlone(
         pools,
         step,
@@ -105,7 +105,7 @@ final class DriverLogin {
   }
 
   /** Lets another region's database check the step. The local one does when its pool connects. */
-  void sendTo(PeerPools region, Frame step, Call.Ending ending) {
+  void sendTo(PeerPools region, Frame step, DatabaseCall.Ending ending) {
     callAlone(
         region.started(),
         step,
@@ -150,7 +150,8 @@ final class DriverLogin {
    * Runs a step of the handshake on a new connection, which closes unless {@code accepted} keeps
    * it.
    */
-  private void callAlone(DatabasePools target, Frame step, Accepted accepted, Call.Ending ending) {
+  private void callAlone(
+      DatabasePools target, Frame step, Accepted accepted, DatabaseCall.Ending ending) {
     List<Frame> before = step.opcode() == Opcode.OPTIONS ? List.of() : steps;
     LoginPool alone =
         target.privatePool(new Login(step.version(), before, false).over(target.link()));
@@ -162,7 +163,7 @@ final class DriverLogin {
             Optional.empty(),
             true,
             driver);
-    var call = new Call(alone, request);
+    var call = new DatabaseCall(alone, request);
     call.start(outcome -> {
       if (outcome instanceof Outcome.Answered<Frame>(Frame answer)
           && answer.opcode() != Opcode.ERROR) {

@@ -23,7 +23,7 @@ final class EventSubscription {
   private final DatabasePools pools;
   private final DriverLogin login;
   private final Upstream.Owner owner;
-  private final BiConsumer<UpstreamRequest, Call.Ending> sender;
+  private final BiConsumer<UpstreamRequest, DatabaseCall.Ending> sender;
   private final Consumer<Frame> subscriber;
 
   /** The connection that brings the events; null before the driver's REGISTER. */
@@ -40,7 +40,7 @@ final class EventSubscription {
       DriverLogin login,
       EventLoop loop,
       Upstream.Owner owner,
-      BiConsumer<UpstreamRequest, Call.Ending> sender) {
+      BiConsumer<UpstreamRequest, DatabaseCall.Ending> sender) {
     this.pools = pools;
     this.login = login;
     this.owner = owner;

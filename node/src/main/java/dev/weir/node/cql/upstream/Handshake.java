@@ -5,8 +5,8 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.request.Options;
 import com.datastax.oss.protocol.internal.request.Startup;
 import com.datastax.oss.protocol.internal.response.Supported;
+import dev.weir.node.cql.protocol.ForwardFrames;
 import dev.weir.node.cql.protocol.Frame;
-import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.routing.Sharding;
 import dev.weir.node.cql.routing.Tablets;
@@ -76,13 +76,13 @@ final class Handshake {
     }
     supported = Optional.of(answer);
     Map<String, List<String>> options = MessageCodec.decode(answer, Supported.class).options;
-    if (pools.link() == Link.PEER && !options.containsKey(HopFrames.OPTION)) {
+    if (pools.link() == Link.PEER && !options.containsKey(ForwardFrames.OPTION)) {
       socket.close("it serves no hop, because it is older or its cql.protect is not on");
       return;
     }
     String datacenter = node.node().datacenter();
     if (pools.link() == Link.REGION
-        && !options.getOrDefault(HopFrames.REGION_OPTION, List.of()).contains(datacenter)) {
+        && !options.getOrDefault(ForwardFrames.REGION_OPTION, List.of()).contains(datacenter)) {
       socket.close("it is older, or serves another data centre than " + datacenter);
       return;
     }

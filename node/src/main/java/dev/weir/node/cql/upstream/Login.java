@@ -4,8 +4,8 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.request.AuthResponse;
 import com.datastax.oss.protocol.internal.request.Startup;
 import dev.weir.node.cql.protocol.BodyReader;
+import dev.weir.node.cql.protocol.ForwardFrames;
 import dev.weir.node.cql.protocol.Frame;
-import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.protocol.MalformedFrameException;
 import dev.weir.node.cql.protocol.MessageCodec;
 import java.nio.ByteBuffer;
@@ -50,9 +50,9 @@ public record Login(int version, List<Frame> steps, boolean complete) {
       return step;
     }
     Map<String, String> options = step.message().readStringMap();
-    options.put(HopFrames.OPTION, "");
+    options.put(ForwardFrames.OPTION, "");
     if (link == Link.REGION) {
-      options.put(HopFrames.REGION_OPTION, "");
+      options.put(ForwardFrames.REGION_OPTION, "");
     }
     options.put("APPLICATION_NAME", "weir");
     return MessageCodec.encode(step.version(), new Startup(options));

@@ -309,7 +309,7 @@ public final class LoginPool {
       return running;
     }
     Frame prepare = MessageCodec.encode(login.version(), new Prepare(entry.text()));
-    new Call(this, UpstreamRequest.atHome(prepare, RequestKind.READ, entry.keyspace()))
+    new DatabaseCall(this, UpstreamRequest.atHome(prepare, RequestKind.READ, entry.keyspace()))
         .startAt(
             node,
             false,

@@ -10,8 +10,8 @@ import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.cql.protocol.BodyReader;
+import dev.weir.node.cql.protocol.ForwardFrames;
 import dev.weir.node.cql.protocol.Frame;
-import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.statements.Statement;
 import dev.weir.node.foundation.eventloops.EventLoops;
@@ -267,7 +267,7 @@ public final class OtherRegions implements AutoCloseable {
   private CompletableFuture<List<List<ByteBuffer>>> query(
       PeerPools region, String cql, List<ByteBuffer> values) {
     if (local.isClosed()) {
-      return CompletableFuture.failedFuture(Outcomes.failureOfForward(Hop.NOT_RUN));
+      return CompletableFuture.failedFuture(Outcomes.failureOfForward(Forward.NOT_RUN));
     }
     var options =
         new QueryOptions(
@@ -282,15 +282,15 @@ public final class OtherRegions implements AutoCloseable {
             null,
             QueryOptions.NO_NOW_IN_SECONDS);
     Frame frame =
-        HopFrames.wrap(
+        ForwardFrames.wrap(
             MessageCodec.encode(Version.V4, new Query(cql, options)),
-            HopFrames.Caller.NODE,
+            ForwardFrames.Caller.NODE,
             Deadline.MAX);
     var request =
         new UpstreamRequest(
             frame, Statement.of(cql, "").kind(), "", Optional.empty(), false, () -> false);
     var answer = new CompletableFuture<Outcome<Frame>>();
-    EventLoops.runOn(loop, () -> Hop.toRegion(ownPool(region), request, answer));
+    EventLoops.runOn(loop, () -> Forward.toRegion(ownPool(region), request, answer));
     return answer.thenApply(OtherRegions::rowsOf);
   }
 

@@ -3,8 +3,8 @@ package dev.weir.node.cql.upstream;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ResultKind;
 import com.datastax.oss.protocol.internal.response.result.SetKeyspace;
+import dev.weir.node.cql.protocol.ForwardFrames;
 import dev.weir.node.cql.protocol.Frame;
-import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
@@ -209,7 +209,7 @@ final class PooledConnection implements DatabaseConnection.Listener, Handshake.L
 
   @Override
   public void onFrame(Frame frame) {
-    if (frame.opcode() == Opcode.EVENT && pools.leadToPeers() && HopFrames.isCutOff(frame)) {
+    if (frame.opcode() == Opcode.EVENT && pools.leadToPeers() && ForwardFrames.isCutOff(frame)) {
       // The next connection's login succeeds once the peer reaches the database.
       state.updateAndGet(ConnectionState::cutOff);
       retire();

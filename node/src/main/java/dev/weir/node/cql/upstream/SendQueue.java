@@ -76,7 +76,7 @@ final class SendQueue {
   private boolean sendFirst() {
     UpstreamRequest request = waiting.element().unsent();
     if (request == null || !request.mayBeSent()) {
-      waiting.remove().endUnsent(Call.NOT_TAKEN);
+      waiting.remove().endUnsent(DatabaseCall.NOT_TAKEN);
       return true;
     }
     boolean exclusive = request.kind().isExclusive();

@@ -4,8 +4,8 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Version;
 import com.datastax.oss.protocol.internal.request.Options;
 import dev.weir.node.cql.protocol.ErrorFrames;
+import dev.weir.node.cql.protocol.ForwardFrames;
 import dev.weir.node.cql.protocol.Frame;
-import dev.weir.node.cql.protocol.HopFrames;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.statements.CqlRequest;
@@ -76,7 +76,7 @@ public final class Upstream {
     REJECTED,
     CLOSED;
 
-    State after(Call call) {
+    State after(DatabaseCall call) {
       if (this != SERVING || !call.isStranded()) {
         return this;
       }
@@ -114,7 +114,7 @@ public final class Upstream {
   }
 
   private void logIn(Frame step, Consumer<Outcome<Frame>> callback) {
-    Call.Ending respond = (_, outcome) -> callback.accept(outcome);
+    DatabaseCall.Ending respond = (_, outcome) -> callback.accept(outcome);
     if (login.hasPool()) {
       callAnywhere(UpstreamRequest.atHome(step, RequestKind.SESSION, ""), respond);
       return;
@@ -175,18 +175,18 @@ public final class Upstream {
 
   /** Whether {@link #hop} would find a connection now. */
   public boolean isReady(
-      PeerPools peers, NodeId peer, CqlRequest request, HopFrames.Caller caller) {
+      PeerPools peers, NodeId peer, CqlRequest request, ForwardFrames.Caller caller) {
     return state != State.CLOSED
         && !mustStay(request, caller)
-        && Hop.findsOwner(
+        && Forward.findsOwner(
             login.poolAt(peers),
             PeerPools.hostId(peer),
             wrap(request, caller, new CompletableFuture<>()));
   }
 
   /** Without its caller, another region's statement could fail over again at the owner. */
-  private static boolean mustStay(CqlRequest request, HopFrames.Caller caller) {
-    return caller.regional() && !HopFrames.hasRoomForCaller(request.frame());
+  private static boolean mustStay(CqlRequest request, ForwardFrames.Caller caller) {
+    return caller.regional() && !ForwardFrames.hasRoomForCaller(request.frame());
   }
 
   /** Lets another node of this region serve a request. */
@@ -194,14 +194,14 @@ public final class Upstream {
       PeerPools peers,
       NodeId peer,
       CqlRequest request,
-      HopFrames.Caller caller,
+      ForwardFrames.Caller caller,
       CompletableFuture<Outcome<Frame>> answer) {
     if (mustStay(request, caller)) {
-      answer.complete(Hop.NOT_RUN);
+      answer.complete(Forward.NOT_RUN);
     } else {
       // This node pays for the statement's retry in another region.
       pools.retries().deposit();
-      Hop.toOwner(
+      Forward.toOwner(
           poolFor(peers, answer), PeerPools.hostId(peer), wrap(request, caller, answer), answer);
     }
   }
@@ -213,20 +213,21 @@ public final class Upstream {
   public void sendTo(
       Region region,
       CqlRequest request,
-      HopFrames.Caller caller,
+      ForwardFrames.Caller caller,
       CompletableFuture<Outcome<Frame>> answer) {
     regions
         .poolsOf(region)
         .filter(_ -> mayHop())
         .ifPresentOrElse(
-            peers -> Hop.toRegion(poolFor(peers, answer), wrap(request, caller, answer), answer),
-            () -> answer.complete(Hop.NOT_RUN));
+            peers ->
+                Forward.toRegion(poolFor(peers, answer), wrap(request, caller, answer), answer),
+            () -> answer.complete(Forward.NOT_RUN));
   }
 
   private UpstreamRequest wrap(
-      CqlRequest request, HopFrames.Caller caller, CompletableFuture<?> answer) {
+      CqlRequest request, ForwardFrames.Caller caller, CompletableFuture<?> answer) {
     return new UpstreamRequest(
-        HopFrames.wrap(
+        ForwardFrames.wrap(
             request.frame(), caller, Duration.ofNanos(request.progress().leftNanos(pools.nanos()))),
         request.kind(),
         request.keyspace(),
@@ -315,7 +316,7 @@ public final class Upstream {
             answering(options, callback)));
   }
 
-  private static Call.Ending answering(Frame request, Consumer<Frame> callback) {
+  private static DatabaseCall.Ending answering(Frame request, Consumer<Frame> callback) {
     return (_, outcome) -> callback.accept(ErrorFrames.answerTo(request, outcome));
   }
 
@@ -337,15 +338,15 @@ public final class Upstream {
   }
 
   /** Sends a request of the session to the local database, or else to another region. */
-  private void callAnywhere(UpstreamRequest request, Call.Ending ending) {
+  private void callAnywhere(UpstreamRequest request, DatabaseCall.Ending ending) {
     start(
         login.pool(),
         request,
         orElsewhere((region, next) -> start(login.poolAt(region), request, next), ending));
   }
 
-  private void start(LoginPool pool, UpstreamRequest request, Call.Ending ending) {
-    var call = new Call(pool, request);
+  private void start(LoginPool pool, UpstreamRequest request, DatabaseCall.Ending ending) {
+    var call = new DatabaseCall(pool, request);
     call.start(outcome -> {
       latest = call.connection();
       ending.accept(call, outcome);
@@ -357,7 +358,8 @@ public final class Upstream {
   }
 
   /** Returns the ending of a local call, which tries the other regions if the call has not run. */
-  private Call.Ending orElsewhere(BiConsumer<PeerPools, Call.Ending> remote, Call.Ending ending) {
+  private DatabaseCall.Ending orElsewhere(
+      BiConsumer<PeerPools, DatabaseCall.Ending> remote, DatabaseCall.Ending ending) {
     return (local, outcome) -> {
       boolean leaves = outcome.isDueTo(Cause.UNREACHED) && local.rejection().isEmpty();
       tryRegions(
@@ -373,8 +375,8 @@ public final class Upstream {
 
   private void tryRegions(
       List<PeerPools> untried,
-      BiConsumer<PeerPools, Call.Ending> remote,
-      Call.Ending ending,
+      BiConsumer<PeerPools, DatabaseCall.Ending> remote,
+      DatabaseCall.Ending ending,
       Runnable otherwise) {
     if (untried.isEmpty() || state == State.CLOSED) {
       otherwise.run();
@@ -395,7 +397,7 @@ public final class Upstream {
         });
   }
 
-  private void updateState(Call ended) {
+  private void updateState(DatabaseCall ended) {
     State before = state;
     state = state.after(ended);
     if (state != before) {

@@ -5,7 +5,7 @@ import dev.weir.node.failover.decision.Claim;
 import dev.weir.node.failover.decision.Claims;
 import dev.weir.node.failover.decision.JournalTable;
 import dev.weir.node.failover.decision.RegionLock;
-import dev.weir.node.failover.decision.Stance;
+import dev.weir.node.failover.decision.RoutingMode;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
@@ -76,7 +76,7 @@ public final class CatchUp {
   /** Chooses the first running node that reaches the database. */
   public static Optional<String> workerOf(Claims claims, Predicate<String> isPresent) {
     return claims.active().stream()
-        .filter(claim -> claim.isJournaled() && claim.stance() != Stance.WAITING)
+        .filter(claim -> claim.isJournaled() && claim.stance() != RoutingMode.WAITING)
         .map(Claim::node)
         .filter(isPresent)
         .min(Comparator.naturalOrder());

@@ -14,8 +14,8 @@ public record Claim(
     long holder,
     String node,
     long version,
-    Stance stance,
-    Conditions conditions,
+    RoutingMode stance,
+    LwtRegion conditions,
     long absence,
     long moved,
     long repaired) {
@@ -38,8 +38,8 @@ public record Claim(
         holder,
         node,
         RETIRED | version,
-        Stance.WAITING,
-        Conditions.NOWHERE,
+        RoutingMode.WAITING,
+        LwtRegion.NOWHERE,
         absence,
         moved,
         repaired);
@@ -52,7 +52,8 @@ public record Claim(
 
   /** The right to run lightweight transactions never expires. */
   Claim expired() {
-    return new Claim(holder, node, version, Stance.WAITING, conditions, absence, moved, repaired);
+    return new Claim(
+        holder, node, version, RoutingMode.WAITING, conditions, absence, moved, repaired);
   }
 
   public boolean isLeased() {

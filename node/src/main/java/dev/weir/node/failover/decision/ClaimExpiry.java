@@ -13,10 +13,10 @@ import java.util.Map;
 final class ClaimExpiry {
 
   /** A fifth longer than a lease, for clocks that run at different rates. */
-  private static final Duration UNCHANGED = Lease.LENGTH.plusSeconds(1);
+  private static final Duration UNCHANGED = ClaimLease.LENGTH.plusSeconds(1);
 
   /** A claim that has missed a renewal will most likely expire. */
-  private static final Duration OVERDUE = Lease.RENEWAL.plusMillis(500);
+  private static final Duration OVERDUE = ClaimLease.RENEWAL.plusMillis(500);
 
   private record Version(long holder, long number) {}
 

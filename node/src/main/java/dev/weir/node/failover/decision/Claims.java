@@ -26,7 +26,7 @@ public record Claims(List<Claim> all) {
    * repair that starts then misses its later writes.
    */
   public OptionalInt outage() {
-    if (!isBehind() || has(Stance.AWAY)) {
+    if (!isBehind() || has(RoutingMode.AWAY)) {
       return OptionalInt.empty();
     }
     long sum = 0;
@@ -55,17 +55,17 @@ public record Claims(List<Claim> all) {
   }
 
   boolean allowHome() {
-    return !has(Stance.AWAY) && !isBehind();
+    return !has(RoutingMode.AWAY) && !isBehind();
   }
 
   /** A BOTH claim shows that the database serves, so the region need not fall further behind. */
   boolean allowAway() {
-    return !has(Stance.HOME) && (!has(Stance.BOTH) || has(Stance.AWAY));
+    return !has(RoutingMode.HOME) && (!has(RoutingMode.BOTH) || has(RoutingMode.AWAY));
   }
 
-  boolean allowConditions(Conditions place) {
+  boolean allowConditions(LwtRegion place) {
     return all.stream()
-        .allMatch(claim -> claim.conditions() == place || claim.conditions() == Conditions.NOWHERE);
+        .allMatch(claim -> claim.conditions() == place || claim.conditions() == LwtRegion.NOWHERE);
   }
 
   /** Whether only the refuge may know some conditional writes. */
@@ -73,7 +73,7 @@ public record Claims(List<Claim> all) {
     return all.stream().anyMatch(claim -> claim.moved() > claim.repaired());
   }
 
-  private boolean has(Stance stance) {
+  private boolean has(RoutingMode stance) {
     return all.stream().anyMatch(claim -> claim.stance() == stance);
   }
 }

@@ -84,8 +84,8 @@ public final class CqlClaimTable implements ClaimTable {
         Cells.number(cells.next()),
         Cells.text(cells.next()),
         Cells.number(cells.next()),
-        Stance.valueOf(Cells.text(cells.next()).toUpperCase(Locale.ROOT)),
-        Conditions.valueOf(Cells.text(cells.next()).toUpperCase(Locale.ROOT)),
+        RoutingMode.valueOf(Cells.text(cells.next()).toUpperCase(Locale.ROOT)),
+        LwtRegion.valueOf(Cells.text(cells.next()).toUpperCase(Locale.ROOT)),
         Cells.number(cells.next()),
         Cells.number(cells.next()),
         Cells.number(cells.next()));

@@ -7,10 +7,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Stores the journal entries of one {@link Term}, and skips those that it has stored lately.
+ * Stores the journal entries of one {@link ModeLease}, and skips those that it has stored lately.
  * Thread-safe.
  */
-final class JournalWriter implements Term.Journal {
+final class JournalWriter implements ModeLease.Journal {
 
   /** About 20 MB. */
   private static final int MAX_REMEMBERED = 100_000;

@@ -4,13 +4,13 @@ package dev.weir.node.failover.decision;
 public interface RegionDecision {
 
   /**
-   * Counts a statement until {@link Term#leave}. Lock-free. A write that enters an AWAY term makes
-   * the region behind.
+   * Counts a statement until {@link ModeLease#leave}. Lock-free. A write that enters an AWAY term
+   * makes the region behind.
    */
-  Term enter(boolean writes);
+  ModeLease enter(boolean writes);
 
   /** Returns the term of new statements, which is a new object after each change. */
-  Term current();
+  ModeLease current();
 
   /**
    * Reports the node's breakers, every 20 to 250 ms.
@@ -35,15 +35,15 @@ public interface RegionDecision {
 
   /** Returns the decision of a node whose {@code LOCAL_*} statements never leave. */
   static RegionDecision atHome() {
-    Term home = new Term(Stance.HOME, Conditions.HOME, false);
+    ModeLease home = new ModeLease(RoutingMode.HOME, LwtRegion.HOME, false);
     return new RegionDecision() {
       @Override
-      public Term enter(boolean writes) {
+      public ModeLease enter(boolean writes) {
         return home;
       }
 
       @Override
-      public Term current() {
+      public ModeLease current() {
         return home;
       }
 

@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * <p>A node wants no new right that another claim excludes. It awaits one call of the table at a
  * time, so a read always starts after the write that it confirms. Statements take no monitor.
  *
- * <p>With {@code cql.failover: auto}, the stance lasts only as long as a {@link Lease}. The node
- * renews it by the same write and read.
+ * <p>With {@code cql.failover: auto}, the stance lasts only as long as a {@link ClaimLease}. The
+ * node renews it by the same write and read.
  */
 public final class RegionLock implements RegionDecision {
 
@@ -54,7 +54,7 @@ public final class RegionLock implements RegionDecision {
    * @param claims as last read
    * @param problem why the last call of the table failed; empty if it succeeded
    */
-  public record Status(Term term, Claims claims, Orders orders, Optional<String> problem) {}
+  public record Status(ModeLease term, Claims claims, Orders orders, Optional<String> problem) {}
 
   private record Tables(ClaimTable claims, JournalTable journal) {}
 
@@ -64,7 +64,7 @@ public final class RegionLock implements RegionDecision {
   private final Supplier<Orders> overrides;
   private final Ticker ticker;
   private final RandomGenerator random;
-  private final Terms terms;
+  private final ModeLeases terms;
 
   private Optional<Tables> tables = Optional.empty();
   private volatile Orders orders = Orders.NONE;
@@ -81,8 +81,8 @@ public final class RegionLock implements RegionDecision {
   private long absence;
   private long moved;
   private boolean journalExists;
-  private Lease lease;
-  private Lease termLease = Lease.ENDLESS;
+  private ClaimLease lease;
+  private ClaimLease termLease = ClaimLease.ENDLESS;
 
   /** When the latest write started. */
   private long writtenNanos;
@@ -120,8 +120,8 @@ public final class RegionLock implements RegionDecision {
       Ticker ticker,
       RandomGenerator random) {
     this.leased = leased;
-    this.lease = leased ? Lease.lapsed(ticker) : Lease.ENDLESS;
-    this.terms = new Terms(leased ? Stance.FALLBACK : Stance.BOTH);
+    this.lease = leased ? ClaimLease.lapsed(ticker) : ClaimLease.ENDLESS;
+    this.terms = new ModeLeases(leased ? RoutingMode.FALLBACK : RoutingMode.BOTH);
     this.node = node.name();
     this.overrides = overrides;
     this.ticker = ticker;
@@ -136,7 +136,7 @@ public final class RegionLock implements RegionDecision {
   }
 
   @Override
-  public Term enter(boolean writes) {
+  public ModeLease enter(boolean writes) {
     return terms.enter(writes);
   }
 
@@ -151,7 +151,7 @@ public final class RegionLock implements RegionDecision {
   }
 
   @Override
-  public Term current() {
+  public ModeLease current() {
     return terms.current();
   }
 
@@ -194,7 +194,7 @@ public final class RegionLock implements RegionDecision {
     if (fresh && changes && terms.drainTo(wanted, isUrgent(), ticker.nanos())) {
       held = held.and(wanted);
       write(wanted);
-    } else if (fresh && leased && ticker.nanos() - writtenNanos >= Lease.RENEWAL.toNanos()) {
+    } else if (fresh && leased && ticker.nanos() - writtenNanos >= ClaimLease.RENEWAL.toNanos()) {
       write(claimed);
     } else if ((!fresh && problem.isEmpty())
         || ticker.nanos() - calledNanos >= pollInterval().toNanos()) {
@@ -204,7 +204,7 @@ public final class RegionLock implements RegionDecision {
   }
 
   private void write(Rights rights) {
-    if (journalExists && absence == 0 && claimed.stance() != Stance.AWAY) {
+    if (journalExists && absence == 0 && claimed.stance() != RoutingMode.AWAY) {
       version |= Claim.JOURNALED;
     }
     version |= leased ? Claim.LEASED : 0;
@@ -233,54 +233,54 @@ public final class RegionLock implements RegionDecision {
 
   /** Statements at a failed database may never end. */
   private boolean isUrgent() {
-    return leaving && held.stance() != Stance.AWAY;
+    return leaving && held.stance() != RoutingMode.AWAY;
   }
 
   private Rights wanted() {
     if (orders.refugeLost() || (held.equals(Rights.HOME) && !leaving)) {
       return Rights.HOME;
     }
-    Stance stance = wantedStance();
-    boolean away = stance == Stance.AWAY && held.stance() == Stance.AWAY;
-    Conditions conditions = wantedConditions(away);
+    RoutingMode stance = wantedStance();
+    boolean away = stance == RoutingMode.AWAY && held.stance() == RoutingMode.AWAY;
+    LwtRegion conditions = wantedConditions(away);
     // Only a holder marks the conditions as moved, or a stale claim would justify itself.
-    boolean atRefuge = conditions == Conditions.REFUGE && held.conditions() == Conditions.REFUGE;
+    boolean atRefuge = conditions == LwtRegion.REFUGE && held.conditions() == LwtRegion.REFUGE;
     return new Rights(stance, conditions, away && atRefuge);
   }
 
-  private Stance wantedStance() {
+  private RoutingMode wantedStance() {
     // Only the refuge can give HOME back, so the node keeps it until the refuge has answered.
-    if ((held.stance() == Stance.HOME && !(leaving && fresh))
-        || (held.stance() == Stance.AWAY && !healthy)) {
+    if ((held.stance() == RoutingMode.HOME && !(leaving && fresh))
+        || (held.stance() == RoutingMode.AWAY && !healthy)) {
       return held.stance();
     }
     if (leaving) {
-      return claims.without(holder).allowAway() ? Stance.AWAY : Stance.WAITING;
+      return claims.without(holder).allowAway() ? RoutingMode.AWAY : RoutingMode.WAITING;
     }
     if (claims.allowHome()) {
-      return Stance.HOME;
+      return RoutingMode.HOME;
     }
-    return healthy || claimed.stance() == Stance.BOTH ? Stance.BOTH : Stance.WAITING;
+    return healthy || claimed.stance() == RoutingMode.BOTH ? RoutingMode.BOTH : RoutingMode.WAITING;
   }
 
-  private Conditions wantedConditions(boolean away) {
+  private LwtRegion wantedConditions(boolean away) {
     boolean toRefuge =
         (away && orders.lost())
-            || (held.conditions() != Conditions.HOME && claims.haveMovedConditions());
-    Conditions place = toRefuge ? Conditions.REFUGE : Conditions.HOME;
+            || (held.conditions() != LwtRegion.HOME && claims.haveMovedConditions());
+    LwtRegion place = toRefuge ? LwtRegion.REFUGE : LwtRegion.HOME;
     return held.conditions() == place || claims.without(holder).allowConditions(place)
         ? place
-        : Conditions.NOWHERE;
+        : LwtRegion.NOWHERE;
   }
 
   /** Begins a new term, unless the current one fits these rights. */
   private void serveWith(Rights rights) {
-    Stance stance = stanceWith(rights);
+    RoutingMode stance = stanceWith(rights);
     boolean unmarked =
-        stance == Stance.AWAY && rights.conditions() == Conditions.REFUGE && !rights.moved();
-    Conditions conditions = unmarked ? Conditions.NOWHERE : rights.conditions();
-    boolean behind = stance != Stance.HOME && claims.isBehind();
-    Term old = terms.current();
+        stance == RoutingMode.AWAY && rights.conditions() == LwtRegion.REFUGE && !rights.moved();
+    LwtRegion conditions = unmarked ? LwtRegion.NOWHERE : rights.conditions();
+    boolean behind = stance != RoutingMode.HOME && claims.isBehind();
+    ModeLease old = terms.current();
     if (old.stance() == stance
         && old.conditions() == conditions
         && old.isBehind() == behind
@@ -289,17 +289,17 @@ public final class RegionLock implements RegionDecision {
     }
     termLease = leaseFor(stance);
     terms.begin(
-        new Term(stance, conditions, behind, termLease::isValid, journalFor(stance)),
+        new ModeLease(stance, conditions, behind, termLease::isValid, journalFor(stance)),
         ticker.nanos());
     // A database that was declared lost may return empty, so it needs a repair even without writes.
-    if (old.stance() == Stance.AWAY
-        && (old.hadWrites() || orders.lost() || old.conditions() == Conditions.REFUGE)) {
+    if (old.stance() == RoutingMode.AWAY
+        && (old.hadWrites() || orders.lost() || old.conditions() == LwtRegion.REFUGE)) {
       absence = version + 1;
-      moved = old.conditions() == Conditions.REFUGE ? absence : moved;
+      moved = old.conditions() == LwtRegion.REFUGE ? absence : moved;
     }
-    if (stance == Stance.AWAY) {
+    if (stance == RoutingMode.AWAY) {
       // Their statements wait for the lost database.
-      terms.revoke(Stance.BOTH);
+      terms.revoke(RoutingMode.BOTH);
     }
     if (!stopped) {
       log.info(
@@ -310,28 +310,30 @@ public final class RegionLock implements RegionDecision {
     }
   }
 
-  private Lease leaseFor(Stance stance) {
-    return stance.needsLock() && !orders.refugeLost() ? lease : Lease.ENDLESS;
+  private ClaimLease leaseFor(RoutingMode stance) {
+    return stance.needsLock() && !orders.refugeLost() ? lease : ClaimLease.ENDLESS;
   }
 
-  private Term.Journal journalFor(Stance stance) {
-    return stance == Stance.AWAY && (version & Claim.JOURNALED) != 0
+  private ModeLease.Journal journalFor(RoutingMode stance) {
+    return stance == RoutingMode.AWAY && (version & Claim.JOURNALED) != 0
         ? new JournalWriter(connected().journal(), holder, version)
-        : Term.Journal.NONE;
+        : ModeLease.Journal.NONE;
   }
 
-  private Stance stanceWith(Rights rights) {
-    if (orders.refugeLost() || rights.stance() == Stance.AWAY) {
+  private RoutingMode stanceWith(Rights rights) {
+    if (orders.refugeLost() || rights.stance() == RoutingMode.AWAY) {
       return rights.stance();
     }
     if (!lease.isValid() && !orders.lost()) {
-      return Stance.FALLBACK;
+      return RoutingMode.FALLBACK;
     }
     // A node keeps HOME while it cannot reach the claims, so it has no switch to wait for.
-    if (isWaiting() && (rights.stance() != Stance.HOME || problem.isEmpty())) {
-      return Stance.WAITING;
+    if (isWaiting() && (rights.stance() != RoutingMode.HOME || problem.isEmpty())) {
+      return RoutingMode.WAITING;
     }
-    return rights.stance() == Stance.HOME && !orders.evacuated() ? Stance.HOME : Stance.BOTH;
+    return rights.stance() == RoutingMode.HOME && !orders.evacuated()
+        ? RoutingMode.HOME
+        : RoutingMode.BOTH;
   }
 
   /**
@@ -350,12 +352,12 @@ public final class RegionLock implements RegionDecision {
   }
 
   private boolean isBlocked() {
-    return held.conditions() == Conditions.NOWHERE || (leaving && held.stance() != Stance.AWAY);
+    return held.conditions() == LwtRegion.NOWHERE || (leaving && held.stance() != RoutingMode.AWAY);
   }
 
   private Duration pollInterval() {
     if (isBlocked()) {
-      return terms.current().stance() == Stance.WAITING ? POLL_WAITING : POLL_BLOCKED;
+      return terms.current().stance() == RoutingMode.WAITING ? POLL_WAITING : POLL_BLOCKED;
     }
     boolean losingLease = leased && problem.isPresent();
     return held.equals(Rights.HOME) && !claims.isBehind() && !losingLease
@@ -372,7 +374,7 @@ public final class RegionLock implements RegionDecision {
         version,
         claimed.stance(),
         claimed.conditions(),
-        claimed.stance() == Stance.AWAY ? version : absence,
+        claimed.stance() == RoutingMode.AWAY ? version : absence,
         claimed.moved() ? version : moved,
         0);
   }
@@ -400,7 +402,7 @@ public final class RegionLock implements RegionDecision {
 
   /** After a lapse, the node competes for its stance like a new one. */
   private void renewLease() {
-    Lease renewed = lease.renewed(writtenNanos);
+    ClaimLease renewed = lease.renewed(writtenNanos);
     if (!renewed.equals(lease)) {
       held = held.withoutStance();
     }
@@ -410,13 +412,13 @@ public final class RegionLock implements RegionDecision {
   /** Keeps the rights that are held, because their terms may still be draining. */
   private Rights granted() {
     if (orders.refugeLost()) {
-      boolean free = claims.allowHome() && claims.allowConditions(Conditions.HOME);
+      boolean free = claims.allowHome() && claims.allowConditions(LwtRegion.HOME);
       return free && claimed.equals(Rights.HOME) ? claimed : held;
     }
     Rights won = claimed.and(wanted());
     return new Rights(
-        won.stance() == Stance.WAITING ? held.stance() : won.stance(),
-        won.conditions() == Conditions.NOWHERE ? held.conditions() : won.conditions(),
+        won.stance() == RoutingMode.WAITING ? held.stance() : won.stance(),
+        won.conditions() == LwtRegion.NOWHERE ? held.conditions() : won.conditions(),
         won.moved() || held.moved());
   }
 

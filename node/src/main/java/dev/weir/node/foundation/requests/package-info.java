@@ -9,7 +9,7 @@
  * which blocks a worker.
  *
  * <p>The stages also share the {@link dev.weir.node.foundation.requests.RetryBudget} for all
- * retries and hedges, and each {@link dev.weir.node.foundation.requests.SharedAnswer}, which the
+ * retries and hedges, and each {@link dev.weir.node.foundation.requests.CoalescedAnswer}, which the
  * server encodes once for many waiters.
  */
 @NullMarked

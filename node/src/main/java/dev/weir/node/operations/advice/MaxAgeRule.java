@@ -1,6 +1,6 @@
 package dev.weir.node.operations.advice;
 
-import dev.weir.node.admin.HeldView;
+import dev.weir.node.admin.ThrottledView;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -16,14 +16,14 @@ public record MaxAgeRule(String table, String partition, boolean narrowed, Strin
   private static final int MAX_KEY_BYTES = 128;
 
   /** Returns the marks of a partition in the console's words; empty if no rule can cover it. */
-  public static String marks(List<MaxAgeRule> rules, HeldView held) {
+  public static String marks(List<MaxAgeRule> rules, ThrottledView held) {
     return rules.stream()
         .flatMap(rule -> rule.mark(held).stream())
         .distinct()
         .collect(Collectors.joining(", "));
   }
 
-  private Optional<String> mark(HeldView held) {
+  private Optional<String> mark(ThrottledView held) {
     if (!held.cql() || !(table.isEmpty() || table.equals(held.table()))) {
       return Optional.empty();
     }

@@ -2,8 +2,8 @@ package dev.weir.node.operations.rules;
 
 import dev.weir.messages.WeirException;
 import dev.weir.node.cql.rules.Action;
+import dev.weir.node.cql.rules.CoalescingMode;
 import dev.weir.node.cql.rules.Rule;
-import dev.weir.node.cql.rules.Share;
 import dev.weir.node.cql.rules.Target;
 import dev.weir.node.cql.statements.CqlTokenizer;
 import dev.weir.node.cql.statements.Statement;
@@ -109,7 +109,7 @@ public final class RuleOptions {
     try {
       return switch (name) {
         case "limit" -> new Action.Limit(Integer.parseInt(value));
-        case "share" -> new Action.Sharing(Share.valueOf(value.toUpperCase(Locale.ROOT)));
+        case "share" -> new Action.Sharing(CoalescingMode.valueOf(value.toUpperCase(Locale.ROOT)));
         case "max-age" -> new Action.MaxAge(duration(name, value));
         case "caller-timeout" -> new Action.Timeout(duration(name, value));
         default -> new Action.Block();

@@ -1,6 +1,6 @@
 package dev.weir.node.operations.telemetry;
 
-import dev.weir.node.admin.HeldView;
+import dev.weir.node.admin.ThrottledView;
 import dev.weir.node.foundation.requests.SlowRequest;
 import dev.weir.node.operations.advice.Advice;
 import java.util.Comparator;
@@ -34,7 +34,7 @@ public record DeploymentSnapshot(
     List<Slow> slow,
     List<TimelineEvent> events,
     List<Advice> findings,
-    List<HeldView> held,
+    List<ThrottledView> held,
     Map<String, CqlActivity> cql) {
 
   /** Ten minutes of points. */

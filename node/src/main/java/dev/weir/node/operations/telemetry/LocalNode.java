@@ -1,6 +1,6 @@
 package dev.weir.node.operations.telemetry;
 
-import dev.weir.node.admin.HeldView;
+import dev.weir.node.admin.ThrottledView;
 import dev.weir.node.cql.rules.Rule;
 import dev.weir.node.cql.statistics.CqlTraffic;
 import dev.weir.node.failover.FailoverStatus;
@@ -60,7 +60,7 @@ public interface LocalNode {
   /** The progress of the catch-up, if this node runs one. */
   Optional<String> catchUp();
 
-  List<HeldView> held();
+  List<ThrottledView> held();
 
   /** Returns the steps of a copy that this node has recorded since the last call. */
   List<CopyEvent> takeCopyEvents();

@@ -1,6 +1,6 @@
 package dev.weir.node.operations.telemetry;
 
-import dev.weir.node.admin.HeldView;
+import dev.weir.node.admin.ThrottledView;
 import dev.weir.node.foundation.metrics.LatencyHistogram;
 import dev.weir.node.foundation.requests.SlowRequest;
 import dev.weir.node.operations.advice.Advice;
@@ -25,7 +25,7 @@ record NodeSample(
     List<SlowRequest> slow,
     List<TimelineEvent> events,
     List<Advice> findings,
-    Optional<List<HeldView>> held,
+    Optional<List<ThrottledView>> held,
     Optional<CqlActivity> cql)
     implements TelemetryMessage {
 
@@ -34,7 +34,7 @@ record NodeSample(
 
   NodeSample {
     node = BoundedText.name(node);
-    held = TelemetryMessage.firstIfAny(HeldView.MAX_LISTED, held);
+    held = TelemetryMessage.firstIfAny(ThrottledView.MAX_LISTED, held);
     hot = TelemetryMessage.first(HotKey.MAX_KEYS, hot);
     slow = TelemetryMessage.first(MAX_SLOW, slow);
     events = TelemetryMessage.first(Timeline.MAX_EXCERPT, events);

@@ -1,6 +1,6 @@
 package dev.weir.node.operations.telemetry;
 
-import dev.weir.node.admin.HeldView;
+import dev.weir.node.admin.ThrottledView;
 import dev.weir.node.failover.bridge.RegionDigest;
 import dev.weir.node.foundation.metrics.LatencyHistogram;
 import dev.weir.node.operations.advice.Advice;
@@ -82,7 +82,7 @@ final class RegionCollector {
             .sorted(Advice.WORST_FIRST)
             .toList(),
         Optional.of(
-            HeldView.merge(
+            ThrottledView.merge(
                 current.stream().flatMap(sample -> sample.held().orElse(List.of()).stream()))),
         CqlActivity.merge(List.copyOf(cql.values())));
   }

@@ -1,6 +1,6 @@
 package dev.weir.node.operations.telemetry;
 
-import dev.weir.node.admin.HeldView;
+import dev.weir.node.admin.ThrottledView;
 import dev.weir.node.failover.bridge.RegionDigest;
 import dev.weir.node.foundation.metrics.LatencyHistogram;
 import dev.weir.node.operations.advice.Advice;
@@ -26,7 +26,7 @@ record RegionSummary(
     List<DeploymentSnapshot.Slow> slow,
     List<TimelineEvent> events,
     List<Advice> findings,
-    Optional<List<HeldView>> held,
+    Optional<List<ThrottledView>> held,
     Optional<CqlActivity> cql)
     implements TelemetryMessage {
 
@@ -34,7 +34,7 @@ record RegionSummary(
 
   RegionSummary {
     nodes = TelemetryMessage.first(RegionDigest.MAX_NODES, nodes);
-    held = TelemetryMessage.firstIfAny(HeldView.MAX_LISTED, held);
+    held = TelemetryMessage.firstIfAny(ThrottledView.MAX_LISTED, held);
     hot = TelemetryMessage.first(HotKey.MAX_KEYS, hot);
     slow = TelemetryMessage.first(DeploymentSnapshot.MAX_SLOW, slow);
     events = TelemetryMessage.first(Timeline.MAX_EXCERPT, events);

@@ -1,6 +1,6 @@
 package dev.weir.node.operations.telemetry;
 
-import dev.weir.node.admin.HeldView;
+import dev.weir.node.admin.ThrottledView;
 import dev.weir.node.failover.bridge.NodeReport;
 import dev.weir.node.failover.bridge.RegionDigest;
 import dev.weir.node.failover.bridge.RemoteRegionStatus;
@@ -118,7 +118,7 @@ final class SnapshotBuilder {
             .distinct()
             .sorted(Advice.WORST_FIRST)
             .toList(),
-        HeldView.merge(
+        ThrottledView.merge(
             fresh.stream().flatMap(summary -> summary.held().orElse(List.of()).stream())),
         cql);
   }

@@ -7,7 +7,7 @@ import dev.weir.messages.Request;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
-import dev.weir.node.admission.Reply;
+import dev.weir.node.admission.Callback;
 import dev.weir.node.admission.SharedStage;
 import dev.weir.node.admission.Work;
 import dev.weir.node.foundation.requests.Outcome;
@@ -125,7 +125,7 @@ public final class OwnerRouting implements RequestHandler, SharedStage {
   }
 
   @Override
-  public <T> void run(Work<T> work, Consumer<Reply<T>> rest, Reply<T> reply) {
+  public <T> void run(Work<T> work, Consumer<Callback<T>> rest, Callback<T> reply) {
     RangeTable now = table.get().orElse(null);
     if (now == null || !(work instanceof RoutedWork<T> routed)) {
       rest.accept(reply);
@@ -145,7 +145,7 @@ public final class OwnerRouting implements RequestHandler, SharedStage {
       return;
     }
     int requests = routed.requests();
-    Reply<T> counted =
+    Callback<T> counted =
         (answer, failure) -> {
           if (!work.isWrite()) {
             hotKeys.end(work.key(), requests);
@@ -156,7 +156,7 @@ public final class OwnerRouting implements RequestHandler, SharedStage {
         };
     routed.moveWhenDequeued(
         now.ownerOf(range).node(), work.isWrite() ? hotKeys::isThrottled : hotKeys::isHot);
-    Reply<T> movable =
+    Callback<T> movable =
         (answer, failure) -> {
           if (failure != null && Outcome.of(failure).isDueTo(Outcome.Cause.REDIRECTED)) {
             counted.await(() -> tryOwner(now, range, tripOf(routed, rest)));
@@ -171,12 +171,12 @@ public final class OwnerRouting implements RequestHandler, SharedStage {
     }
   }
 
-  private <T> Trip<T> tripOf(RoutedWork<T> work, Consumer<Reply<T>> rest) {
+  private <T> Trip<T> tripOf(RoutedWork<T> work, Consumer<Callback<T>> rest) {
     return new Trip<>(
         work.isWrite(),
         work.isRepeatable(),
         peer -> work.sendTo(peer, hotKeys.isThrottledHere(work.key(), work.isWrite())),
-        () -> Reply.future(rest));
+        () -> Callback.future(rest));
   }
 
   /** One thread calls this every few milliseconds. */

@@ -53,12 +53,12 @@ class RulesTest {
     return new Rule(target, action, false, "", Optional.empty());
   }
 
-  private Ruling judge() {
+  private MatchedRules judge() {
     return rules.judge(
         Statement.of("SELECT v FROM t", "ks").shape(), List.of(), List.of("shop"), true);
   }
 
-  private Places limit(int statements) {
+  private RuleLimiter limit(int statements) {
     rules.set(List.of(rule(TABLE, new Action.Limit(statements))));
     return judge().limits().getFirst().places();
   }
@@ -77,9 +77,9 @@ class RulesTest {
     rules.set(
         List.of(
             second,
-            rule(TABLE, new Action.Sharing(Share.ON)),
-            rule(CALLER, new Action.Sharing(Share.OFF))));
-    assertThat(judge().share()).contains(Share.OFF);
+            rule(TABLE, new Action.Sharing(CoalescingMode.ON)),
+            rule(CALLER, new Action.Sharing(CoalescingMode.OFF))));
+    assertThat(judge().share()).contains(CoalescingMode.OFF);
     assertThat(judge().maxAgeNanos()).isZero();
   }
 
@@ -90,7 +90,7 @@ class RulesTest {
             rule(new Target("ks.u", "", "", "shop"), new Action.Block()),
             rule(new Target("ks.t", "", "", "mail"), new Action.Block())));
 
-    assertThat(judge()).isEqualTo(Ruling.NONE);
+    assertThat(judge()).isEqualTo(MatchedRules.NONE);
   }
 
   @Test
@@ -100,7 +100,7 @@ class RulesTest {
             new Rule(TABLE, new Action.Block(), true, "", Optional.of(Instant.ofEpochSecond(1)))));
     pass(999);
 
-    assertThat(judge()).isEqualTo(Ruling.NONE);
+    assertThat(judge()).isEqualTo(MatchedRules.NONE);
     assertThat(rules.report()).extracting(RuleCounts::matched).containsExactly(1L);
     pass(1);
     assertThat(rules.report()).isEmpty();
@@ -110,7 +110,7 @@ class RulesTest {
   @CsvSource({"7, 0, 3", "7, 1, 2", "7, 2, 2", "1, 2, 1"})
   void threeEndpoints_divideALimit(int limit, int rank, int expected) {
     rules.tick(rank, 3);
-    Places places = limit(limit);
+    RuleLimiter places = limit(limit);
 
     assertThat(Stream.generate(places::tryTake).limit(10).filter(taken -> taken)).hasSize(expected);
   }
@@ -127,7 +127,7 @@ class RulesTest {
 
   @Test
   void wait_endsAfterASecond() {
-    Places places = limit(1);
+    RuleLimiter places = limit(1);
     places.await(turns::add, TICKER_START + nanos + 1_000_000_000);
     places.await(turns::add, TICKER_START + nanos + 1_000_000_000);
     pass(1_000);
@@ -170,8 +170,8 @@ class RulesTest {
 
   @Test
   void fullQueue_refusesAtOnce() {
-    Places places = limit(1);
-    for (int i = 0; i < Places.MAX_WAITING + 2; i++) {
+    RuleLimiter places = limit(1);
+    for (int i = 0; i < RuleLimiter.MAX_WAITING + 2; i++) {
       places.await(turns::add, TICKER_START + nanos + 1_000_000_000);
     }
 

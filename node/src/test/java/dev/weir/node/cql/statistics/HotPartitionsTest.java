@@ -12,7 +12,7 @@ import com.datastax.oss.protocol.internal.response.result.RawType;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.protocol.StatementFrame.Value;
 import dev.weir.node.cql.routing.Ring;
-import dev.weir.node.cql.statements.Shape;
+import dev.weir.node.cql.statements.Fingerprint;
 import dev.weir.node.cql.statements.Statement;
 import dev.weir.node.cql.statistics.CqlReport.Caller;
 import dev.weir.node.cql.statistics.CqlReport.Partition;
@@ -42,7 +42,8 @@ class HotPartitionsTest {
   /** Every second read shares a query. */
   private void read(String key, int times) {
     var read =
-        new Statement(key, RequestKind.READ, "k.t", true, false, Shape.NONE, Shape.idOf(key));
+        new Statement(
+            key, RequestKind.READ, "k.t", true, false, Fingerprint.NONE, Fingerprint.idOf(key));
     for (int i = 0; i < times; i++) {
       var counts = partitions.countRead(read, List.of(), List.of(), "shop");
       if (i % 2 == 1) {

@@ -7,7 +7,7 @@ import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.statements.CqlRequest;
-import dev.weir.node.cql.statements.Shape;
+import dev.weir.node.cql.statements.Fingerprint;
 import dev.weir.node.cql.statements.Statement;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +26,7 @@ class StatementStatisticsTest {
   private Frame answer = DONE;
 
   private void query(String column, long tookNanos) {
-    Shape shape = Statement.of("SELECT " + column + " FROM t", "ks").shape();
+    Fingerprint shape = Statement.of("SELECT " + column + " FROM t", "ks").shape();
     statistics.countQuery(
         CqlRequest.other(DONE, RequestKind.READ, shape, "", null), Optional.of(answer), tookNanos);
   }

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.node.TestScale;
 import dev.weir.node.failover.decision.Claim;
-import dev.weir.node.failover.decision.Conditions;
 import dev.weir.node.failover.decision.JournalEntry;
 import dev.weir.node.failover.decision.JournalTable;
-import dev.weir.node.failover.decision.Stance;
+import dev.weir.node.failover.decision.LwtRegion;
+import dev.weir.node.failover.decision.RoutingMode;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -35,7 +35,7 @@ class JournalScanTest implements JournalTable {
           mostHeld = Math.max(mostHeld, read - repaired++);
           return completedFuture(new ReadRepair.Repaired());
         };
-    var claim = new Claim(1, "eu-1", 2, Stance.BOTH, Conditions.HOME, 2, 0, 0);
+    var claim = new Claim(1, "eu-1", 2, RoutingMode.BOTH, LwtRegion.HOME, 2, 0, 0);
     var scan =
         new JournalScan(
             new CatchUp.Dependencies(this, repair, 32, thread::add, () -> repaired * 1_000_000),

@@ -1,6 +1,6 @@
 package dev.weir.node.operations.telemetry;
 
-import dev.weir.node.admin.HeldView;
+import dev.weir.node.admin.ThrottledView;
 import dev.weir.node.cql.rules.Rule;
 import dev.weir.node.cql.statistics.CqlTraffic;
 import dev.weir.node.failover.BreakerState;
@@ -164,7 +164,7 @@ final class FakeLocalNode implements LocalNode {
   }
 
   @Override
-  public List<HeldView> held() {
+  public List<ThrottledView> held() {
     return List.of();
   }
 

@@ -1,6 +1,6 @@
 package dev.weir.node.operations.telemetry;
 
-import dev.weir.node.admin.HeldView;
+import dev.weir.node.admin.ThrottledView;
 import dev.weir.node.foundation.metrics.LatencyHistogram;
 import dev.weir.node.foundation.requests.SlowRequest;
 import dev.weir.node.operations.advice.Advice;
@@ -24,7 +24,7 @@ final class Samples {
 
   /** A node that has answered this many reads of channel 42, each in the same time. */
   static NodeSample of(
-      String node, DatabaseState database, long reads, long micros, HeldView... held) {
+      String node, DatabaseState database, long reads, long micros, ThrottledView... held) {
     List<Long> counts = new ArrayList<>(Collections.nCopies(LatencyHistogram.BUCKETS, 0L));
     counts.set(LatencyHistogram.bucket(micros * 1_000), reads);
     NodeDetails details =

@@ -5,7 +5,7 @@ import static dev.weir.node.operations.telemetry.Samples.NOW;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.node.admin.HeldView;
+import dev.weir.node.admin.ThrottledView;
 import dev.weir.node.failover.overrides.OverrideSet;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -57,8 +57,8 @@ class TelemetryCodecTest {
 
   @Test
   void holdsOfSeveralNodes_reachTheSnapshotAsOne() {
-    HeldView one =
-        new HeldView(
+    ThrottledView one =
+        new ThrottledView(
             "eu",
             true,
             "a.b",
@@ -81,7 +81,7 @@ class TelemetryCodecTest {
                 Samples.of("eu-3", HEALTHY, 1, 1, one)));
     assertThat(snapshot(TelemetryCodec.decode(TelemetryCodec.encode(summary)).orElseThrow()).held())
         .containsExactly(
-            new HeldView(
+            new ThrottledView(
                 "eu",
                 true,
                 "a.b",
@@ -116,7 +116,7 @@ class TelemetryCodecTest {
   @Test
   void olderNodesThrottledPartition_hasNoShard() throws IOException {
     var held =
-        new HeldView(
+        new ThrottledView(
             "eu", true, "a.b", "7", true, false, 0, 1, 1, 0, 0, 0, List.of(), Optional.empty());
     NodeSample sample = Samples.of("eu-2", HEALTHY, 1, 1, held);
     byte[] bytes = TelemetryCodec.encode(sample);

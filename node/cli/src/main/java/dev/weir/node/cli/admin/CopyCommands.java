@@ -210,7 +210,7 @@ public final class CopyCommands extends CommandGroup {
       }
       try (RegionAdminClient admin = adminOptions.open(context)) {
         CopyPrinter printer = new CopyPrinter(context.output(), adminOptions);
-        return new ReadTurn(admin, context, printer).run(steps, every);
+        return new ReadShift(admin, context, printer).run(steps, every);
       }
     }
   }

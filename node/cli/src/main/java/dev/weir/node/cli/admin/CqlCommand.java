@@ -1,8 +1,8 @@
 package dev.weir.node.cli.admin;
 
 import dev.weir.messages.WeirException;
-import dev.weir.node.admin.HeldView;
 import dev.weir.node.admin.MemberView;
+import dev.weir.node.admin.ThrottledView;
 import dev.weir.node.cli.command.CliCommand;
 import dev.weir.node.cli.command.CommandContext;
 import dev.weir.node.cli.command.CommandGroup;
@@ -75,8 +75,8 @@ public final class CqlCommand extends CommandGroup {
             () -> {
               List<MemberView> present = region.present();
               var reads = region.cqlReads(present);
-              List<HeldView> held =
-                  HeldView.merge(region.held(present, reads).filter(HeldView::cql));
+              List<ThrottledView> held =
+                  ThrottledView.merge(region.held(present, reads).filter(ThrottledView::cql));
               return new CqlReportPrinter(CqlSummary.of(reads, held), limit);
             });
       }

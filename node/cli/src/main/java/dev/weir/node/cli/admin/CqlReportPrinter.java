@@ -3,7 +3,7 @@ package dev.weir.node.cli.admin;
 import dev.weir.node.admin.CqlView;
 import dev.weir.node.admin.CqlView.Caller;
 import dev.weir.node.admin.CqlView.Partition;
-import dev.weir.node.admin.HeldView;
+import dev.weir.node.admin.ThrottledView;
 import dev.weir.node.cli.command.ExitStatus;
 import dev.weir.node.cli.command.Output;
 import dev.weir.node.cli.command.TextTable;
@@ -93,12 +93,12 @@ record CqlReportPrinter(CqlSummary summary, int limit) implements WatchOption.Sn
 
   void printHeld(Output output) {
     if (!held().isEmpty()) {
-      HeldTable.print(output, held(), Map.of(), List.of());
+      ThrottledTable.print(output, held(), Map.of(), List.of());
       output.line("");
     }
   }
 
-  private List<HeldView> held() {
+  private List<ThrottledView> held() {
     return summary.held().stream().limit(limit).toList();
   }
 
@@ -172,7 +172,7 @@ record CqlReportPrinter(CqlSummary summary, int limit) implements WatchOption.Sn
     json.put("would_spare", summary.wouldSave());
     json.put("by_rules", summary.byRules());
     json.put("partitions", summary.hottest(limit));
-    json.put("held", held().stream().map(HeldTable::json).toList());
+    json.put("held", held().stream().map(ThrottledTable::json).toList());
     json.put("nodes", summary.nodes().stream().map(CqlReportPrinter::json).toList());
     json.put("missing", summary.missing().keySet());
     return json;

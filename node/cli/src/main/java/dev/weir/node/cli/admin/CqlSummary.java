@@ -3,8 +3,8 @@ package dev.weir.node.cli.admin;
 import dev.weir.node.admin.CqlView;
 import dev.weir.node.admin.CqlView.Caller;
 import dev.weir.node.admin.CqlView.Partition;
-import dev.weir.node.admin.HeldView;
 import dev.weir.node.admin.RuleSavings;
+import dev.weir.node.admin.ThrottledView;
 import dev.weir.node.cli.admin.RegionAdminClient.Reply;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  * @param nodes the members that answered
  * @param missing why each other member has not, by name
  */
-record CqlSummary(List<CqlView> nodes, Map<String, String> missing, List<HeldView> held) {
+record CqlSummary(List<CqlView> nodes, Map<String, String> missing, List<ThrottledView> held) {
 
   /** Fewer reads give no verdict. */
   private static final int MIN_READS = 1_000;
@@ -40,7 +40,7 @@ record CqlSummary(List<CqlView> nodes, Map<String, String> missing, List<HeldVie
     SAVES
   }
 
-  static CqlSummary of(Map<String, Reply<CqlView>> replies, List<HeldView> held) {
+  static CqlSummary of(Map<String, Reply<CqlView>> replies, List<ThrottledView> held) {
     return new CqlSummary(Reply.answers(replies), Reply.problems(replies), held);
   }
 
@@ -191,7 +191,7 @@ record CqlSummary(List<CqlView> nodes, Map<String, String> missing, List<HeldVie
   /** Describes the first hold that matters. */
   Optional<String> protection() {
     return held.stream()
-        .filter(HeldView::matters)
+        .filter(ThrottledView::matters)
         .findFirst()
         .map(hold ->
             "%s back the %s of %s, and let %,d other requests pass."

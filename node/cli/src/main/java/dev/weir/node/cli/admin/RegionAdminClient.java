@@ -6,7 +6,6 @@ import dev.weir.node.admin.AdminJson;
 import dev.weir.node.admin.CopyPlanView;
 import dev.weir.node.admin.CopyView;
 import dev.weir.node.admin.CqlView;
-import dev.weir.node.admin.HeldView;
 import dev.weir.node.admin.HotChannel;
 import dev.weir.node.admin.MemberView;
 import dev.weir.node.admin.NodeView;
@@ -14,6 +13,7 @@ import dev.weir.node.admin.OverrideResultView;
 import dev.weir.node.admin.RangesView;
 import dev.weir.node.admin.RegionsView;
 import dev.weir.node.admin.StorageView;
+import dev.weir.node.admin.ThrottledView;
 import dev.weir.node.operations.advice.AdviceReport;
 import dev.weir.node.operations.rules.RulesView;
 import dev.weir.node.operations.rules.StatementsView;
@@ -231,10 +231,10 @@ final class RegionAdminClient implements AutoCloseable {
   }
 
   /** Returns the holds of the members that have answered {@code earlier}. An older one has none. */
-  Stream<HeldView> held(List<MemberView> members, Map<String, ? extends Reply<?>> earlier) {
+  Stream<ThrottledView> held(List<MemberView> members, Map<String, ? extends Reply<?>> earlier) {
     return each(
             answering(members, earlier),
-            member -> client.get(address(member), "/held", HeldView[].class, MEMBER_TIMEOUT))
+            member -> client.get(address(member), "/held", ThrottledView[].class, MEMBER_TIMEOUT))
         .values()
         .stream()
         .flatMap(reply -> reply.answer().stream())

@@ -1,11 +1,11 @@
 package dev.weir.node.cli.admin;
 
 import dev.weir.node.admin.EpochView;
-import dev.weir.node.admin.HeldView;
 import dev.weir.node.admin.MemberView;
 import dev.weir.node.admin.NodeView;
 import dev.weir.node.admin.ReadinessCheck;
 import dev.weir.node.admin.RegionView;
+import dev.weir.node.admin.ThrottledView;
 import dev.weir.node.cli.admin.RegionAdminClient.Reply;
 import dev.weir.node.cli.command.ExitStatus;
 import dev.weir.node.cli.command.Output;
@@ -32,7 +32,7 @@ final class RegionStatusReport implements WatchOption.Snapshot {
   private final NodeView seen;
   private final Map<String, Reply<NodeView>> replies;
   private final List<RegionView> remoteRegions;
-  private final List<HeldView> held;
+  private final List<ThrottledView> held;
 
   /**
    * Creates the report.
@@ -45,7 +45,7 @@ final class RegionStatusReport implements WatchOption.Snapshot {
       NodeView seen,
       Map<String, Reply<NodeView>> replies,
       List<RegionView> remoteRegions,
-      List<HeldView> held) {
+      List<ThrottledView> held) {
     this.seen = seen;
     this.replies = replies;
     this.remoteRegions = List.copyOf(remoteRegions);
@@ -117,7 +117,7 @@ final class RegionStatusReport implements WatchOption.Snapshot {
 
   private List<String> warnings() {
     List<String> warnings = new ArrayList<>();
-    held.forEach(each -> warnings.add(HeldTable.warning(each)));
+    held.forEach(each -> warnings.add(ThrottledTable.warning(each)));
     Map<String, NodeView> views = new LinkedHashMap<>(Map.of(seen.node(), seen));
     replies.forEach((node, reply) -> reply.answer().ifPresent(view -> views.put(node, view)));
     views.forEach((node, view) -> {

@@ -2,10 +2,10 @@ package dev.weir.node.cli.admin;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.admin.HeldView;
 import dev.weir.node.admin.MemberView;
 import dev.weir.node.admin.NodeView;
 import dev.weir.node.admin.RegionView;
+import dev.weir.node.admin.ThrottledView;
 import dev.weir.node.cli.command.CliCommand;
 import dev.weir.node.cli.command.CommandContext;
 import dev.weir.node.cli.command.WatchOption;
@@ -69,7 +69,7 @@ public final class StatusCommand implements CliCommand {
                 seen,
                 statuses,
                 remoteRegions(region),
-                HeldView.merge(
+                ThrottledView.merge(
                     region.held(
                         seen.members().stream().filter(MemberView::present).toList(), statuses)));
           });

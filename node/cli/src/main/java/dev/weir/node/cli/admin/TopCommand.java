@@ -2,9 +2,9 @@ package dev.weir.node.cli.admin;
 
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.AdminServer;
-import dev.weir.node.admin.HeldView;
 import dev.weir.node.admin.HotChannel;
 import dev.weir.node.admin.MemberView;
+import dev.weir.node.admin.ThrottledView;
 import dev.weir.node.cli.admin.RegionAdminClient.Reply;
 import dev.weir.node.cli.command.CliCommand;
 import dev.weir.node.cli.command.CommandContext;
@@ -81,8 +81,8 @@ public final class TopCommand implements CliCommand {
             Map<String, Reply<List<HotChannel>>> tops = region.tops(present, AdminServer.MAX_TOP);
             List<HotChannel> hottest =
                 merged(tops).values().stream().sorted(HOTTEST_FIRST).limit(limit).toList();
-            List<HeldView> held =
-                HeldView.merge(region.held(present, tops)).stream().limit(limit).toList();
+            List<ThrottledView> held =
+                ThrottledView.merge(region.held(present, tops)).stream().limit(limit).toList();
             Map<ChannelId, String> names =
                 cache.of(
                     Stream.concat(
@@ -92,7 +92,7 @@ public final class TopCommand implements CliCommand {
                         .toList(),
                     () -> adminOptions.connect(context, present, NAMES_TIMEOUT));
             List<MaxAgeRule> rules =
-                held.stream().anyMatch(HeldView::cql)
+                held.stream().anyMatch(ThrottledView::cql)
                     ? RuleList.of(region.rules(RegionAdminClient.answering(present, tops)))
                         .maxAgeRules()
                     : List.of();
@@ -109,7 +109,7 @@ public final class TopCommand implements CliCommand {
       Output output,
       Map<String, Reply<List<HotChannel>>> tops,
       List<HotChannel> hottest,
-      List<HeldView> held,
+      List<ThrottledView> held,
       Map<ChannelId, String> names,
       List<MaxAgeRule> rules) {
     Map<String, String> missing = new TreeMap<>();
@@ -121,7 +121,7 @@ public final class TopCommand implements CliCommand {
     if (output.isJson()) {
       Map<String, Object> json = new LinkedHashMap<>();
       json.put("channels", hottest.stream().map(each -> json(each, names)).toList());
-      json.put("held", held.stream().map(HeldTable::json).toList());
+      json.put("held", held.stream().map(ThrottledTable::json).toList());
       json.put("missing", missing.keySet());
       output.json(json);
     } else {
@@ -138,7 +138,7 @@ public final class TopCommand implements CliCommand {
       table.print(output);
       if (!held.isEmpty()) {
         output.line("");
-        HeldTable.print(output, held, names, rules);
+        ThrottledTable.print(output, held, names, rules);
       }
     }
     missing.forEach(

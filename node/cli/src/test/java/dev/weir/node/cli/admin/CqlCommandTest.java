@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.weir.node.admin.CqlView;
 import dev.weir.node.admin.CqlView.Caller;
 import dev.weir.node.admin.CqlView.Partition;
-import dev.weir.node.admin.HeldView;
 import dev.weir.node.admin.RuleSavings;
+import dev.weir.node.admin.ThrottledView;
 import dev.weir.node.admin.http.HttpAnswer;
 import dev.weir.node.admin.http.HttpListener;
 import dev.weir.node.cli.CommandFixture;
@@ -334,9 +334,9 @@ class CqlCommandTest {
         .containsOnlyOnce("max-age");
   }
 
-  private static HeldView held(boolean cql, String key, long held, long waitMicros) {
-    var callers = List.of(new HeldView.Caller("bot", held));
-    return new HeldView(
+  private static ThrottledView held(boolean cql, String key, long held, long waitMicros) {
+    var callers = List.of(new ThrottledView.Caller("bot", held));
+    return new ThrottledView(
         "eu",
         cql,
         cql ? "a.b" : "",

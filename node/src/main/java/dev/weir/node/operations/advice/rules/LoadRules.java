@@ -3,7 +3,7 @@ package dev.weir.node.operations.advice.rules;
 import static java.util.Comparator.comparingLong;
 import static java.util.stream.Collectors.joining;
 
-import dev.weir.node.admin.HeldView;
+import dev.weir.node.admin.ThrottledView;
 import dev.weir.node.operations.advice.Advice;
 import dev.weir.node.operations.advice.MaxAgeRule;
 import dev.weir.node.operations.advice.Rule;
@@ -85,7 +85,7 @@ final class LoadRules {
         .formatted(node.node(), details.rates().refused(), details.inFlight(), details.limit());
   }
 
-  private static Advice held(HeldView held, DeploymentSnapshot snapshot) {
+  private static Advice held(ThrottledView held, DeploymentSnapshot snapshot) {
     String requests = held.writes() ? "writes" : "reads";
     String effect =
         held.measured()

@@ -2,7 +2,7 @@ package dev.weir.node.operations.advice.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.node.admin.HeldView;
+import dev.weir.node.admin.ThrottledView;
 import dev.weir.node.operations.advice.Advice;
 import dev.weir.node.operations.advice.Advice.Severity;
 import dev.weir.node.operations.advice.Rule;
@@ -66,10 +66,10 @@ class AdvisorTest {
   })
   void hold_isAdvisedOnlyWhileItMatters(
       boolean measured, long ago, long refused, long spared, long wait, boolean advised) {
-    var callers = List.of(new HeldView.Caller("%s bot", 900));
+    var callers = List.of(new ThrottledView.Caller("%s bot", 900));
     us.held =
         List.of(
-            new HeldView(
+            new ThrottledView(
                 "us",
                 true,
                 "a.b",
@@ -106,7 +106,7 @@ class AdvisorTest {
       String table, String partition, String caller, boolean dryRun, String end) {
     us.held =
         List.of(
-            new HeldView(
+            new ThrottledView(
                 "us",
                 true,
                 "a.b",
@@ -149,7 +149,7 @@ class AdvisorTest {
     us.findings = List.of(Rule.CQL_NO_SAVINGS.advice("us", "", "", ""));
     us.held =
         List.of(
-            new HeldView(
+            new ThrottledView(
                 "us",
                 true,
                 "a.b",

@@ -1,6 +1,6 @@
 package dev.weir.node.operations.advice.rules;
 
-import dev.weir.node.admin.HeldView;
+import dev.weir.node.admin.ThrottledView;
 import dev.weir.node.operations.advice.Advice;
 import dev.weir.node.operations.telemetry.CqlActivity;
 import dev.weir.node.operations.telemetry.DatabaseState;
@@ -41,7 +41,7 @@ final class TwoRegions {
   long uptimeMillis = 3_600_000;
   Rates total = Rates.ZERO;
   List<HotKey> hot = List.of();
-  List<HeldView> held = List.of();
+  List<ThrottledView> held = List.of();
   List<Advice> findings = List.of();
 
   static HotKey hot(HotKey.Kind kind, long reads, long queries) {

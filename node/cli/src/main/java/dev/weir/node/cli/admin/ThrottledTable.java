@@ -1,0 +1,64 @@
+package dev.weir.node.cli.admin;
+
+import dev.weir.node.admin.AdminJson;
+import dev.weir.node.admin.CqlView;
+import dev.weir.node.admin.ThrottledView;
+import dev.weir.node.cli.command.Output;
+import dev.weir.node.cli.command.TextTable;
+import dev.weir.node.operations.advice.MaxAgeRule;
+import dev.weir.topology.ChannelId;
+import java.util.List;
+import java.util.Map;
+
+/** Prints the channels and partitions that are held back. */
+final class ThrottledTable {
+
+  private ThrottledTable() {}
+
+  static void print(
+      Output output,
+      List<ThrottledView> held,
+      Map<ChannelId, String> names,
+      List<MaxAgeRule> rules) {
+    boolean allMeasured = held.stream().allMatch(ThrottledView::measured);
+    String title = allMeasured ? "WOULD HOLD BACK" : "HELD BACK";
+    TextTable table =
+        TextTable.of(title, "REQUESTS", "LAST", "WAIT", "REFUSED", "SPARED", "CALLERS");
+    for (ThrottledView each : held) {
+      String name = each.channel().map(names::get).map(" (%s)"::formatted).orElse("");
+      table.row(
+          CqlReportPrinter.cut(each.subject() + name),
+          "%,d %s".formatted(each.held(), each.writes() ? "writes" : "reads"),
+          each.lasts() ? "now" : "%,d s ago".formatted(each.agoMillis() / 1_000),
+          each.measured() ? "would wait" : StatusSummary.latency(each.meanWaitMicros()),
+          each.measured() ? "-" : "%,d".formatted(each.refused()),
+          "%,d".formatted(each.spared()),
+          CqlReportPrinter.callers(
+              each.callers().stream()
+                  .map(it -> new CqlView.Caller(it.name(), it.held()))
+                  .toList()));
+      String where = each.shard().map(_ -> "on " + each.where()).orElse("");
+      table.detail((where + "  " + MaxAgeRule.marks(rules, each)).strip());
+    }
+    table.print(output);
+    output.line(
+        "SPARED counts the requests of other partitions that %s that queue."
+            .formatted(allMeasured ? "would have passed" : "passed"));
+  }
+
+  /** Names the shard, the partition that fills it, and who waits, in one line. */
+  static String warning(ThrottledView held) {
+    return "CONGESTED: %s, by the %s of %s; %s: %s"
+        .formatted(
+            held.where(),
+            held.writes() ? "writes" : "reads",
+            held.meansOverload() ? "many partitions" : held.subject(),
+            held.measured() ? "would wait" : "%,d waiting".formatted(held.waiting()),
+            String.join(", ", held.callers().stream().map(ThrottledView.Caller::name).toList()));
+  }
+
+  /** The same fields as in the admin API. */
+  static Map<?, ?> json(ThrottledView held) {
+    return AdminJson.read(AdminJson.write(held), Map.class);
+  }
+}

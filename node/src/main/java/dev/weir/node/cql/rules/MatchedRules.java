@@ -1,0 +1,101 @@
+package dev.weir.node.cql.rules;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What all rules of one request add up to. The strictest of each kind wins, and every limit holds.
+ *
+ * @param rules sorted by id, without dry runs
+ * @param limits the smallest first, so that a statement that waits there holds no place of a wider
+ *     one
+ * @param share empty if the settings decide
+ * @param maxAgeNanos 0 without that rule
+ * @param timeoutNanos 0 without that rule
+ * @param basis set only with limits, because only they make a statement wait
+ */
+public record MatchedRules(
+    List<ActiveRule> rules,
+    Optional<ActiveRule> block,
+    List<ActiveRule> limits,
+    Optional<CoalescingMode> share,
+    long maxAgeNanos,
+    long timeoutNanos,
+    Basis basis) {
+
+  /** The version of the rules and the caller that a ruling was made for. */
+  public record Basis(long version, List<String> callerNames) {
+    private static final Basis NONE = new Basis(0, List.of());
+  }
+
+  public static final MatchedRules NONE =
+      new MatchedRules(List.of(), Optional.empty(), List.of(), Optional.empty(), 0, 0, Basis.NONE);
+
+  static MatchedRules of(Stream<ActiveRule> fitting) {
+    List<ActiveRule> rules =
+        fitting
+            .filter(each -> !each.rule.dryRun())
+            .sorted(Comparator.comparing(ActiveRule::id))
+            .toList();
+    if (rules.isEmpty()) {
+      return NONE;
+    }
+    ActiveRule block = null;
+    List<ActiveRule> limits = new ArrayList<>(0);
+    CoalescingMode share = null;
+    long ageNanos = 0;
+    long timeoutNanos = 0;
+    for (ActiveRule each : rules) {
+      switch (each.rule.action()) {
+        case Action.Block _ -> block = each;
+        case Action.Limit _ -> limits.add(each);
+        case Action.Sharing(CoalescingMode asked) ->
+            share = share == null || asked.compareTo(share) < 0 ? asked : share;
+        case Action.MaxAge(Duration age) ->
+            ageNanos = ageNanos == 0 ? age.toNanos() : Math.min(ageNanos, age.toNanos());
+        case Action.Timeout(Duration time) ->
+            timeoutNanos =
+                timeoutNanos == 0 ? time.toNanos() : Math.min(timeoutNanos, time.toNanos());
+      }
+    }
+    limits.sort(Comparator.comparingInt(each -> ((Action.Limit) each.rule.action()).statements()));
+    if (share == null && ageNanos > 0) {
+      share = CoalescingMode.ON;
+    }
+    return new MatchedRules(
+        rules,
+        Optional.ofNullable(block),
+        limits,
+        Optional.ofNullable(share),
+        share == CoalescingMode.ON ? ageNanos : 0,
+        timeoutNanos,
+        Basis.NONE);
+  }
+
+  MatchedRules withBasis(Basis given) {
+    return new MatchedRules(rules, block, limits, share, maxAgeNanos, timeoutNanos, given);
+  }
+
+  /** For another node's read, whose own bound on the age would add to this one. */
+  public MatchedRules withoutMaxAge() {
+    return maxAgeNanos == 0
+        ? this
+        : new MatchedRules(rules, block, limits, share, 0, timeoutNanos, basis);
+  }
+
+  /** For a statement that has passed the same rules at a node of this region. */
+  public MatchedRules onlySharing() {
+    return share.isEmpty()
+        ? NONE
+        : new MatchedRules(List.of(), Optional.empty(), List.of(), share, 0, 0, Basis.NONE);
+  }
+
+  /** The rules that two reads must have in common to share a query. */
+  public List<ActiveRule> scope() {
+    return maxAgeNanos > 0 || timeoutNanos > 0 ? rules : limits;
+  }
+}

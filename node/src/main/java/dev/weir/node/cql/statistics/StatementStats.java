@@ -1,0 +1,145 @@
+package dev.weir.node.cql.statistics;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import dev.weir.node.cql.protocol.ErrorFrames;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.rules.ActiveRule;
+import dev.weir.node.cql.statements.CqlRequest;
+import dev.weir.node.foundation.metrics.LatencyHistogram;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The running counts behind {@link StatementCounts}. Each method takes this object's lock. */
+final class StatementStats {
+
+  private static final int MAX_CALLERS = 8;
+  private static final int MAX_RULES = 8;
+
+  private final int[] latencies = new int[LatencyHistogram.BUCKETS];
+  private final BusiestCallers callers = new BusiestCallers(MAX_CALLERS);
+  private final Set<String> rules = new TreeSet<>();
+  private List<ActiveRule> latestRules = List.of();
+  private String text = "";
+  private List<String> tables = List.of();
+  private long calls;
+  private long queries;
+  private long databaseNanos;
+  private long errors;
+  private long rows;
+  private long bytes;
+  private long coalesced;
+  private long wouldCoalesce;
+  private long reused;
+  private long tombstoneWarnings;
+  private long maxAgeNanos;
+
+  synchronized void countCall(CqlRequest request, StatementStatistics.Outcome outcome) {
+    Frame answer = outcome.answer();
+    learnText(request, answer);
+    calls++;
+    latencies[LatencyHistogram.bucket(outcome.nanos())]++;
+    errors += answer.opcode() == Opcode.ERROR ? 1 : 0;
+    rows += answer.rowCount();
+    bytes += answer.body().length;
+    Source source = outcome.source();
+    coalesced += source == Source.SHARED || source == Source.REUSED ? 1 : 0;
+    reused += source == Source.REUSED ? 1 : 0;
+    wouldCoalesce += source == Source.MEASURED ? 1 : 0;
+    callers.count(outcome.caller(), 1);
+    if (!latestRules.equals(outcome.ruling().rules())) {
+      latestRules = outcome.ruling().rules();
+      latestRules.forEach(rule -> addRule(rule.id()));
+    }
+    if (outcome.ruling().maxAgeNanos() > maxAgeNanos && request.isShareable()) {
+      maxAgeNanos = outcome.ruling().maxAgeNanos();
+    }
+  }
+
+  synchronized void countQuery(CqlRequest request, Optional<Frame> answer, long nanos) {
+    learnText(request, answer.orElse(null));
+    queries++;
+    databaseNanos += nanos;
+    tombstoneWarnings += answer.filter(frame -> frame.warnsOf("tombstone")).isPresent() ? 1 : 0;
+  }
+
+  private void learnText(CqlRequest request, @Nullable Frame answer) {
+    if (text.isEmpty()
+        && (request.prepared().isPresent()
+            || (answer != null && ErrorFrames.provesParsed(answer)))) {
+      text = request.statement().shape().text();
+      tables = request.statement().shape().tables();
+    }
+  }
+
+  /** Returns an empty tally that knows the text, which a blocked statement could not learn. */
+  synchronized StatementStats successor() {
+    StatementStats next = new StatementStats();
+    next.text = text;
+    next.tables = tables;
+    return next;
+  }
+
+  private void addRule(String id) {
+    if (rules.size() < MAX_RULES) {
+      rules.add(id);
+    }
+  }
+
+  /** Takes the sum's lock inside its own, so a sum is never added to one of its parts. */
+  synchronized void addTo(StatementStats sum) {
+    synchronized (sum) {
+      if (sum.text.isEmpty()) {
+        sum.text = text;
+        sum.tables = tables;
+      }
+      Arrays.setAll(sum.latencies, bucket -> sum.latencies[bucket] + latencies[bucket]);
+      callers.total().forEach(sum.callers::count);
+      rules.forEach(sum::addRule);
+      sum.calls += calls;
+      sum.queries += queries;
+      sum.databaseNanos += databaseNanos;
+      sum.errors += errors;
+      sum.rows += rows;
+      sum.bytes += bytes;
+      sum.coalesced += coalesced;
+      sum.wouldCoalesce += wouldCoalesce;
+      sum.reused += reused;
+      sum.tombstoneWarnings += tombstoneWarnings;
+      sum.maxAgeNanos = Math.max(sum.maxAgeNanos, maxAgeNanos);
+    }
+  }
+
+  /**
+   * Its database time. A call adds a microsecond, so that a blocked or forwarded statement ranks
+   * too.
+   */
+  synchronized long weight() {
+    return databaseNanos + TimeUnit.MICROSECONDS.toNanos(calls);
+  }
+
+  synchronized StatementCounts report(String id) {
+    return new StatementCounts(
+        id,
+        id.isEmpty() ? "" : text,
+        id.isEmpty() ? List.of() : tables,
+        calls,
+        queries,
+        databaseNanos,
+        new LatencyHistogram(Arrays.stream(latencies).asLongStream().boxed().toList()),
+        errors,
+        rows,
+        bytes,
+        coalesced,
+        wouldCoalesce,
+        reused,
+        tombstoneWarnings,
+        callers.total(),
+        List.copyOf(rules),
+        TimeUnit.NANOSECONDS.toMillis(maxAgeNanos));
+  }
+}

@@ -1,0 +1,513 @@
+package dev.weir.node.cql.upstream;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
+import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import dev.weir.node.cql.protocol.ErrorFrames;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.RequestKind;
+import dev.weir.node.cql.protocol.RequestStatements;
+import dev.weir.node.cql.protocol.TimeoutTerms;
+import dev.weir.node.cql.routing.Sharding;
+import dev.weir.node.cql.statements.TimeoutParser;
+import dev.weir.node.foundation.requests.Outcome;
+import dev.weir.node.foundation.requests.Outcome.Cause;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One request, from the choice of its database node to its one answer.
+ *
+ * <p><b>A write that is not idempotent is never sent again once a database node has it,</b> unless
+ * that node lacks its prepared statement. Any write moves to another node while it is unsent, and
+ * an idempotent one also moves once after a refusal or a loss. A read is also repeated once: after
+ * a loss, after an error that may be its coordinator's, or beside a late attempt.
+ *
+ * <p>A repeated request counts against a node only if another node then serves it, because the
+ * statement may be at fault. Runs on the event loop that creates it.
+ */
+public final class DatabaseCall extends DatabasePools.Running {
+
+  static final String NOT_TAKEN = "no database node took the request within its timeout";
+
+  private static final String NONE_ANSWERS = "none answers";
+  private static final int MAX_ATTEMPTS = 5;
+
+  /** Leaves a second attempt most of the drivers' shortest default timeout, 2 s. */
+  private static final Duration LATE = Duration.ofMillis(500);
+
+  /** The database gets this long beyond a statement's USING TIMEOUT to report the timeout. */
+  private static final Duration CLAUSE_MARGIN = Duration.ofSeconds(2);
+
+  /**
+   * After these errors, another coordinator may succeed. A write times out on healthy ones too, if
+   * conditions compete or the leader of a counter is frozen.
+   */
+  private static final Set<Integer> NODE_ERRORS =
+      Set.of(
+          ErrorCode.UNAVAILABLE,
+          ErrorCode.OVERLOADED,
+          ErrorCode.IS_BOOTSTRAPPING,
+          ErrorCode.SERVER_ERROR,
+          ErrorCode.READ_TIMEOUT);
+
+  /** With these errors a coordinator refuses a request at once, so a second try adds no load. */
+  private static final Set<Integer> REFUSALS =
+      Set.of(ErrorCode.UNAVAILABLE, ErrorCode.IS_BOOTSTRAPPING);
+
+  /**
+   * How far the call has come. Moving an unsent request to another node is no second try.
+   *
+   * <pre>
+   *   FIRST_TRY ─► SECOND_TRY ─► ENDED, LOST or NO_CONNECTION
+   *       └──────────────────────┘
+   * </pre>
+   */
+  private enum State {
+    FIRST_TRY,
+    SECOND_TRY,
+    ENDED,
+    /** A read has ended because its connection was lost. */
+    LOST,
+    /** It has ended because no database node gives its login a connection. */
+    NO_CONNECTION;
+
+    boolean hasEnded() {
+      return this != FIRST_TRY && this != SECOND_TRY;
+    }
+
+    /** The first end stands. */
+    State then(State next) {
+      return hasEnded() ? this : next;
+    }
+  }
+
+  /** Takes a call that has ended, and its outcome. */
+  interface Ending extends BiConsumer<DatabaseCall, Outcome<Frame>> {}
+
+  private final LoginPool pool;
+  private final DatabasePools pools;
+  private final DatabasePools.Local local;
+  private final UpstreamRequest request;
+  private final List<Coordinator> candidates;
+  private final List<Attempt> attempts = new ArrayList<>(1);
+  private Consumer<Outcome<Frame>> callback = _ -> {};
+  private long startedNanos;
+  private State state = State.FIRST_TRY;
+
+  /** Whether only one database node may get the request. */
+  private boolean pinned;
+
+  private @Nullable Attempt answered;
+
+  /** Parsed on first use. */
+  private @Nullable TimeoutTerms terms;
+
+  /** The latest failed attempt, whose outcome stands unless another attempt brings an answer. */
+  private @Nullable Outcome<Frame> failure;
+
+  public DatabaseCall(LoginPool pool, UpstreamRequest request) {
+    this.pool = pool;
+    this.pools = pool.pools;
+    this.local = pools.local();
+    this.request = request;
+    this.candidates = pools.coordinators().candidates(request);
+    this.startedNanos = pools.nanos();
+  }
+
+  /**
+   * Sends the request. The callback gets exactly one outcome, possibly before this method returns.
+   */
+  public void start(Consumer<Outcome<Frame>> respond) {
+    open(respond);
+    if (isHopeless()) {
+      giveUp(false, NONE_ANSWERS);
+      return;
+    }
+    for (Coordinator node : request.home() ? List.<Coordinator>of() : candidates) {
+      if (node.tryProbe(request.kind().isRepeatable())) {
+        sendOrFail(node, true, "");
+        return;
+      }
+    }
+    Coordinator home = request.home() ? pool.home() : null;
+    Coordinator node = home == null ? choose() : home;
+    if (pools.limits().dispensable()
+        && pools.coordinators().all().stream().allMatch(Coordinator::isLeft)) {
+      refuse("all database nodes are failing");
+    } else {
+      sendOrFail(node, false, "none is known");
+    }
+  }
+
+  /** Sends the request to one node, once. */
+  void startAt(Coordinator node, boolean probe, Consumer<Outcome<Frame>> respond) {
+    pinned = true;
+    open(respond);
+    sendOrFail(node, probe, "");
+  }
+
+  /**
+   * Whether a request of the session should end as not run, so that another region can serve it.
+   * The failover stage moves the statements that may move, and the others wait.
+   */
+  private boolean isHopeless() {
+    return request.home()
+        && request.kind().isRepeatable()
+        && pools.isReplaceable()
+        && pools.isCutOff()
+        && !pinned
+        && !pool.isSealed();
+  }
+
+  private void open(Consumer<Outcome<Frame>> respond) {
+    callback = respond;
+    local.calls().add(this);
+    pools.retries().deposit();
+  }
+
+  /** Counts the request against its node, because another database had to answer it. */
+  public void blame() {
+    if (!state.hasEnded()) {
+      attempts.getFirst().judge(Coordinator::onFailure);
+    } else if (answered != null) {
+      answered.node().onFailure(false);
+    }
+  }
+
+  /** The connection that brought the answer. */
+  Optional<PooledConnection> connection() {
+    return Optional.ofNullable(answered).map(attempt -> attempt.connection);
+  }
+
+  /**
+   * The start of the attempt that brought the answer, unless that was the first. Empty after an
+   * error, whose delay may be a sign of load.
+   */
+  OptionalLong laterAttemptNanos() {
+    return answered == null || failure != null || answered.equals(attempts.getFirst())
+        ? OptionalLong.empty()
+        : OptionalLong.of(answered.startedNanos());
+  }
+
+  /** Whether the call has ended because no database node gives its login a connection. */
+  boolean isStranded() {
+    return state == State.NO_CONNECTION;
+  }
+
+  /** Whether a read has failed because its connection was lost. */
+  boolean isLost() {
+    return state == State.LOST;
+  }
+
+  /** What a database node has said against the login. */
+  Optional<String> rejection() {
+    return attempts.stream().flatMap(attempt -> attempt.connection.rejection().stream()).findAny();
+  }
+
+  private List<Coordinator> tried() {
+    return attempts.isEmpty() ? List.of() : attempts.stream().map(Attempt::node).toList();
+  }
+
+  private @Nullable Coordinator choose() {
+    return pools.coordinators().choose(request, candidates, tried(), local.random());
+  }
+
+  /** Returns a reachable node that has not been tried. */
+  private @Nullable Coordinator another() {
+    Coordinator node = pinned || attempts.size() >= MAX_ATTEMPTS ? null : choose();
+    return node != null && node.isReachable() && !tried().contains(node) ? node : null;
+  }
+
+  private void sendOrFail(@Nullable Coordinator node, boolean probe, String lastFailure) {
+    PooledConnection connection =
+        node == null ? null : pool.connection(node, request, laneAt(node), local.loop());
+    if (connection == null && attempts.size() <= MAX_ATTEMPTS) {
+      connection = pool.any(request, each -> !pinned || each.equals(node));
+    }
+    boolean probes = probe && connection != null && connection.node.equals(node);
+    if (node != null && !probes) {
+      node.onNoVerdict(probe);
+    }
+    if (pools.isClosed() || pool.isClosed()) {
+      refuse("the database connections are closed");
+    } else if (connection != null) {
+      var attempt = new Attempt(pool, connection, request, probes, local.loop(), this::onOutcome);
+      attempts.add(attempt);
+      attempt.send();
+    } else if (!isWaiting()) {
+      giveUp(node != null && pools.isFull(), lastFailure);
+    }
+  }
+
+  private void giveUp(boolean atLimit, String lastFailure) {
+    state = state.then(pool.isSealed() || !atLimit ? State.NO_CONNECTION : State.ENDED);
+    if (pool.isSealed()) {
+      refuse("the database connection is lost, and this kind of login cannot be repeated");
+    } else if (atLimit) {
+      refuse("other logins use all database connections (cql.database-connections)");
+    } else {
+      refuse(
+          rejection()
+              .map(text -> "the database rejects this connection's login: " + text)
+              .orElse("no database node is reachable: " + lastFailure));
+    }
+  }
+
+  private int laneAt(Coordinator node) {
+    Sharding sharding = node.sharding().orElse(null);
+    if (sharding == null) {
+      return local.lane();
+    }
+    if (request.partition().isPresent()) {
+      return pools.coordinators().shardOf(request.partition().orElseThrow(), node, sharding);
+    }
+    return request.home() && !request.kind().isExclusive()
+        ? local.lane() % sharding.shards()
+        : local.random().nextInt(sharding.shards());
+  }
+
+  private boolean isWaiting() {
+    return attempts.stream().anyMatch(Attempt::isRunning);
+  }
+
+  private void onOutcome(Attempt attempt, Outcome<Frame> outcome) {
+    switch (outcome) {
+      case Outcome.Answered<Frame>(Frame frame) -> onAnswer(attempt, frame);
+      case Outcome.NotRun<Frame> unsent -> onUnsent(attempt, unsent.reason());
+      case Outcome.MayHaveRun<Frame> lost when lost.cause() == Cause.LOST -> onLost(attempt, lost);
+      case Outcome.MayHaveRun<Frame> _ -> finish(outcome);
+    }
+  }
+
+  private void onAnswer(Attempt attempt, Frame frame) {
+    answered = attempt;
+    Frame answer = pools.coordinators().tablets().learn(request.partition(), frame);
+    Outcome<Frame> outcome = Outcomes.classify(request, answer, pools.partitions());
+    if (answer.opcode() != Opcode.ERROR) {
+      onServed(attempt);
+      finish(outcome);
+      return;
+    }
+    if (failure != null
+        && request.kind() == RequestKind.WRITE
+        && (ErrorFrames.deniesEffect(answer) || failure.isDueTo(Cause.LOST))) {
+      // The first attempt may have had an effect, so its error stands.
+      finish(failure);
+      return;
+    }
+    int code = answer.errorCode();
+    boolean nodeError = NODE_ERRORS.contains(code);
+    boolean mayRepeat = nodeError && mayRepeatAfter(code);
+    if (request.kind() == RequestKind.WRITE
+        && !mayRepeat
+        && (pools.limits().dispensable() || (nodeError && isOnlySuspect(attempt.node())))) {
+      attempt.judge(Coordinator::onFailure);
+    }
+    if (!mayRepeat) {
+      finish(outcome);
+      return;
+    }
+    failure = outcome;
+    if (!isWaiting()
+        && !tryRepeat(another(), REFUSALS.contains(code) || !attempt.node().isHealthy())) {
+      finish(outcome);
+    }
+  }
+
+  private boolean mayRepeatAfter(int nodeError) {
+    if (!request.kind().isRepeatable()) {
+      return REFUSALS.contains(nodeError) && isRepeatableWrite();
+    }
+    // A scan would time out on any node, and USING TIMEOUT bounds the work of a statement.
+    return nodeError != ErrorCode.READ_TIMEOUT
+        || (request.partition().isPresent() && terms().clause().isEmpty());
+  }
+
+  /** No second node tests this write, so its error counts only without another likely cause. */
+  private boolean isOnlySuspect(Coordinator node) {
+    int level = new RequestStatements(request.frame()).consistency();
+    return level != ConsistencyLevel.ALL
+        && level != ConsistencyLevel.EACH_QUORUM
+        && (node.isLeft() || pools.coordinators().all().stream().allMatch(Coordinator::isHealthy));
+  }
+
+  private void onServed(Attempt attempt) {
+    for (int i = 0; !attempts.get(i).equals(attempt); i++) {
+      attempts.get(i).judge(Coordinator::onFailure);
+    }
+    long tookNanos = attempt.ageNanos();
+    boolean stillSlow = request.isTimed() && attempt.node().isStillSlow(tookNanos);
+    attempt.judge(stillSlow ? Coordinator::onFailure : Coordinator::onSuccess);
+    if (request.isTimed()) {
+      attempt.node().time(tookNanos, candidates);
+    } else if (request.home()) {
+      pool.offerHome(attempt.node());
+    }
+  }
+
+  private void onLost(Attempt attempt, Outcome.MayHaveRun<Frame> loss) {
+    if (!request.kind().isRepeatable()) {
+      attempt.judge(Coordinator::onFailure);
+      failure = loss;
+      if (!(mayRunTwice() && tryRepeat(another(), true))) {
+        finish(loss);
+      }
+    } else if (!isWaiting() && !tryRepeat(another(), true) && !tryRepeat(choose(), false)) {
+      state = state.then(State.LOST);
+      // A read has no effect, so its driver may try another node.
+      refuse(loss.reason());
+    }
+  }
+
+  /** Without a timestamp, a late first run could overwrite a newer write. */
+  private boolean mayRunTwice() {
+    return isRepeatableWrite() && new RequestStatements(request.frame()).hasTimestamp();
+  }
+
+  /** A copy repairs the writes that its target fails. */
+  private boolean isRepeatableWrite() {
+    return !pools.limits().dispensable() && pools.isIdempotent(request);
+  }
+
+  private void onUnsent(Attempt attempt, String reason) {
+    attempt.judge(attempt.node().isReachable() ? Coordinator::onNoVerdict : Coordinator::onFailure);
+
+    if (pinned || !request.mayBeSent()) {
+      refuse(pinned ? reason : NOT_TAKEN);
+      return;
+    }
+    Coordinator next =
+        Stream.concat(Stream.ofNullable(choose()), pools.coordinators().all().stream())
+            .filter(node -> attempts.size() < MAX_ATTEMPTS && !hasRefused(node))
+            .findFirst()
+            .orElse(null);
+    sendOrFail(next, false, reason);
+  }
+
+  private boolean hasRefused(Coordinator node) {
+    return attempts.stream()
+        .anyMatch(each -> each.node().equals(node) && !each.connection.isReady());
+  }
+
+  /**
+   * Sends the request a second time.
+   *
+   * @param moved whether it leaves a failed node for a healthy one, which adds no load and so needs
+   *     no budget
+   */
+  private boolean tryRepeat(@Nullable Coordinator node, boolean moved) {
+    if (node == null
+        || state != State.FIRST_TRY
+        || pinned
+        || isPastClause(Duration.ZERO).orElse(false)
+        || !((moved && node.isHealthy()) || pools.retries().tryWithdraw())) {
+      return false;
+    }
+    state = state.then(State.SECOND_TRY);
+    pools.counts().onRetry().run();
+    sendOrFail(node, false, "");
+    return true;
+  }
+
+  @Override
+  void tick() {
+    if (state.hasEnded()) {
+      return;
+    }
+    Attempt latest = attempts.getLast();
+    if (request.kind() == RequestKind.SESSION
+        && latest.connection.isQueued()
+        && latest.node().isReachable()) {
+      // In a storm of logins, a driver keeps its place for as long as it is willing to wait.
+      startedNanos = pools.nanos();
+    }
+    if (!request.mayBeSent() && latest.withdraw()) {
+      refuse(NOT_TAKEN);
+    } else if (isHopeless()) {
+      giveUp(false, NONE_ANSWERS);
+    } else if (pools.isClosed() || isOverdue()) {
+      timeOut(latest);
+    } else if (latest.isRunning() && latest.ageNanos() > LATE.toNanos()) {
+      onLate(latest);
+    }
+  }
+
+  /** USING TIMEOUT replaces the endpoint's timeout, but prolongs it only while a driver waits. */
+  private boolean isOverdue() {
+    long ageNanos = pools.nanos() - startedNanos;
+    boolean pastTimeout = ageNanos > pools.limits().timeoutNanos(request.kind());
+    if (pastTimeout && (pools.limits().dispensable() || request.sender().isGone())) {
+      return true;
+    }
+    return (pastTimeout || ageNanos > CLAUSE_MARGIN.toNanos())
+        && isPastClause(CLAUSE_MARGIN).orElse(pastTimeout);
+  }
+
+  /** Empty without USING TIMEOUT. */
+  private Optional<Boolean> isPastClause(Duration margin) {
+    return terms()
+        .clause()
+        .map(clause -> pools.nanos() - startedNanos > clause.plus(margin).toNanos());
+  }
+
+  private TimeoutTerms terms() {
+    if (terms == null) {
+      terms = TimeoutParser.termsOf(request.frame(), pools.prepared());
+    }
+    return terms;
+  }
+
+  /** A scan takes long on any node, and a node without the data would wait for the same replica. */
+  private void onLate(Attempt late) {
+    boolean failing = !late.node().isHealthy();
+    Coordinator other =
+        (failing || (request.isTimed() && request.sender().mayHedge())) && !pool.isSealed()
+            ? another()
+            : null;
+    if (other == null || (late.node().isReachable() && !candidates.contains(other))) {
+      return;
+    }
+    if (failing && (other.isHealthy() || !late.node().isReachable()) && late.withdraw()) {
+      late.judge(late.node().isReachable() ? Coordinator::onNoVerdict : Coordinator::onFailure);
+      sendOrFail(other, false, "");
+    } else if (request.kind().isRepeatable()) {
+      tryRepeat(other, failing);
+    }
+  }
+
+  private void timeOut(Attempt latest) {
+    if (latest.withdraw() && !isWaiting()) {
+      refuse(NOT_TAKEN);
+      return;
+    }
+    if (request.kind() == RequestKind.WRITE) {
+      latest.judge(Coordinator::onFailure);
+    }
+    // The endpoint sends the timeout that the database has failed to send.
+    Frame timeout = ErrorFrames.timeout(request.frame(), request.kind(), terms());
+    finish(Outcomes.classify(request, timeout, pools.partitions()));
+  }
+
+  private void refuse(String reason) {
+    finish(failure == null ? Outcome.notRun(Cause.UNREACHED, reason) : failure);
+  }
+
+  private void finish(Outcome<Frame> outcome) {
+    state = state.then(State.ENDED);
+    local.calls().remove(this);
+    for (Attempt attempt : attempts) {
+      attempt.stop();
+      attempt.judge(Coordinator::onNoVerdict);
+    }
+    callback.accept(outcome);
+  }
+}

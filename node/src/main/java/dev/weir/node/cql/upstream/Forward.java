@@ -1,0 +1,200 @@
+package dev.weir.node.cql.upstream;
+
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.foundation.requests.Outcome;
+import dev.weir.node.foundation.requests.Outcome.Cause;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One request's way to another Weir node. A hop to an owner uses only a connection that is ready,
+ * so a missing node costs no time. A hop to another region waits for a connection, and tries
+ * further endpoints unless a write may have run.
+ *
+ * <p>A hop has no timeout and no hedge, because its request may wait long in the other node's
+ * queue. That node answers each request within its own timeouts, and heartbeats tell whether it is
+ * alive. Runs on the event loop that creates it.
+ */
+final class Forward extends DatabasePools.Running {
+
+  static final Outcome<Frame> NOT_RUN =
+      Outcome.notRun(Cause.UNREACHED, "no CQL endpoint of another node took the request");
+
+  private static final Outcome<Frame> OWNER_LOST =
+      Outcome.mayHaveRun(Cause.LOST, "the connection to the partition's owner is lost");
+  private static final Outcome<Frame> REGION_LOST =
+      Outcome.mayHaveRun(Cause.LOST, "the connection to the other region is lost");
+
+  /** A request that is still unsent after this time goes elsewhere. */
+  private static final Duration UNSENT = Duration.ofMillis(500);
+
+  /** Bounds the load that a request adds to a region whose endpoints refuse it. */
+  private static final int MAX_REFUSALS = 3;
+
+  private final LoginPool pool;
+  private final DatabasePools.Local local;
+  private final UpstreamRequest request;
+  private final CompletableFuture<Outcome<Frame>> answer;
+  private final boolean regional;
+  private final int lane;
+
+  /** In the order of preference. */
+  private final List<Coordinator> untried;
+
+  private @Nullable Attempt attempt;
+  private int refusals;
+  private boolean lost;
+  private boolean withdrawn;
+
+  private Forward(
+      LoginPool pool,
+      List<Coordinator> nodes,
+      UpstreamRequest request,
+      CompletableFuture<Outcome<Frame>> answer) {
+    this.pool = pool;
+    this.local = pool.pools.local();
+    this.request = request;
+    this.answer = answer;
+    this.regional = pool.pools.link() == Link.REGION;
+    this.untried = new ArrayList<>(nodes);
+    // Each connection costs the far database a login, so the endpoints divide the lanes.
+    this.lane = local.lane() % Math.ceilDiv(DatabasePools.MAX_LANES, Math.max(1, nodes.size()));
+  }
+
+  static void toOwner(
+      LoginPool pool,
+      UUID peer,
+      UpstreamRequest request,
+      CompletableFuture<Outcome<Frame>> answer) {
+    new Forward(pool, only(pool, peer), request, answer).moveOn();
+  }
+
+  /** Whether {@link #toOwner} would find a connection now. */
+  static boolean findsOwner(LoginPool pool, UUID peer, UpstreamRequest request) {
+    return new Forward(pool, only(pool, peer), request, new CompletableFuture<>()).choose(false)
+        != null;
+  }
+
+  private static List<Coordinator> only(LoginPool pool, UUID peer) {
+    return pool.pools.coordinators().find(peer).map(List::of).orElse(List.of());
+  }
+
+  /** All nodes prefer the same endpoint for a partition, where their reads can share a query. */
+  static void toRegion(
+      LoginPool pool, UpstreamRequest request, CompletableFuture<Outcome<Frame>> answer) {
+    var hop = new Forward(pool, pool.pools.coordinators().all(), request, answer);
+    Collections.rotate(
+        hop.untried,
+        request
+            .partition()
+            .map(partition -> Long.hashCode(partition.token()))
+            .orElseGet(hop.local.random()::nextInt));
+    hop.moveOn();
+  }
+
+  /** Opens connections until it finds a ready one. Failing that, {@code mayWait} accepts any. */
+  private @Nullable PooledConnection choose(boolean mayWait) {
+    PooledConnection opening = null;
+    for (Coordinator node : untried) {
+      PooledConnection connection = pool.connection(node, request, lane, local.loop());
+      if (connection == null || connection.isFrozen()) {
+        continue;
+      }
+      if (connection.isReady() && node.isReachable()) {
+        return connection;
+      }
+      if (mayWait && (opening == null || !opening.node.isReachable())) {
+        opening = connection;
+      }
+    }
+    return opening;
+  }
+
+  /** Ends the current attempt, and starts the next or fails. */
+  private void moveOn() {
+    if (attempt != null) {
+      attempt.stop();
+      attempt.judge(Coordinator::onNoVerdict);
+    }
+    boolean mayTry =
+        refusals < MAX_REFUSALS
+            && request.mayBeSent()
+            && !answer.isDone()
+            && (!lost || request.kind().isRepeatable());
+    PooledConnection connection = mayTry ? choose(regional) : null;
+    if (connection == null) {
+      local.calls().remove(this);
+      Outcome<Frame> loss = regional ? REGION_LOST : OWNER_LOST;
+      answer.complete(lost ? loss : NOT_RUN);
+      return;
+    }
+    untried.remove(connection.node);
+    local.calls().add(this);
+    attempt =
+        new Attempt(
+            pool,
+            connection,
+            request,
+            connection.node.tryProbe(true),
+            local.loop(),
+            this::onOutcome);
+    attempt.send();
+  }
+
+  private void onOutcome(Attempt ended, Outcome<Frame> outcome) {
+    switch (outcome) {
+      case Outcome.Answered<Frame>(Frame frame) ->
+          onAnswer(ended, Outcomes.classify(request, frame, pool.pools.partitions()));
+      case Outcome.NotRun<Frame> _ -> moveOn();
+      case Outcome.MayHaveRun<Frame> _ -> onLost();
+    }
+  }
+
+  private void onAnswer(Attempt ended, Outcome<Frame> outcome) {
+    if (outcome.isDueTo(Cause.UNREACHED)) {
+      refusals++;
+      moveOn();
+    } else {
+      ended.judge(Coordinator::onSuccess);
+      local.calls().remove(this);
+      answer.complete(outcome);
+    }
+  }
+
+  private void onLost() {
+    lost = true;
+    refusals++;
+    moveOn();
+  }
+
+  /** A sent write waits for its connection's end, because a frozen node may still answer. */
+  @Override
+  void tick() {
+    Attempt current = attempt;
+    if (current == null || !current.isRunning()) {
+      return;
+    }
+    boolean frozen = current.connection.isFrozen();
+    if ((frozen || !request.mayBeSent() || isLate(current)) && current.withdraw()) {
+      moveOn();
+    } else if (frozen && request.kind().isRepeatable()) {
+      onLost();
+    } else if (!withdrawn && !request.mayBeSent()) {
+      withdrawn = true;
+      current.withdrawAtPeer();
+    }
+  }
+
+  /** USE and PREPARE take round trips at any endpoint of a region, so only a slow login is left. */
+  private boolean isLate(Attempt current) {
+    return current.ageNanos() > UNSENT.toNanos()
+        && (!regional
+            || current.ageNanos() > pool.pools.limits().requestTimeout().toNanos()
+            || (!current.connection.isReady() && choose(false) != null));
+  }
+}

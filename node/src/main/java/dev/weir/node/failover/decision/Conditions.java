@@ -1,8 +1,0 @@
-package dev.weir.node.failover.decision;
-
-/** Where a node runs {@code LOCAL_SERIAL}. The names are stored. */
-public enum Conditions {
-  HOME,
-  REFUGE,
-  NOWHERE
-}

@@ -1,0 +1,51 @@
+package dev.weir.node.operations;
+
+import static java.time.Duration.ZERO;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.weir.node.admission.Port;
+import dev.weir.node.admission.ThrottleReport;
+import dev.weir.node.admission.Work;
+import dev.weir.node.foundation.requests.DatabaseShard;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class ThrottledViewMapperTest {
+
+  @Test
+  void heldWrite_showsItsKey_butNoContent() {
+    assertThat(shown("(7, 'eu')")).isEqualTo("(7, 'eu')");
+    assertThat(shown("UPDATE t SET pin = 1234 WHERE k IN (1, 2)")).isEqualTo("UPDATE t SET pin …");
+    assertThat(shown("INSERT INTO t (k, v) VALUES (now(), 'secret')")).isEqualTo("INSERT INTO t …");
+    assertThat(shown("INSERT INTO t JSON $$secret")).isEqualTo("INSERT INTO t JSON …");
+    assertThat(shown("UPDATE t\n  SET pin = 1234")).isEqualTo("UPDATE t SET pin …");
+    assertThat(shown("/* a */ UPDATE t SET v = 'secret'")).isEqualTo("…");
+  }
+
+  @Test
+  void heldRead_showsItsShape() {
+    assertThat(shown("SELECT * FROM a.t WHERE phones CONTAINS 4915 ALLOW FILTERING"))
+        .startsWith("SELECT * FROM a.t WHERE phones")
+        .doesNotContain("4915");
+  }
+
+  private static String shown(String key) {
+    Work.Name name = new Work.Name("a.t", key);
+    var held =
+        new ThrottleReport(
+            Port.CQL,
+            name,
+            !key.startsWith("SELECT"),
+            false,
+            ZERO,
+            DatabaseShard.UNKNOWN,
+            0,
+            1,
+            0,
+            0,
+            ZERO,
+            Map.of());
+    return ThrottledViewMapper.of("eu", List.of(held)).getFirst().key();
+  }
+}
