@@ -30,7 +30,9 @@
     <module>client</module>
     <module>client/bom</module>
     <module>client/spring-boot-starter</module>
+    <module>node/embedded</module>
     <module>node</module>
+    <module>node/copy</module>
     <module>node/cli</module>
     <module>node/distribution/chart</module>
     <module>node/cassandra-test</module>
@@ -247,6 +249,22 @@
         <groupId>dev.weir</groupId>
         <artifactId>weir-client</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.weir</groupId>
+        <artifactId>weir-copy</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.weir</groupId>
+        <artifactId>weir-embedded</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.weir</groupId>
+        <artifactId>weir-embedded</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>dev.weir</groupId>

@@ -64,6 +64,12 @@
 
     <dependency>
       <groupId>dev.weir</groupId>
+      <artifactId>weir-embedded</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.weir</groupId>
       <artifactId>weir-node</artifactId>
       <type>test-jar</type>
       <scope>test</scope>

@@ -13,7 +13,6 @@
     <!-- The driver's class files refer to annotations that are not on the class path. -->
     <compiler.werror>-Xlint:-options</compiler.werror>
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
-    <database.jars>${project.build.directory}/cassandra</database.jars>
     <!-- Most classes run for seconds: the optimizing compiler would take more time than it saves.
          Netty tracks every buffer, but records no accesses, because each would cost a stack trace. -->
     <test.jvm.arguments>-XX:+EnableDynamicAgentLoading ${test.jvm.startup} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dweir.home=${project.basedir}/.. -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Djunit.jupiter.extensions.autodetection.enabled=true</test.jvm.arguments>
@@ -161,6 +160,17 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>dev.weir</groupId>
+      <artifactId>weir-embedded</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.weir</groupId>
+      <artifactId>weir-embedded</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.opentelemetry.proto</groupId>
       <artifactId>opentelemetry-proto</artifactId>
       <scope>test</scope>
@@ -193,77 +203,6 @@
   </dependencies>
   <build>
     <plugins>
-      <!-- The embedded database's class path (Netty 4.1, logback 1.2) conflicts with this module's. Its jars are
-           resolved separately and copied to target/cassandra, once per version. The toolbox plugin does not
-           overwrite files, so a marker file records that the copy is complete. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>look-for-database-jars</id>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <phase>initialize</phase>
-            <configuration>
-              <exportAntProperties>true</exportAntProperties>
-              <target>
-                <condition else="false" property="database.jars.whole" value="true">
-                  <available file="${database.jars}/.whole-${version.cassandra}"/>
-                </condition>
-                <condition else="flat(${database.jars})" property="database.jars.sink" value="null()">
-                  <istrue value="${database.jars.whole}"/>
-                </condition>
-              </target>
-            </configuration>
-          </execution>
-          <execution>
-            <id>drop-partial-or-old-database-jars</id>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <phase>initialize</phase>
-            <configuration>
-              <skip>${database.jars.whole}</skip>
-              <target>
-                <delete dir="${database.jars}"/>
-              </target>
-            </configuration>
-          </execution>
-          <execution>
-            <id>mark-database-jars-whole</id>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <phase>process-resources</phase>
-            <configuration>
-              <skip>${database.jars.whole}</skip>
-              <target>
-                <touch file="${database.jars}/.whole-${version.cassandra}"/>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>eu.maveniverse.maven.plugins</groupId>
-        <artifactId>toolbox</artifactId>
-        <version>0.15.4</version>
-        <executions>
-          <execution>
-            <id>copy-database-jars</id>
-            <goals>
-              <goal>gav-copy-transitive</goal>
-            </goals>
-            <phase>generate-resources</phase>
-            <configuration>
-              <gav>org.apache.cassandra:cassandra-all:${version.cassandra}</gav>
-              <sinkSpec>${database.jars.sink}</sinkSpec>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <!-- The console shows the manual's runbooks. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -304,77 +243,6 @@
     </plugins>
   </build>
   <profiles>
-    <profile>
-      <!-- Copies the jars of the versions in OlderCassandra. -->
-      <id>long</id>
-      <properties>
-        <older.jars>${project.build.directory}/older-cassandra</older.jars>
-        <older.phase>pre-integration-test</older.phase>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>drop-older-database-jars</id>
-                <goals>
-                  <goal>run</goal>
-                </goals>
-                <phase>${older.phase}</phase>
-                <configuration>
-                  <target>
-                    <delete dir="${older.jars}"/>
-                  </target>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>eu.maveniverse.maven.plugins</groupId>
-            <artifactId>toolbox</artifactId>
-            <executions>
-              <execution>
-                <id>copy-cassandra-4.1.10</id>
-                <goals>
-                  <goal>gav-copy-transitive</goal>
-                </goals>
-                <phase>${older.phase}</phase>
-                <configuration>
-                  <gav>org.apache.cassandra:cassandra-all:4.1.10</gav>
-                  <sinkSpec>flat(${older.jars}/4.1.10)</sinkSpec>
-                </configuration>
-              </execution>
-              <execution>
-                <id>copy-cassandra-5.0.6</id>
-                <goals>
-                  <goal>gav-copy-transitive</goal>
-                </goals>
-                <phase>${older.phase}</phase>
-                <configuration>
-                  <gav>org.apache.cassandra:cassandra-all:5.0.6</gav>
-                  <sinkSpec>flat(${older.jars}/5.0.6)</sinkSpec>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- No test of this group needs an older Cassandra. -->
-      <id>core</id>
-      <activation>
-        <property>
-          <name>test.groups</name>
-          <value>core</value>
-        </property>
-      </activation>
-      <properties>
-        <older.phase>none</older.phase>
-      </properties>
-    </profile>
     <profile>
       <!-- Runs the store's contract against the user's database; see docs/operations/databases.md. -->
       <id>database</id>

@@ -27,6 +27,11 @@
     <!-- Runs only in a child JVM, from the nested jars. -->
     <dependency>
       <groupId>dev.weir</groupId>
+      <artifactId>weir-embedded</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.weir</groupId>
       <artifactId>weir-node</artifactId>
       <scope>provided</scope>
     </dependency>
@@ -70,7 +75,7 @@
               <target>
                 <delete dir="${bundles}"/>
                 <zip destfile="${bundles}/cassandra.zip" level="0" modificationtime="2026-01-01T00:00:00">
-                  <fileset dir="${project.basedir}/../target/cassandra" includes="*.jar"/>
+                  <fileset dir="${project.basedir}/../embedded/target/cassandra" includes="*.jar"/>
                 </zip>
                 <zip destfile="${bundles}/supervisor.zip" level="0" modificationtime="2026-01-01T00:00:00">
                   <zipfileset dir="${project.build.outputDirectory}" includes="**/*.class" prefix="classes"/>

@@ -17,7 +17,7 @@
     <!-- Debian requires an address. This one is reserved for examples; a release gives its own. -->
     <deb.maintainer>Local build &lt;nobody@example.org&gt;</deb.maintainer>
     <dist.architecture>${os.arch}</dist.architecture>
-    <dist.cassandra>${project.basedir}/../target/cassandra</dist.cassandra>
+    <dist.cassandra>${project.basedir}/../embedded/target/cassandra</dist.cassandra>
     <!-- The unpacked archive. -->
     <dist.directory>${project.build.directory}/weir-${project.version}</dist.directory>
     <dist.tools>weir-chaos-tests</dist.tools>

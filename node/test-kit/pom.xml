@@ -29,6 +29,11 @@
     <!-- Runs only in a child JVM, from the nested jars. -->
     <dependency>
       <groupId>dev.weir</groupId>
+      <artifactId>weir-copy</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.weir</groupId>
       <artifactId>weir-node</artifactId>
       <scope>provided</scope>
     </dependency>

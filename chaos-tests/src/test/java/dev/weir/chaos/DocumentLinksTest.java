@@ -40,7 +40,15 @@ final class DocumentLinksTest {
   @Test
   void pagesNamedInCode_exist() throws IOException {
     List<String> broken = new ArrayList<>();
-    for (String module : List.of("topology", "client", "node", "node/cli", "chaos-tests")) {
+    for (String module :
+        List.of(
+            "topology",
+            "client",
+            "node/embedded",
+            "node",
+            "node/copy",
+            "node/cli",
+            "chaos-tests")) {
       for (Path source : files(HOME.resolve(module, "src"), Integer.MAX_VALUE, ".java")) {
         for (String page : matches(PAGE_NAME, Files.readString(source))) {
           if (!exists(HOME, page)) {

@@ -29,7 +29,8 @@ class LauncherTest {
       List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS", "WEIR_JAVA_OPTS");
 
   private static final List<String> MODULES =
-      List.of("topology", "client", "node", "node/cli", "chaos-tests");
+      List.of(
+          "topology", "client", "node/embedded", "node", "node/copy", "node/cli", "chaos-tests");
 
   private static final String OPTIONS = "node/distribution/src/main/conf/jvm.options";
 

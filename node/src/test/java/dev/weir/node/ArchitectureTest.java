@@ -43,7 +43,7 @@ class ArchitectureTest {
   @ParameterizedTest
   @CsvSource({
     "io.netty.., foundation.eventloops server store.driver admin.http cql",
-    "com.datastax.oss.driver.., store cql.protocol cql.routing copy failover.catchup",
+    "com.datastax.oss.driver.., store cql.protocol cql.routing failover.catchup",
     "com.datastax.oss.driver.internal.., store.driver",
     "net.jpountz.., cql.protocol",
     "io.smallrye.., foundation.config",

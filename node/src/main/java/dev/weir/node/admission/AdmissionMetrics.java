@@ -1,6 +1,5 @@
 package dev.weir.node.admission;
 
-import dev.weir.node.embedded.DatabaseException.Reason;
 import dev.weir.node.foundation.metrics.Metric;
 import dev.weir.node.foundation.metrics.MetricGroup;
 import io.micrometer.core.instrument.Counter;

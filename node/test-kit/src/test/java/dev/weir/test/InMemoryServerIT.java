@@ -64,8 +64,8 @@ final class InMemoryServerIT extends ServerContract {
   void testJvm_needsNoLibraryOfTheNode_andItsDeathEndsTheNodes() throws IOException {
     String classPath =
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-            .filter(
-                entry -> new File(entry).getName().matches("test-classes|junit-.*|weir-(?!node).*"))
+            .filter(entry ->
+                new File(entry).getName().matches("test-classes|junit-.*|weir-(?!node|copy).*"))
             .collect(Collectors.joining(File.pathSeparator));
     Path java17 = Path.of(System.getProperty("java17.home", ""), "bin", "java");
     Path java =

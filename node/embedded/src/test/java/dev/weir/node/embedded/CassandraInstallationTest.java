@@ -14,7 +14,7 @@ final class CassandraInstallationTest {
   @Test
   void installedJars_winOverBuiltOnes_andKeepTheirCacheElsewhere(@TempDir Path home)
       throws Exception {
-    Path built = Files.createDirectories(home.resolve("node/target/cassandra"));
+    Path built = Files.createDirectories(home.resolve("node/embedded/target/cassandra"));
     assertThat(CassandraInstallation.under(home).jars()).isEqualTo(built);
 
     Path installed = Files.createDirectory(home.resolve("cassandra"));

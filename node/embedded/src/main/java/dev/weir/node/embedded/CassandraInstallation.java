@@ -48,7 +48,7 @@ public record CassandraInstallation(Path jars, Path cache, Optional<Path> java11
   /** Only a checkout holds its own cache, because an installed directory belongs to its package. */
   static CassandraInstallation under(Path home) {
     Path installed = home.resolve("cassandra");
-    Path built = home.resolve("node/target/cassandra");
+    Path built = home.resolve("node/embedded/target/cassandra");
     return Files.isDirectory(installed) || !Files.isDirectory(built)
         ? new CassandraInstallation(installed, WorkDirectories.ofUser(CACHE))
         : new CassandraInstallation(built, WorkDirectories.writable(built.resolveSibling(CACHE)));
