@@ -52,8 +52,6 @@
     <compiler.werror>-Werror</compiler.werror>
     <!-- Modules without -Werror turn Error Prone's warnings off, which halves their compile time. -->
     <errorprone.warnings>-Xep:StronglyTypeTime:OFF</errorprone.warnings>
-    <!-- Set to false, with java17.home, by the profiles that find a Java 17. -->
-    <java17.missing>true</java17.missing>
     <!-- Javadoc uses the class path, because Infinispan is not a valid module. False with a module-info. -->
     <javadoc.classpath>true</javadoc.classpath>
     <maven.compiler.release>25</maven.compiler.release>
@@ -75,7 +73,7 @@
     <!-- JUnit tags to exclude and to include. These are the groups of long tests; see CONTRIBUTING.md. -->
     <test.excluded>simulator,store,drivers,chaos,failover,copy,tools,releases</test.excluded>
     <test.groups/>
-    <!-- Java 17 modules set this to ${java17.missing}, so that the profile long also tests them on 17. -->
+    <!-- Java 17 modules set this to false, so that the profile long also tests them on 17. -->
     <test.java17.skip>true</test.java17.skip>
     <!-- Number of JVMs for unit tests. -->
     <test.forks>3</test.forks>
@@ -629,77 +627,6 @@
   </build>
 
   <profiles>
-    <!-- These profiles locate a Java 17 for the client's tests; the last match wins. -->
-    <profile>
-      <id>java-17-debian-arm64</id>
-      <activation>
-        <file>
-          <exists>/usr/lib/jvm/java-17-openjdk-arm64/bin/java</exists>
-        </file>
-      </activation>
-      <properties>
-        <java17.home>/usr/lib/jvm/java-17-openjdk-arm64</java17.home>
-        <java17.missing>false</java17.missing>
-      </properties>
-    </profile>
-    <profile>
-      <id>java-17-debian-amd64</id>
-      <activation>
-        <file>
-          <exists>/usr/lib/jvm/java-17-openjdk-amd64/bin/java</exists>
-        </file>
-      </activation>
-      <properties>
-        <java17.home>/usr/lib/jvm/java-17-openjdk-amd64</java17.home>
-        <java17.missing>false</java17.missing>
-      </properties>
-    </profile>
-    <profile>
-      <id>java-17-temurin-arm64</id>
-      <activation>
-        <file>
-          <exists>/usr/lib/jvm/temurin-17-jdk-arm64/bin/java</exists>
-        </file>
-      </activation>
-      <properties>
-        <java17.home>/usr/lib/jvm/temurin-17-jdk-arm64</java17.home>
-        <java17.missing>false</java17.missing>
-      </properties>
-    </profile>
-    <profile>
-      <id>java-17-temurin-amd64</id>
-      <activation>
-        <file>
-          <exists>/usr/lib/jvm/temurin-17-jdk-amd64/bin/java</exists>
-        </file>
-      </activation>
-      <properties>
-        <java17.home>/usr/lib/jvm/temurin-17-jdk-amd64</java17.home>
-        <java17.missing>false</java17.missing>
-      </properties>
-    </profile>
-    <profile>
-      <id>java-17-of-maven</id>
-      <activation>
-        <jdk>[17,18)</jdk>
-      </activation>
-      <properties>
-        <java17.home>${java.home}</java17.home>
-        <java17.missing>false</java17.missing>
-      </properties>
-    </profile>
-    <profile>
-      <id>java-17-of-environment</id>
-      <activation>
-        <property>
-          <name>env.JAVA17_HOME</name>
-        </property>
-      </activation>
-      <properties>
-        <java17.home>${env.JAVA17_HOME}</java17.home>
-        <java17.missing>false</java17.missing>
-      </properties>
-    </profile>
     <profile>
       <!-- Writes line coverage to target/site/jacoco of each module; the agent costs a third of the time. -->
       <id>coverage</id>
@@ -765,10 +692,9 @@
                   <goals>
                     <goal>test</goal>
                   </goals>
-                  <phase>test</phase>
+                  <phase>verify</phase>
                   <configuration>
                     <groups>none()</groups>
-                    <jvm>${java17.home}/bin/java</jvm>
                     <reportsDirectory>${project.build.directory}/surefire-reports-java-17</reportsDirectory>
                     <skip>${test.java17.skip}</skip>
                     <systemPropertyVariables>
@@ -781,6 +707,24 @@
           </plugins>
         </pluginManagement>
         <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-toolchains-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- Only test-on-java-17 comes later, so everything else runs on 25. -->
+                <id>select-java-17</id>
+                <goals>
+                  <goal>select-jdk-toolchain</goal>
+                </goals>
+                <phase>post-integration-test</phase>
+                <configuration>
+                  <version>[17,18)</version>
+                  <useJdk>Never</useJdk>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>
@@ -820,7 +764,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Deploys to a directory and packs it for Maven Central. Uploads nothing. -->
+      <!-- Deploys to a directory, for Maven Central. Uploads nothing. -->
       <id>release</id>
       <properties>
         <gpg.skip>${release.skip}</gpg.skip>
@@ -963,29 +907,6 @@
                 <inherited>false</inherited>
                 <configuration>
                   <skip>true</skip>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <!-- Each module packs all that is deployed so far, so the last one leaves the whole bundle. -->
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>pack-central-bundle</id>
-                <goals>
-                  <goal>run</goal>
-                </goals>
-                <phase>deploy</phase>
-                <configuration>
-                  <skip>${release.skip}</skip>
-                  <target>
-                    <property name="bundle" value="${maven.multiModuleProjectDirectory}/target/central-bundle.zip"/>
-                    <delete file="${bundle}"/>
-                    <mkdir dir="${release.repository}"/>
-                    <zip basedir="${release.repository}" destfile="${bundle}" excludes="**/*-tests.jar*" includes="dev/weir/*/${project.version}/*"/>
-                  </target>
                 </configuration>
               </execution>
             </executions>

@@ -12,7 +12,7 @@
   <properties>
     <javadoc.classpath>false</javadoc.classpath>
     <maven.compiler.release>17</maven.compiler.release>
-    <test.java17.skip>${java17.missing}</test.java17.skip>
+    <test.java17.skip>false</test.java17.skip>
     <!-- Tests read what a thread allocated; the module itself needs java.base only. -->
     <test.jvm.arguments>-XX:+EnableDynamicAgentLoading ${test.jvm.startup} --add-reads dev.weir.client=java.management,jdk.management</test.jvm.arguments>
   </properties>

@@ -12,7 +12,7 @@
   <properties>
     <javadoc.classpath>false</javadoc.classpath>
     <maven.compiler.release>17</maven.compiler.release>
-    <test.java17.skip>${java17.missing}</test.java17.skip>
+    <test.java17.skip>false</test.java17.skip>
     <!-- These tests compute placements often enough to need the optimising JIT compiler. -->
     <test.jvm.startup>-XX:+UseSerialGC</test.jvm.startup>
   </properties>

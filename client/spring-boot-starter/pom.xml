@@ -14,7 +14,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <test.forks>1</test.forks>
     <test.it.sidebyside>false</test.it.sidebyside>
-    <test.java17.skip>${java17.missing}</test.java17.skip>
+    <test.java17.skip>false</test.java17.skip>
     <!-- The oldest supported line. ExampleProjectIT runs the starter on the newest. -->
     <version.spring-boot>4.0.10</version.spring-boot>
   </properties>

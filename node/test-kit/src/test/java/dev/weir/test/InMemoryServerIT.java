@@ -67,9 +67,7 @@ final class InMemoryServerIT extends ServerContract {
             .filter(entry ->
                 new File(entry).getName().matches("test-classes|junit-.*|weir-(?!node|copy).*"))
             .collect(Collectors.joining(File.pathSeparator));
-    Path java17 = Path.of(System.getProperty("java17.home", ""), "bin", "java");
-    Path java =
-        Files.exists(java17) ? java17 : Path.of(System.getProperty("java.home"), "bin", "java");
+    Path java = oldestJava();
     var builder =
         new ProcessBuilder(
             java.toString(),
@@ -115,5 +113,18 @@ final class InMemoryServerIT extends ServerContract {
       assertRefused(port);
       assertThat(texts(weir.client("eu").channel(5))).containsExactly("kept");
     }
+  }
+
+  /** Returns a Java 17 if the machine has one, and otherwise this process's Java. */
+  private static Path oldestJava() {
+    File[] installed =
+        new File("/usr/lib/jvm").listFiles((directory, name) -> name.contains("-17"));
+    return Stream.concat(
+            Stream.ofNullable(System.getenv("JAVA17_HOME")),
+            Stream.ofNullable(installed).flatMap(Stream::of).map(File::getPath))
+        .map(home -> Path.of(home, "bin", "java"))
+        .filter(Files::exists)
+        .findFirst()
+        .orElse(Path.of(System.getProperty("java.home"), "bin", "java"));
   }
 }
