@@ -136,7 +136,7 @@ public record CqlEndpointFactory(
 
   CqlJournalTable journal(DecisionOperations decision, CqlEndpoint endpoint) {
     return new CqlJournalTable(
-        (cql, values) -> endpoint.regions().query(decision.refuge(), cql, values),
+        (cql, values) -> endpoint.regions().query(decision.failoverRegion(), cql, values),
         config.store().connection().keyspace(),
         decision.region());
   }

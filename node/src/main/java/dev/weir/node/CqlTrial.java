@@ -41,7 +41,7 @@ public final class CqlTrial implements AutoCloseable {
       CqlView reads,
       TrafficView traffic,
       List<SlowdownEstimate.Saving> slower,
-      List<ThrottledView> held) {}
+      List<ThrottledView> throttleReports) {}
 
   private static final Duration HOLDS_INTERVAL = Duration.ofSeconds(10);
 
@@ -109,7 +109,8 @@ public final class CqlTrial implements AutoCloseable {
                   ground.wall()));
       requests =
           new RecentRequests(metrics, Optional.of(CqlViewMapper.saving(endpoint)), ground.ticker());
-      started.add(PeriodicTask.start("weir-holds", HOLDS_INTERVAL, HOLDS_INTERVAL, this::held));
+      started.add(
+          PeriodicTask.start("weir-holds", HOLDS_INTERVAL, HOLDS_INTERVAL, this::throttleReports));
       setRules(config.rules());
       address = endpoint.start();
       started.add(() -> endpoint.drain(config.drainTimeout()));
@@ -145,12 +146,12 @@ public final class CqlTrial implements AutoCloseable {
     // The savings come first, so that none exceeds the reads.
     List<SlowdownEstimate.Saving> slower = slowdown.savings(endpoint.saved());
     return new Report(
-        CqlViewMapper.of("trial", address, endpoint), requests.view(), slower, held());
+        CqlViewMapper.of("trial", address, endpoint), requests.view(), slower, throttleReports());
   }
 
-  private List<ThrottledView> held() {
+  private List<ThrottledView> throttleReports() {
     return holds.update(
-        ThrottledViewMapper.of(datacenter, admission.held()), ground.ticker().nanos());
+        ThrottledViewMapper.of(datacenter, admission.throttleReports()), ground.ticker().nanos());
   }
 
   /** Finishes the running requests, then stops. Blocks. */

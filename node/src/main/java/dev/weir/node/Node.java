@@ -74,9 +74,9 @@ public final class Node implements AutoCloseable {
   private static final Duration LEASE_RETURN_TIMEOUT = Duration.ofMillis(500);
 
   /** How long a node without its database waits for another region. Covers joining the bridge. */
-  private static final Duration STAND_IN_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration FAILOVER_REGION_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final Duration STAND_IN_POLL = Duration.ofMillis(50);
+  private static final Duration FAILOVER_REGION_POLL = Duration.ofMillis(50);
 
   private final NodeConfig config;
   private final Ground ground;
@@ -165,7 +165,8 @@ public final class Node implements AutoCloseable {
     admin.starting("warming up");
     new WarmUp(core.handler(), loops, ground.ticker()).read(config.warmUp());
     var copy = new NodeCopy(config, new NodeCopy.Parts(core, wait, bridge), cql, registry, ground);
-    cql.filter(_ -> bridge.isPresent() && store.opened().isEmpty()).ifPresent(this::awaitStandIn);
+    cql.filter(_ -> bridge.isPresent() && store.opened().isEmpty())
+        .ifPresent(this::awaitFailoverRegion);
     startRules(admin, cql, platform.map(), store, cancelled);
     cql.ifPresent(endpoint -> startCql(endpoint, copy, factory));
     failover.ifPresent(each -> started.add(each.start(factory, cql.orElseThrow())));
@@ -206,7 +207,7 @@ public final class Node implements AutoCloseable {
     ServerMetrics.registerNetty(registry, loops);
     started.add(ExportedMetrics.registerSampled(platform, core.hotChannels()));
     admin.starting("waiting for a worker number");
-    awaitLease(core, store.opened().isPresent() ? config.databaseWait() : STAND_IN_TIMEOUT);
+    awaitLease(core, store.opened().isPresent() ? config.databaseWait() : FAILOVER_REGION_TIMEOUT);
     address = server.start();
     started.add(() -> server.drain(config.drainTimeout()));
     return server;
@@ -415,12 +416,12 @@ public final class Node implements AutoCloseable {
   }
 
   /** Without its database, an endpoint can serve only once it has reached another region. */
-  private void awaitStandIn(CqlEndpoint endpoint) {
-    long deadlineNanos = ground.ticker().nanos() + STAND_IN_TIMEOUT.toNanos();
+  private void awaitFailoverRegion(CqlEndpoint endpoint) {
+    long deadlineNanos = ground.ticker().nanos() + FAILOVER_REGION_TIMEOUT.toNanos();
     while (endpoint.regions().toldDatacenters().isEmpty()
         && ground.ticker().nanos() - deadlineNanos < 0) {
       endpoint.regions().refresh();
-      LockSupport.parkNanos(STAND_IN_POLL.toNanos());
+      LockSupport.parkNanos(FAILOVER_REGION_POLL.toNanos());
     }
   }
 

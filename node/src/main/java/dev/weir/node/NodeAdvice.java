@@ -79,8 +79,8 @@ final class NodeAdvice {
                     DatabaseFindings.tombstones(
                         reporter(),
                         store.opened().map(CqlStore::takeTombstoneScans).orElse(List.of())),
-                () -> cursors.judge(reporter()),
-                () -> routing.judge(reporter()),
+                () -> cursors.evaluate(reporter()),
+                () -> routing.evaluate(reporter()),
                 () -> cql.map(each -> savings.judge(reporter(), each.report())).orElse(List.of())),
             ground.ticker());
   }

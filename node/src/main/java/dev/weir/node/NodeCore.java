@@ -128,7 +128,7 @@ public final class NodeCore implements AutoCloseable {
                   clocks.guardIds(idGenerator),
                   clocks.guardLeases(leases),
                   pipeline.hotChannels()::spread,
-                  overrides::awayShare,
+                  overrides::awayFraction,
                   observers),
               serverSecurity.authenticator(),
               clock,
@@ -157,16 +157,19 @@ public final class NodeCore implements AutoCloseable {
       return Optional.empty();
     }
     NodeId self = config.identity().node();
-    Region home = config.identity().region();
-    Region refuge = config.regions().getFirst().region();
+    Region localRegion = config.identity().region();
+    Region failoverRegion = config.regions().getFirst().region();
     var lock =
         new RegionLock(
             self,
             config.cql().orElseThrow().failover() == CqlConfig.Failover.AUTO,
-            () -> Orders.of(overrides.known(), home, refuge, platform.wall().instant()),
+            () ->
+                Orders.of(
+                    overrides.known(), localRegion, failoverRegion, platform.wall().instant()),
             platform.ticker(),
             platform.random());
-    var operations = new DecisionOperations(self, home, refuge, lock, this::failoverSettings);
+    var operations =
+        new DecisionOperations(self, localRegion, failoverRegion, lock, this::failoverSettings);
     operations.registerMetrics(platform.registry());
     return Optional.of(operations);
   }
@@ -181,7 +184,7 @@ public final class NodeCore implements AutoCloseable {
 
   private RequestPipeline newPipeline(HybridClock clock) {
     RegionDecision lock =
-        decision.<RegionDecision>map(DecisionOperations::lock).orElseGet(RegionDecision::atHome);
+        decision.<RegionDecision>map(DecisionOperations::lock).orElseGet(RegionDecision::atLocal);
     return new RequestPipeline(config, platform, membership, regionClients, overrides, clock, lock);
   }
 
@@ -348,8 +351,8 @@ public final class NodeCore implements AutoCloseable {
   }
 
   /** Returns the partitions of both ports that were held back within a minute, most held first. */
-  public List<ThrottleReport> held() {
-    return pipeline.held();
+  public List<ThrottleReport> throttleReports() {
+    return pipeline.throttleReports();
   }
 
   /** Returns the budget of retries and hedges. */

@@ -67,7 +67,7 @@ final class NodeFailover {
     RegionLock.Status status = decision.lock().status();
     return !decision.lock().allowsFallbacks()
         && status.problem().isPresent()
-        && status.term().stance() == RoutingMode.BOTH;
+        && status.modeLease().routingMode() == RoutingMode.BOTH;
   }
 
   private void probe() {
@@ -89,8 +89,10 @@ final class NodeFailover {
             "failover",
             false,
             "LOCAL_QUORUM fails, because %s is out of reach; see weir region status"
-                .formatted(decision.refuge()))
+                .formatted(decision.failoverRegion()))
         : new ReadinessCheck(
-            "failover", true, "stance " + Metric.labelValue(decision.lock().current().stance()));
+            "failover",
+            true,
+            "stance " + Metric.labelValue(decision.lock().current().routingMode()));
   }
 }

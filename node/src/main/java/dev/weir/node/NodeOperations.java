@@ -187,7 +187,7 @@ final class NodeOperations implements AdminOperations {
 
   @Override
   public List<ThrottledView> held() {
-    return ThrottledViewMapper.of(identity.region().name(), core.held());
+    return ThrottledViewMapper.of(identity.region().name(), core.throttleReports());
   }
 
   @Override

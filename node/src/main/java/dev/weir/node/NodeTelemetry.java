@@ -188,8 +188,8 @@ final class NodeTelemetry implements AutoCloseable {
     }
 
     @Override
-    public List<ThrottledView> held() {
-      return ThrottledViewMapper.of(region, core.held());
+    public List<ThrottledView> throttleReports() {
+      return ThrottledViewMapper.of(region, core.throttleReports());
     }
 
     @Override
@@ -198,8 +198,8 @@ final class NodeTelemetry implements AutoCloseable {
     }
 
     @Override
-    public Optional<String> stance() {
-      return core.decision().map(each -> Metric.labelValue(each.lock().current().stance()));
+    public Optional<String> routingMode() {
+      return core.decision().map(each -> Metric.labelValue(each.lock().current().routingMode()));
     }
 
     @Override

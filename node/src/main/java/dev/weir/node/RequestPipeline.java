@@ -227,7 +227,7 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
     var clocks = new Clocks(ticker, platform.wall());
     var stage =
         new Failover(
-            targets, config.failover(), overrides::awayShare, decision, budget, clocks, metrics);
+            targets, config.failover(), overrides::awayFraction, decision, budget, clocks, metrics);
     metrics.watch(stage);
     metrics.watch(budget);
     return stage;
@@ -336,8 +336,8 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
     return stage(Failover.class).status();
   }
 
-  List<ThrottleReport> held() {
-    return stage(AdmissionControl.class).held();
+  List<ThrottleReport> throttleReports() {
+    return stage(AdmissionControl.class).throttleReports();
   }
 
   RetryBudget budget() {

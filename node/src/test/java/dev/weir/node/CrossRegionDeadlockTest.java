@@ -130,7 +130,7 @@ class CrossRegionDeadlockTest {
                   List.of(other)),
               FailoverSettings.DEFAULT,
               () -> 0,
-              RegionDecision.atHome(),
+              RegionDecision.atLocal(),
               new RetryBudget(100),
               new Clocks(TICKER, InstantSource.system()),
               FailoverEvents.NONE);

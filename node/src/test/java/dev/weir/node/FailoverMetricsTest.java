@@ -61,7 +61,7 @@ class FailoverMetricsTest {
                 List.of()),
             FailoverSettings.DEFAULT,
             () -> 0,
-            RegionDecision.atHome(),
+            RegionDecision.atLocal(),
             new RetryBudget(1),
             new Clocks(() -> 0, InstantSource.system()),
             meter);

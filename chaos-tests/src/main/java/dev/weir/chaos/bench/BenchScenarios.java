@@ -57,7 +57,7 @@ final class BenchScenarios {
     }
     Map<String, SideBySideScenario> all = new LinkedHashMap<>();
     for (String name : names.split(",", -1)) {
-      all.put(name, sharing(name));
+      all.put(name, coalescing(name));
     }
     return (context, options) -> runAll(all, context, options);
   }
@@ -84,7 +84,7 @@ final class BenchScenarios {
     return worst;
   }
 
-  private static SideBySideScenario sharing(String name) {
+  private static SideBySideScenario coalescing(String name) {
     if (named(name) instanceof SideBySideScenario scenario) {
       return scenario;
     }

@@ -91,7 +91,7 @@ final class CopyCostTrial {
   private Cost copyWithWeir() {
     target.plan(CopiedTable.KEYSPACE + "." + CopiedTable.NAME);
     Cost before = read(weir);
-    target.copyHistory();
+    target.backfill();
     Cost cost = read(weir).since(before);
     target.stopCopy();
     return cost;

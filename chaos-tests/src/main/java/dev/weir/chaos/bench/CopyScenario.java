@@ -58,7 +58,7 @@ final class CopyScenario implements BenchScenario {
       try (CopyTarget target =
           new CopyTarget(copying.node().admin(), directory, context.ticker())) {
         Run run = new Run(context, options, setup, copying, target);
-        run.costOfHistory(directory);
+        run.costOfBackfill(directory);
         run.failedTarget();
         return BenchScenario.report(context, options, run.report.build());
       }
@@ -90,7 +90,7 @@ final class CopyScenario implements BenchScenario {
       this.target = target;
     }
 
-    void costOfHistory(Path directory) throws IOException {
+    void costOfBackfill(Path directory) throws IOException {
       if (options.dsBulk().isEmpty()) {
         report.warn(
             List.of(
@@ -110,7 +110,7 @@ final class CopyScenario implements BenchScenario {
       Side plain = setup.through(NO_COPY, setup.start(Map.of()));
       setup.fill(CHANNELS);
       target.plan("chat.messages");
-      target.copyHistory();
+      target.backfill();
       target.runOutOfSpace();
       compare("full", FULL, plain);
       try (var _ = setup.freeze(target.pid())) {

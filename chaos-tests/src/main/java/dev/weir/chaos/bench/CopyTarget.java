@@ -30,7 +30,7 @@ final class CopyTarget implements AutoCloseable {
 
   private static final CassandraMember MEMBER = new CassandraMember("target", ADDRESS, "new", "r1");
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
-  private static final Duration HISTORY_LIMIT = Duration.ofMinutes(10);
+  private static final Duration BACKFILL_LIMIT = Duration.ofMinutes(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   /** A node polls the copy's state every second. */
@@ -92,11 +92,11 @@ final class CopyTarget implements AutoCloseable {
   }
 
   /** Starts the planned copy, and waits until every range is copied. */
-  void copyHistory() {
+  void backfill() {
     admin.post(node, "/copy/start", CopyView.class);
     boolean isCopied =
         Eventually.holdsWithin(
-            HISTORY_LIMIT,
+            BACKFILL_LIMIT,
             () -> {
               Eventually.sleep(POLL_INTERVAL, ticker);
               return status().history().filter(CopyView.Pass::succeeded).isPresent();

@@ -47,7 +47,7 @@ final class CqlScenario implements BenchScenario {
    */
   private static final List<Case> CASES =
       List.of(
-          new Case("unshared", Run::unshared),
+          new Case("unshared", Run::uncoalesced),
           new Case("hot", Run::hot),
           new Case("writes", Run::writes),
           new Case("proxy", run -> run.withoutDriver(ProxyTrial::proxy)),
@@ -58,7 +58,7 @@ final class CqlScenario implements BenchScenario {
           new Case("protect", Run::protect),
           new Case("rules", Run::rules),
           new Case("partitions", Run::partitions),
-          new Case("hop", Run::hop));
+          new Case("hop", Run::forward));
 
   private static final RoundPlan SATURATED = new RoundPlan(6, Duration.ofSeconds(2), 10);
   private static final RoundPlan HOT = new RoundPlan(6, Duration.ofSeconds(2), 6);
@@ -120,7 +120,7 @@ final class CqlScenario implements BenchScenario {
     private final CommandContext context;
     private final BenchOptions options;
     private final CqlSetup setup;
-    private @Nullable Endpoint sharing;
+    private @Nullable Endpoint coalescing;
 
     Run(CommandContext context, BenchOptions options, CqlSetup setup, ReportBuilder report) {
       this.context = context;
@@ -130,15 +130,15 @@ final class CqlScenario implements BenchScenario {
     }
 
     /** Returns the node that several cases use, and starts it for the first. */
-    private Endpoint sharing() {
-      if (sharing == null) {
-        sharing = setup.start("on");
+    private Endpoint coalescing() {
+      if (coalescing == null) {
+        coalescing = setup.start("on");
       }
-      return sharing;
+      return coalescing;
     }
 
     private Side weir() {
-      return setup.through(SideBySideSetup.WEIR, sharing());
+      return setup.through(SideBySideSetup.WEIR, coalescing());
     }
 
     void withoutDriver(Body<ProxyTrial> body) throws IOException {
@@ -148,9 +148,9 @@ final class CqlScenario implements BenchScenario {
     }
 
     /** The endpoint's overhead when concurrent reads all differ. */
-    void unshared() {
+    void uncoalesced() {
       setup.fill(CHANNELS);
-      Load saturated = unsharedReads();
+      Load saturated = uncoalescedReads();
       Comparison capacity = new Comparison(saturated, setup.bare(), weir());
       capacity.ratios.judge(
           "unshared_throughput", "reads per CPU second", RoundResult::perCpuSecond, atLeast(0.85));
@@ -209,7 +209,8 @@ final class CqlScenario implements BenchScenario {
       setup.fill(CHANNELS);
       Endpoint off = setup.start("off");
       Endpoint measure = setup.start("measure");
-      new Comparison(unsharedReads(), setup.through("off", off), setup.through("measure", measure))
+      new Comparison(
+              uncoalescedReads(), setup.through("off", off), setup.through("measure", measure))
           .ratios.judge(
               "measure_cost",
               "total CPU per read",
@@ -241,7 +242,7 @@ final class CqlScenario implements BenchScenario {
     }
 
     private void judgeCost(String id, Side baseline, Side candidate) {
-      Load reads = unsharedReads();
+      Load reads = uncoalescedReads();
       String label = reads.label() + " on both nodes";
       var results =
           rounds(TOGETHER, baseline, candidate)
@@ -265,7 +266,7 @@ final class CqlScenario implements BenchScenario {
     /** The node's heap while it reads distinct partitions. The first fifth fills its buffers. */
     void partitions() {
       AtomicLong read = new AtomicLong();
-      ChatApplication application = sharing().application();
+      ChatApplication application = coalescing().application();
       RequestSender reads = _ -> application.readEmpty(-read.incrementAndGet());
       List<Double> heap = new ArrayList<>();
       List<List<Object>> rows = new ArrayList<>();
@@ -273,7 +274,7 @@ final class CqlScenario implements BenchScenario {
         reads.sendAll(
             sample == 0 ? 0 : options.operations() / HEAP_SAMPLES,
             SATURATION * options.concurrency());
-        heap.add(setup.liveMegabytes(sharing()));
+        heap.add(setup.liveMegabytes(coalescing()));
         rows.add(List.of(read.get(), heap.getLast()));
         BenchScenario.progress(context)
             .accept("%d partitions: %.1f MB".formatted(read.get(), heap.getLast()));
@@ -292,20 +293,20 @@ final class CqlScenario implements BenchScenario {
      * reads. On one side each node then queries the database. On the other, two nodes query the
      * third, which acts as the partition's owner and shares again.
      */
-    void hop() {
+    void forward() {
       setup.fill(1);
       Side local =
-          setup.through("3 nodes, no hop", sharing(), setup.start("on"), setup.start("on"));
-      Endpoint second = setup.start("on", sharing().address());
-      Endpoint third = setup.start("on", sharing().address());
-      Side hop = setup.through("3 nodes, hop to owner", sharing(), second, third);
-      new Comparison(hotReads(READERS, HOT), local, hop).countQueries();
-      new Comparison(hotReads(FEW_READERS, WARM), local, hop).countQueries();
+          setup.through("3 nodes, no hop", coalescing(), setup.start("on"), setup.start("on"));
+      Endpoint second = setup.start("on", coalescing().address());
+      Endpoint third = setup.start("on", coalescing().address());
+      Side forward = setup.through("3 nodes, hop to owner", coalescing(), second, third);
+      new Comparison(hotReads(READERS, HOT), local, forward).countQueries();
+      new Comparison(hotReads(FEW_READERS, WARM), local, forward).countQueries();
       // The owner's drain would otherwise wait for these two.
       setup.stop(second, third);
     }
 
-    private Load unsharedReads() {
+    private Load uncoalescedReads() {
       int callers = SATURATION * options.concurrency();
       return new Load(
           callers + " unshared readers",

@@ -132,13 +132,13 @@ final class CqlSetup implements AutoCloseable {
   }
 
   /** Starts a node with this value of {@code cql.share}. Blocks until it is ready. */
-  Endpoint start(String share) {
-    return start(share, DATABASE);
+  Endpoint start(String coalescingMode) {
+    return start(coalescingMode, DATABASE);
   }
 
   /** Starts a node whose database is at this address, which may be another endpoint's. */
-  Endpoint start(String share, String database) {
-    return start(Map.of("cql.share", share, "database.contact-points", database));
+  Endpoint start(String coalescingMode, String database) {
+    return start(Map.of("cql.share", coalescingMode, "database.contact-points", database));
   }
 
   /** Starts a node with these settings. Blocks until it is ready. */
@@ -218,8 +218,8 @@ final class CqlSetup implements AutoCloseable {
     return direct.session();
   }
 
-  CpuQuota limitDatabase(double share) {
-    return region.cluster().faults().limitDatabase(region.plan(), share);
+  CpuQuota limitDatabase(double coalescingMode) {
+    return region.cluster().faults().limitDatabase(region.plan(), coalescingMode);
   }
 
   Freeze freeze(long pid) {

@@ -110,7 +110,7 @@ final class FailoverChecks {
           DrillRecording.callersOf(home).and(each -> each.span().endedNanos() - times.fault() < 0);
       var before = OperationStats.of(run.history(), times.baseline(), times.fault(), completed);
       String text = "baseline of %s: %s".formatted(REGIONS.get(home), before);
-      require(before.failed() == 0 && before.awayShare() < 0.01, "unhealthy " + text);
+      require(before.failed() == 0 && before.awayFraction() < 0.01, "unhealthy " + text);
       note(text);
     }
     add(

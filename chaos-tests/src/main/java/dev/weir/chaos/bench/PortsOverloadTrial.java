@@ -49,7 +49,7 @@ final class PortsOverloadTrial {
   private static final String CONTROL_HOST = "127.0.1.11";
   private static final int CHANNELS = 500;
   private static final int CONNECTIONS = 8;
-  private static final double MIN_SHARE_PERCENT = 25;
+  private static final double MIN_PERCENT = 25;
 
   /** Below 100, because a native read costs the database more than the control's plain one. */
   private static final double MIN_PERCENT_OF_CONTROL = 70;
@@ -76,9 +76,9 @@ final class PortsOverloadTrial {
   /**
    * Requests per second: answered in time on each port, and by the control meanwhile.
    *
-   * @param goodShare of all requests, those answered in time
+   * @param goodFraction of all requests, those answered in time
    */
-  private record Rates(double nativePort, double cqlPort, double control, double goodShare) {
+  private record Rates(double nativePort, double cqlPort, double control, double goodFraction) {
     double good() {
       return nativePort + cqlPort;
     }
@@ -87,7 +87,7 @@ final class PortsOverloadTrial {
       return good() / control;
     }
 
-    double smallerShare() {
+    double smallerFraction() {
       return Math.min(nativePort, cqlPort) / Math.max(1, good());
     }
   }
@@ -130,8 +130,8 @@ final class PortsOverloadTrial {
                 context);
         trial.warmUp(trial.controlReads, control);
         trial.warmUp(trial.reads, setup);
-        try (var _ = setup.limitDatabase(ThrottledDatabaseRegion.DATABASE_SHARE);
-            var _ = control.limitDatabase(ThrottledDatabaseRegion.DATABASE_SHARE)) {
+        try (var _ = setup.limitDatabase(ThrottledDatabaseRegion.DATABASE_FRACTION);
+            var _ = control.limitDatabase(ThrottledDatabaseRegion.DATABASE_FRACTION)) {
           return trial.measure(options.plan(OVERLOADS));
         }
       } finally {
@@ -193,7 +193,7 @@ final class PortsOverloadTrial {
       overloaded.add(offer("overloaded", OverloadScenario.OVERLOAD * capacity, plan.window()));
       double normal = OverloadScenario.NORMAL_LOAD * capacity;
       offer("settling", normal, STEP);
-      worstSettled = Math.min(worstSettled, offer("settled", normal, STEP).goodShare());
+      worstSettled = Math.min(worstSettled, offer("settled", normal, STEP).goodFraction());
     }
     double best = Math.max(meanRelative(few), meanRelative(many));
     List<MeasuredRatio> ratios =
@@ -211,8 +211,8 @@ final class PortsOverloadTrial {
             MeasuredRatio.single(
                 "ports_share",
                 "both ports: the smaller share in the worst round, % of the goodput",
-                100 * overloaded.stream().mapToDouble(Rates::smallerShare).min().orElseThrow(),
-                Threshold.atLeast(MIN_SHARE_PERCENT)),
+                100 * overloaded.stream().mapToDouble(Rates::smallerFraction).min().orElseThrow(),
+                Threshold.atLeast(MIN_PERCENT)),
             MeasuredRatio.single(
                 "ports_settled",
                 "both ports: goodput %d s later in the worst round, %% of offered"

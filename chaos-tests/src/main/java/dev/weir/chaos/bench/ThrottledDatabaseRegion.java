@@ -41,7 +41,7 @@ final class ThrottledDatabaseRegion implements AutoCloseable {
 
   private static final int BASE_PORT = 7_450;
   private static final String DATABASE = "127.0.1.6";
-  static final double DATABASE_SHARE = 0.3;
+  static final double DATABASE_FRACTION = 0.3;
   private static final int CHANNELS = 10_000;
   private static final int MESSAGES = 10;
   private static final long FIRST_MILLIS = 1_700_000_000_000L;
@@ -119,8 +119,8 @@ final class ThrottledDatabaseRegion implements AutoCloseable {
     RequestSender fill = n -> client.appendAll(messages(n), client.call());
     fill.sendAll(CHANNELS, CONCURRENCY);
     offer("warm-up", WARM_RATE, WARMING);
-    progress.accept("the database gets %.0f %% of a processor".formatted(100 * DATABASE_SHARE));
-    quota = Optional.of(region.cluster().faults().limitDatabase(region.plan(), DATABASE_SHARE));
+    progress.accept("the database gets %.0f %% of a processor".formatted(100 * DATABASE_FRACTION));
+    quota = Optional.of(region.cluster().faults().limitDatabase(region.plan(), DATABASE_FRACTION));
   }
 
   /** Reads the channels in turn, so that no reads coalesce. Blocks until all have ended. */

@@ -62,7 +62,7 @@ final class AvailabilityCheck {
   private record UnaffectedWindow(SingleFaultPeriod fault, OperationWindow window) {}
 
   /** Minimum sample for checking a failure rate of 0.1 %. */
-  private static final int LEAST_FOR_A_SHARE = CheckerSettings.DEFAULT_LEAST_SAMPLES;
+  private static final int LEAST_FOR_A_RATE = CheckerSettings.DEFAULT_LEAST_SAMPLES;
 
   private final int leastSamples;
   private final VerdictBuilder findings;
@@ -113,7 +113,8 @@ final class AvailabilityCheck {
   }
 
   private static boolean isSpared(SingleFaultPeriod fault, Operation one) {
-    return OperationStats.needsOneRegion(one) && fault.spares(one.terms().home(), one.channel());
+    return OperationStats.needsOneRegion(one)
+        && fault.spares(one.terms().localRegion(), one.channel());
   }
 
   private OperationWindow track(OperationWindow window) {
@@ -144,7 +145,7 @@ final class AvailabilityCheck {
 
   private void check(RecoveryWindows one) {
     OperationWindow after = one.after();
-    findings.share(Invariant.RECOVERED, after.failures());
+    findings.fraction(Invariant.RECOVERED, after.failures());
     if (after.operations() >= leastSamples) {
       checkFailureRate(Invariant.RECOVERED, "after the last fault", after);
     }
@@ -181,14 +182,14 @@ final class AvailabilityCheck {
   }
 
   private void check(StormWindows one) {
-    findings.share(Invariant.STORM, one.during().failures());
-    if (one.during().operations() >= LEAST_FOR_A_SHARE) {
+    findings.fraction(Invariant.STORM, one.during().failures());
+    if (one.during().operations() >= LEAST_FOR_A_RATE) {
       checkFailureRate(
           Invariant.STORM, "during a storm on channel " + one.storm().channel(), one.during());
     }
     if (one.before().operations() >= leastSamples) {
       double mostMillis = P99_GROWTH * one.before().p99Millis();
-      findings.share(Invariant.STORM_SLOWS, one.timed().slowerThan(mostMillis));
+      findings.fraction(Invariant.STORM_SLOWS, one.timed().slowerThan(mostMillis));
       checkLatency(one.storm(), "requests", one.timed(), mostMillis, leastSamples);
       checkLatency(
           one.storm(),
@@ -205,7 +206,7 @@ final class AvailabilityCheck {
     FailureRate slow = window.slowerThan(mostMillis);
     if (slow.operations() >= least) {
       findings.judged(Invariant.STORM_SLOWS);
-      int most = slow.operations() >= LEAST_FOR_A_SHARE ? ONE_PERCENT : MANY_SLOW;
+      int most = slow.operations() >= LEAST_FOR_A_RATE ? ONE_PERCENT : MANY_SLOW;
       if (slow.isMoreThan(most)) {
         findings.violated(
             Invariant.STORM_SLOWS,
@@ -216,8 +217,8 @@ final class AvailabilityCheck {
   }
 
   private void check(UnaffectedWindow one) {
-    findings.share(Invariant.UNTOUCHED, one.window().failures());
-    if (one.window().operations() >= LEAST_FOR_A_SHARE) {
+    findings.fraction(Invariant.UNTOUCHED, one.window().failures());
+    if (one.window().operations() >= LEAST_FOR_A_RATE) {
       checkFailureRate(Invariant.UNTOUCHED, "during " + one.fault().name(), one.window());
     }
   }

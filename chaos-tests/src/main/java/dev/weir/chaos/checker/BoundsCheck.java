@@ -20,7 +20,7 @@ final class BoundsCheck {
   private static final Duration AGREED_WITHIN = Duration.ofSeconds(5);
 
   /** Minimum readers per query when all read one page at the same time. */
-  private static final int LEAST_SHARED = 2;
+  private static final int LEAST_COALESCED = 2;
 
   /**
    * Above 100, because a flight whose readers have seen a remote region may need a second query.
@@ -75,7 +75,7 @@ final class BoundsCheck {
     }
     if (some.alike() && reads.asked() >= leastSamples) {
       findings.judged(Invariant.STORM_NOT_SHARED, reads.asked());
-      if (reads.database() * LEAST_SHARED > reads.asked()) {
+      if (reads.database() * LEAST_COALESCED > reads.asked()) {
         findings.violated(
             Invariant.STORM_NOT_SHARED,
             "%s: %d database reads for %d readers of one page"

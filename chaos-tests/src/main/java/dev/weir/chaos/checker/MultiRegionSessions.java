@@ -14,7 +14,7 @@ import java.util.Map;
  */
 final class MultiRegionSessions {
 
-  private final Map<Integer, Integer> firstHomes = new HashMap<>();
+  private final Map<Integer, Integer> firstRegions = new HashMap<>();
   private final Map<Integer, Long> sinceNanos = new HashMap<>();
 
   MultiRegionSessions(RecordedHistory history) {
@@ -29,9 +29,9 @@ final class MultiRegionSessions {
   }
 
   private void inherit(Operation handOver, int from) {
-    Integer home = firstHomes.get(from);
-    if (home != null) {
-      firstHomes.putIfAbsent(handOver.session(), home);
+    Integer localRegion = firstRegions.get(from);
+    if (localRegion != null) {
+      firstRegions.putIfAbsent(handOver.session(), localRegion);
     }
     if (sinceNanos.containsKey(from)) {
       sinceNanos.putIfAbsent(handOver.session(), handOver.span().endedNanos());
@@ -39,11 +39,11 @@ final class MultiRegionSessions {
   }
 
   private void note(Operation operation) {
-    int home = operation.terms().home();
+    int localRegion = operation.terms().localRegion();
     int region = operation.metadata().region();
-    if (home != firstHomes.computeIfAbsent(operation.session(), _ -> home)) {
+    if (localRegion != firstRegions.computeIfAbsent(operation.session(), _ -> localRegion)) {
       sinceNanos.putIfAbsent(operation.session(), operation.span().startedNanos());
-    } else if (region != ResponseMetadata.UNKNOWN_REGION && region != home) {
+    } else if (region != ResponseMetadata.UNKNOWN_REGION && region != localRegion) {
       sinceNanos.putIfAbsent(operation.session(), operation.span().endedNanos());
     }
   }

@@ -55,7 +55,7 @@ final class VerdictBuilder {
   }
 
   /** Adds to the failure rate that the invariant bounds. */
-  void share(Invariant invariant, FailureRate more) {
+  void fraction(Invariant invariant, FailureRate more) {
     failureRates.merge(invariant, more, FailureRate::and);
   }
 

@@ -19,9 +19,9 @@ public final class ClientConfigs {
    *
    * @param all all regions; failover starts after the home region and wraps around
    */
-  public static ClientConfig of(RegionPlan home, List<RegionPlan> all) {
-    ClientConfig config = of(home);
-    for (RegionPlan other : RegionPlan.after(home, all)) {
+  public static ClientConfig of(RegionPlan localRegion, List<RegionPlan> all) {
+    ClientConfig config = of(localRegion);
+    for (RegionPlan other : RegionPlan.after(localRegion, all)) {
       config =
           config.withRegion(
               new Elsewhere(other.region(), other.nodes().stream().map(NodePlan::listen).toList()));

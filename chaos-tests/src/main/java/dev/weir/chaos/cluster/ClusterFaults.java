@@ -87,8 +87,8 @@ public final class ClusterFaults {
   /**
    * Limits a region's first database member to a share of one processor until the quota is closed.
    */
-  public CpuQuota limitDatabase(RegionPlan region, double share) {
-    return CpuQuota.of(cluster.databasePid(region), share);
+  public CpuQuota limitDatabase(RegionPlan region, double fraction) {
+    return CpuQuota.of(cluster.databasePid(region), fraction);
   }
 
   /** Limits a node's file descriptors. Those already open stay open. */

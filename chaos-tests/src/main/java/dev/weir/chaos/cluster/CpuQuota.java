@@ -33,11 +33,11 @@ public final class CpuQuota implements AutoCloseable {
   /**
    * Limits all threads of a process.
    *
-   * @param share of one processor, above 0
+   * @param fraction of one processor, above 0
    * @throws WeirException {@code UNAVAILABLE} without permission or without cgroups
    */
-  static CpuQuota of(long pid, double share) {
-    long quotaMicros = Math.max(1_000, (long) (share * PERIOD_MICROS));
+  static CpuQuota of(long pid, double fraction) {
+    long quotaMicros = Math.max(1_000, (long) (fraction * PERIOD_MICROS));
     return create(
         pid,
         Map.of(

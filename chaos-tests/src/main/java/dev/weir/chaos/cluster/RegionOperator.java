@@ -41,7 +41,7 @@ public record RegionOperator(Region region, List<NodePlan> nodes, AdminHttpClien
    *
    * @throws WeirException {@code UNAVAILABLE} after the limit
    */
-  public void bringHome(Runnable repair, Duration limit, Ticker ticker) {
+  public void failBack(Runnable repair, Duration limit, Ticker ticker) {
     Eventually.untilAvailable(
         limit,
         () -> {

@@ -78,9 +78,9 @@ public record RegionPlan(
         region, number, databaseAddresses, Optional.of(namespace), nodes, settings);
   }
 
-  /** Returns the regions after {@code home}, followed by those before it. */
-  static List<RegionPlan> after(RegionPlan home, List<RegionPlan> all) {
-    int place = all.indexOf(home);
+  /** Returns the regions after {@code localRegion}, followed by those before it. */
+  static List<RegionPlan> after(RegionPlan localRegion, List<RegionPlan> all) {
+    int place = all.indexOf(localRegion);
     return Stream.concat(
             all.subList(place + 1, all.size()).stream(), all.subList(0, place).stream())
         .toList();

@@ -139,8 +139,8 @@ public final class TwoRegionCluster implements AutoCloseable {
   }
 
   /** Connects a client with this home region that can fail over to the other. */
-  public WeirClient client(RegionPlan home) {
-    return connect(ClientConfigs.of(home, plans));
+  public WeirClient client(RegionPlan localRegion) {
+    return connect(ClientConfigs.of(localRegion, plans));
   }
 
   /** Connects a client to one region only. */

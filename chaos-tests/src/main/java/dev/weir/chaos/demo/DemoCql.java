@@ -35,7 +35,7 @@ final class DemoCql implements AutoCloseable {
   }
 
   private final List<RegionPlan> regions;
-  private final RegionPlan home;
+  private final RegionPlan localRegion;
   private final Ticker ticker;
   private final AtomicReference<Totals> totals = new AtomicReference<>(new Totals(0, 0, 0, 0));
   private volatile String lastFailure = "";
@@ -44,7 +44,7 @@ final class DemoCql implements AutoCloseable {
 
   DemoCql(List<RegionPlan> regions, Ticker ticker) {
     this.regions = regions;
-    this.home = regions.getFirst();
+    this.localRegion = regions.getFirst();
     this.ticker = ticker;
   }
 
@@ -82,7 +82,7 @@ final class DemoCql implements AutoCloseable {
   }
 
   private CqlApplication connect() {
-    return CqlApplication.connect(home.endpoints(), home.region().name());
+    return CqlApplication.connect(localRegion.endpoints(), localRegion.region().name());
   }
 
   /** Repairs and restores each region that is behind, and waits until all are at home. */
@@ -94,7 +94,7 @@ final class DemoCql implements AutoCloseable {
             own.repair();
           }
         };
-    regions.forEach(region -> RegionOperator.of(region).bringHome(repair, LIMIT, ticker));
+    regions.forEach(region -> RegionOperator.of(region).failBack(repair, LIMIT, ticker));
   }
 
   Totals totals() {

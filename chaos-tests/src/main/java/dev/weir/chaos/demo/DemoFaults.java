@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class DemoFaults implements AutoCloseable {
 
   /** Too low to open a breaker, which takes 50 %, but high enough to exhaust the retry budget. */
-  private static final double ERROR_SHARE = 0.25;
+  private static final double ERROR_FRACTION = 0.25;
 
   static final String HEALTHY = "all is well";
 
@@ -83,7 +83,8 @@ final class DemoFaults implements AutoCloseable {
   }
 
   /**
-   * Makes a region's database fail {@value #ERROR_SHARE} of its statements with a transient error.
+   * Makes a region's database fail {@value #ERROR_FRACTION} of its statements with a transient
+   * error.
    *
    * @throws WeirException {@code UNAVAILABLE} if the database has no proxy
    */
@@ -97,7 +98,7 @@ final class DemoFaults implements AutoCloseable {
           ErrorCode.UNAVAILABLE,
           "injecting errors needs a database proxy: start weir demo --proxied");
     }
-    proxy.refuse(ERROR_SHARE);
+    proxy.refuse(ERROR_FRACTION);
     spoilt.add(region);
   }
 

@@ -96,12 +96,12 @@ final class DemoLoad implements AutoCloseable {
         && all.errors() == 0
         && all.readMillis(99) < CALM_P99_MILLIS
         && loads.entrySet().stream()
-            .allMatch(each -> isServedAtHome(each.getKey(), each.getValue().total()));
+            .allMatch(each -> isServedLocally(each.getKey(), each.getValue().total()));
   }
 
-  private boolean isServedAtHome(RegionPlan home, LoadStats stats) {
+  private boolean isServedLocally(RegionPlan localRegion, LoadStats stats) {
     return loads.keySet().stream()
-        .allMatch(region -> region.equals(home) || stats.answeredBy(region.number()) == 0);
+        .allMatch(region -> region.equals(localRegion) || stats.answeredBy(region.number()) == 0);
   }
 
   /** Requests per second in each region; 0 without load. */

@@ -16,9 +16,9 @@ final class DemoPlan {
   /** The prefix of the databases' addresses. */
   static final String NETWORK = "127.0.1";
 
-  private static final double APPEND_SHARE = 0.05;
+  private static final double APPEND_FRACTION = 0.05;
   private static final int CHANNELS = 500;
-  private static final double HOT_SHARE = 0.3;
+  private static final double HOT_FRACTION = 0.3;
   private static final int PAGE_LIMIT = 50;
 
   /** The timeout of each request of the load. */
@@ -28,7 +28,7 @@ final class DemoPlan {
 
   static ChatLoadConfig load(int requestsPerSecond) {
     return new ChatLoadConfig(
-        requestsPerSecond, APPEND_SHARE, CHANNELS, HOT_SHARE, PAGE_LIMIT, TIMEOUT);
+        requestsPerSecond, APPEND_FRACTION, CHANNELS, HOT_FRACTION, PAGE_LIMIT, TIMEOUT);
   }
 
   /** Returns the regions. Demos with different base ports and networks can run side by side. */

@@ -29,7 +29,7 @@ final class RegionSummaries {
   private final Map<RegionPlan, Long> reportedErrors = new HashMap<>();
 
   /** For each region, the regions that serve it. So are the next two. */
-  private final List<List<String>> atHome;
+  private final List<List<String>> servedLocally;
 
   private List<List<String>> reported;
   private List<List<String>> latest;
@@ -40,9 +40,9 @@ final class RegionSummaries {
 
   RegionSummaries(List<RegionPlan> regions) {
     this.regions = regions;
-    this.atHome = regions.stream().map(region -> List.of(region.region().name())).toList();
-    this.reported = atHome;
-    this.latest = atHome;
+    this.servedLocally = regions.stream().map(region -> List.of(region.region().name())).toList();
+    this.reported = servedLocally;
+    this.latest = servedLocally;
   }
 
   /** Holds the lines back while a command runs. They are due afterwards, unless it throws. */
@@ -113,13 +113,13 @@ final class RegionSummaries {
     if (!pending) {
       return isSteady && !latest.equals(reported);
     }
-    boolean isReturning = faults.isEmpty() && !latest.equals(atHome);
+    boolean isReturning = faults.isEmpty() && !latest.equals(servedLocally);
     return (isSteady && !isReturning && waitedSeconds > STEADY_SECONDS)
         || waitedSeconds >= MAX_WAIT_SECONDS;
   }
 
   private String line(RegionPlan region, List<String> serving, long failed) {
-    String home = region.region().name();
+    String localRegion = region.region().name();
     List<String> parts = new ArrayList<>();
     List<Target> own = PromptCommand.targets(List.of(region));
     faults.forEach((target, fault) -> {
@@ -127,11 +127,11 @@ final class RegionSummaries {
         parts.add(name(target) + " " + fault);
       }
     });
-    if (parts.isEmpty() && serving.equals(List.of(home))) {
-      parts.add(home + " is healthy");
+    if (parts.isEmpty() && serving.equals(List.of(localRegion))) {
+      parts.add(localRegion + " is healthy");
     }
     String servers = serving.isEmpty() ? "no region" : String.join(" and ", serving);
-    parts.add(servers + (serving.size() > 1 ? " serve " : " serves ") + home);
+    parts.add(servers + (serving.size() > 1 ? " serve " : " serves ") + localRegion);
     parts.add(failed == 1 ? "1 call failed" : "%,d calls failed".formatted(failed));
     return String.join("; ", parts);
   }

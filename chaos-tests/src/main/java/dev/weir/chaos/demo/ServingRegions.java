@@ -23,9 +23,9 @@ final class ServingRegions {
   private int callsWithoutAnswer;
 
   /** Assumes at first that the home region serves all requests. */
-  ServingRegions(RegionPlan home, List<RegionPlan> regions) {
+  ServingRegions(RegionPlan localRegion, List<RegionPlan> regions) {
     this.regions = regions;
-    last.put(home.region().name(), TENTHS);
+    last.put(localRegion.region().name(), TENTHS);
   }
 
   /**
@@ -45,13 +45,13 @@ final class ServingRegions {
       return Optional.empty();
     }
     Map<String, Integer> now = new HashMap<>();
-    List<String> shares = new ArrayList<>();
+    List<String> fractions = new ArrayList<>();
     for (RegionPlan region : regions) {
       int tenths =
           (int) Math.round(TENTHS * counted.getOrDefault(region.number(), 0L) / (double) all);
       if (tenths > 0) {
         now.put(region.region().name(), tenths);
-        shares.add("%s %d %%".formatted(region.region(), tenths * 100 / TENTHS));
+        fractions.add("%s %d %%".formatted(region.region(), tenths * 100 / TENTHS));
       }
     }
     counted.clear();
@@ -59,7 +59,7 @@ final class ServingRegions {
       return Optional.empty();
     }
     last = now;
-    return Optional.of("is answered by " + String.join(", ", shares));
+    return Optional.of("is answered by " + String.join(", ", fractions));
   }
 
   /** Names the regions that serve. Empty after two updates without any answer. */

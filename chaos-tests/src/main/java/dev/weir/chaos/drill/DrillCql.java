@@ -135,7 +135,7 @@ final class DrillCql implements AutoCloseable {
   /**
    * Waits until the demo's CQL traffic is home. On any other cluster, the catch-up may take long.
    */
-  void bringHome() {
+  void failBack() {
     if (load == null) {
       return;
     }
@@ -157,7 +157,7 @@ final class DrillCql implements AutoCloseable {
 
   private void repairDemo() {
     for (DrillRegion region : context.regions()) {
-      operator(region).bringHome(this::repair, patience, ticker);
+      operator(region).failBack(this::repair, patience, ticker);
     }
   }
 

@@ -85,7 +85,7 @@ final class DrillLoad implements AutoCloseable {
     this.ticker = ticker;
     LoadSpec settings = spec.load();
     random = new SplittableRandom(settings.seed());
-    List<RegionalClient> homes = new ArrayList<>();
+    List<RegionalClient> localRegions = new ArrayList<>();
     for (RegionEndpoints target : targets) {
       WeirClient client =
           Eventually.untilAvailable(
@@ -93,7 +93,7 @@ final class DrillLoad implements AutoCloseable {
       // Hot reads stand for many processes, so each must reach a node.
       client.setReadSharing(settings.hotReads() == 0);
       clients.add(client);
-      homes.add(new RegionalClient(target.number(), client));
+      localRegions.add(new RegionalClient(target.number(), client));
     }
     SessionBehaviour behaviour =
         new SessionBehaviour(
@@ -106,7 +106,7 @@ final class DrillLoad implements AutoCloseable {
             .repeating(REPEATS);
     load =
         new SessionLoad(
-            homes,
+            localRegions,
             new SessionLoadConfig(
                 settings.sessions(),
                 OPERATIONS,
@@ -123,10 +123,10 @@ final class DrillLoad implements AutoCloseable {
     load.onRecorded(recent::add);
   }
 
-  private ClientConfig config(RegionEndpoints home) {
+  private ClientConfig config(RegionEndpoints localRegion) {
     ClientConfig config =
-        ClientConfig.of(home.clients()).withTimeout(TIMEOUT).withSecurity(security);
-    int place = targets.indexOf(home);
+        ClientConfig.of(localRegion.clients()).withTimeout(TIMEOUT).withSecurity(security);
+    int place = targets.indexOf(localRegion);
     for (int i = 1; i < targets.size(); i++) {
       RegionEndpoints other = targets.get((place + i) % targets.size());
       config = config.withRegion(new Elsewhere(other.region(), other.clients()));
@@ -217,8 +217,9 @@ final class DrillLoad implements AutoCloseable {
   }
 
   /** Summarises a home region's requests that need only one region. */
-  OperationStats stats(int home, long fromNanos, long toNanos) {
-    return OperationStats.of(load.history(), fromNanos, toNanos, DrillRecording.callersOf(home));
+  OperationStats stats(int localRegion, long fromNanos, long toNanos) {
+    return OperationStats.of(
+        load.history(), fromNanos, toNanos, DrillRecording.callersOf(localRegion));
   }
 
   /** Stops the load and blocks until the last answer. */

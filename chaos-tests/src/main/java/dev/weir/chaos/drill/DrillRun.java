@@ -35,10 +35,10 @@ public final class DrillRun {
 
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final double MAX_REMOTE_SHARE = 0.02;
+  private static final double MAX_REMOTE_FRACTION = 0.02;
 
   /** Sessions must reach this share of their nominal request rate. */
-  private static final double MIN_RATE_SHARE = 0.3;
+  private static final double MIN_RATE_FRACTION = 0.3;
 
   private final DrillContext context;
   private final DrillSpec spec;
@@ -169,7 +169,7 @@ public final class DrillRun {
   private boolean isHealthy(OperationStats stats, Duration window) {
     return stats.operations() >= minRequests(window)
         && stats.failed() == 0
-        && stats.awayShare() <= MAX_REMOTE_SHARE
+        && stats.awayFraction() <= MAX_REMOTE_FRACTION
         && stats.p99Millis() <= spec.objectives().p99().toMillis();
   }
 
@@ -179,7 +179,7 @@ public final class DrillRun {
         CapacityCheck.callers(spec, context.regions().size()) - spec.load().hotReads();
     return Math.max(
         StopConditionMonitor.MIN_REQUESTS,
-        (long) (MIN_RATE_SHARE * perSecond * window.toMillis() / 1_000));
+        (long) (MIN_RATE_FRACTION * perSecond * window.toMillis() / 1_000));
   }
 
   private String describe(Duration window) {
@@ -287,17 +287,17 @@ public final class DrillRun {
       return;
     }
     enter("return");
-    int home = context.affected().target().number();
+    int localRegion = context.affected().target().number();
     long end = ticker.nanos() + spec.timing().patience().toNanos();
     try {
-      while (!drillLoad.recent().isAtHome(home, ticker.nanos())) {
+      while (!drillLoad.recent().isLocal(localRegion, ticker.nanos())) {
         if (ticker.nanos() - end >= 0) {
           log.add("drill", "the region's callers have not returned");
           return;
         }
         sleep(Duration.ofMillis(200), false);
       }
-      cql.bringHome();
+      cql.failBack();
       sleep(spec.timing().settle(), false);
     } catch (DrillAborted e) {
       log.add("drill", "stopped waiting for the return: " + e.getMessage());

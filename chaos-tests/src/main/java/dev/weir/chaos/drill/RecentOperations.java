@@ -19,7 +19,7 @@ final class RecentOperations {
 
   private static final Duration WINDOW = Duration.ofMillis(500);
   private static final int MIN_ANSWERS = 5;
-  private static final double MAX_REMOTE_SHARE = 0.02;
+  private static final double MAX_REMOTE_FRACTION = 0.02;
 
   private final long keptNanos;
   private final Deque<Operation> operations = new ArrayDeque<>();
@@ -49,12 +49,14 @@ final class RecentOperations {
   }
 
   /** Summarises a home region's operations that started in an interval. */
-  OperationStats stats(int home, long fromNanos, long toNanos) {
+  OperationStats stats(int localRegion, long fromNanos, long toNanos) {
     List<Operation> begun = new ArrayList<>();
     synchronized (operations) {
       for (Operation each : operations) {
         long started = each.span().startedNanos();
-        if (each.terms().home() == home && started - fromNanos >= 0 && started - toNanos < 0) {
+        if (each.terms().localRegion() == localRegion
+            && started - fromNanos >= 0
+            && started - toNanos < 0) {
           begun.add(each);
         }
       }
@@ -66,21 +68,21 @@ final class RecentOperations {
    * Whether the home region served its own callers during the last second. Looks further back when
    * traffic is low.
    */
-  boolean isAtHome(int home, long nowNanos) {
+  boolean isLocal(int localRegion, long nowNanos) {
     for (long window = WINDOW.toNanos(); 2 * window <= keptNanos; window += WINDOW.toNanos()) {
-      OperationStats later = stats(home, nowNanos - window, nowNanos);
-      OperationStats earlier = stats(home, nowNanos - 2 * window, nowNanos - window);
+      OperationStats later = stats(localRegion, nowNanos - window, nowNanos);
+      OperationStats earlier = stats(localRegion, nowNanos - 2 * window, nowNanos - window);
       if (later.operations() == 0) {
         return false;
       }
       if (later.operations() >= MIN_ANSWERS && earlier.operations() >= MIN_ANSWERS) {
-        return isAtHome(later) && isAtHome(earlier);
+        return isLocal(later) && isLocal(earlier);
       }
     }
     return false;
   }
 
-  private static boolean isAtHome(OperationStats window) {
-    return window.answered() >= MIN_ANSWERS && window.awayShare() <= MAX_REMOTE_SHARE;
+  private static boolean isLocal(OperationStats window) {
+    return window.answered() >= MIN_ANSWERS && window.awayFraction() <= MAX_REMOTE_FRACTION;
   }
 }

@@ -8,7 +8,7 @@ final class RisingLoad {
 
   private static final int FIRST = 64;
   private static final int STEPS = 4;
-  private static final double MAX_FAILED_SHARE = 0.02;
+  private static final double MAX_FAILED_FRACTION = 0.02;
 
   private final int max;
   private int perSecond;
@@ -29,7 +29,7 @@ final class RisingLoad {
    * @param refused requests failed in that time
    */
   int rise(long answered, long refused) {
-    if (refused > MAX_FAILED_SHARE * (answered + refused)) {
+    if (refused > MAX_FAILED_FRACTION * (answered + refused)) {
       return 0;
     }
     int more = Math.min(max - perSecond, Math.max(Math.ceilDiv(max, FIRST), perSecond / STEPS));

@@ -176,12 +176,12 @@ public final class Simulation {
   }
 
   private SessionLoad load() {
-    List<RegionalClient> homes = new ArrayList<>();
+    List<RegionalClient> localRegions = new ArrayList<>();
     for (SimClient client : cluster.clients()) {
-      homes.add(new RegionalClient(client.region(), client.client()));
+      localRegions.add(new RegionalClient(client.region(), client.client()));
     }
     return new SessionLoad(
-        homes,
+        localRegions,
         new SessionLoadConfig(
             plan.load().sessions(),
             plan.operations(),

@@ -38,7 +38,7 @@ final class SweepReport {
   /** Operations per thousand that may exceed twice the normal p99 during a storm. */
   private static final int SLOW_PER_MILLE = 10;
 
-  private static final int LEAST_FOR_A_SHARE = 10_000;
+  private static final int LEAST_FOR_A_RATE = 10_000;
   private static final FailureRate NOTHING = new FailureRate(0, 0);
 
   /** With this many long runs, every kind of fault occurs alone at least once. */
@@ -135,7 +135,7 @@ final class SweepReport {
     Set<Invariant> overLimit = EnumSet.noneOf(Invariant.class);
     failureRates.forEach((invariant, failureRate) -> {
       int most = invariant == Invariant.STORM_SLOWS ? SLOW_PER_MILLE : PER_MILLE;
-      if (failureRate.operations() >= LEAST_FOR_A_SHARE && failureRate.isMoreThan(most)) {
+      if (failureRate.operations() >= LEAST_FOR_A_RATE && failureRate.isMoreThan(most)) {
         overLimit.add(invariant);
       }
     });

@@ -15,7 +15,7 @@ import java.util.SplittableRandom;
 final class TraitGenerator {
 
   /** The fraction of seeds with traits. */
-  private static final double SHARE = 0.6;
+  private static final double FRACTION = 0.6;
 
   private static final int MOST = 2;
 
@@ -29,7 +29,7 @@ final class TraitGenerator {
   static Set<RunTrait> draw(long seed) {
     SplittableRandom random = SeededRandom.of(seed, "traits");
     Set<RunTrait> drawn = EnumSet.noneOf(RunTrait.class);
-    if (random.nextDouble() < SHARE) {
+    if (random.nextDouble() < FRACTION) {
       int count = SeededRandom.within(random, 1, MOST);
       List<RunTrait> left = new ArrayList<>(List.of(RunTrait.values()));
       left.removeAll(SMALL);

@@ -126,7 +126,7 @@ public final class ChatLoad implements AutoCloseable {
   }
 
   private void send(long dueNanos) {
-    if (random.nextDouble() < config.appendShare()) {
+    if (random.nextDouble() < config.appendFraction()) {
       long author = 1 + random.nextInt(AUTHORS);
       Body body = Body.of(sentences.sentence());
       ChannelId channel = channel();
@@ -170,7 +170,7 @@ public final class ChatLoad implements AutoCloseable {
   }
 
   private ChannelId channel() {
-    if (random.nextDouble() < config.hotShare()) {
+    if (random.nextDouble() < config.hotFraction()) {
       return hot;
     }
     // The product of two uniform numbers gives the lowest tenth of the channels a third of the

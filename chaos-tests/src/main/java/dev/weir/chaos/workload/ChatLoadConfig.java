@@ -6,25 +6,25 @@ import java.time.Duration;
  * Settings of a {@link ChatLoad}.
  *
  * @param requestsPerSecond per region, 1 to 1,000,000
- * @param appendShare the fraction of appends; the other requests read a newest page
+ * @param appendFraction the fraction of appends; the other requests read a newest page
  * @param channels 2 to 10,000,000; lower numbers are more popular
- * @param hotShare the fraction of requests for the hot channel
+ * @param hotFraction the fraction of requests for the hot channel
  * @param pageLimit messages per page, 1 to 1,000
  * @param timeout per request
  */
 public record ChatLoadConfig(
     int requestsPerSecond,
-    double appendShare,
+    double appendFraction,
     int channels,
-    double hotShare,
+    double hotFraction,
     int pageLimit,
     Duration timeout) {
 
   public ChatLoadConfig {
     requireWithin("requests per second", requestsPerSecond, 1, 1_000_000);
-    requireWithin("append share", appendShare, 0, 1);
+    requireWithin("append share", appendFraction, 0, 1);
     requireWithin("channels", channels, 2, 10_000_000);
-    requireWithin("hot share", hotShare, 0, 1);
+    requireWithin("hot share", hotFraction, 0, 1);
     requireWithin("page limit", pageLimit, 1, 1_000);
   }
 

@@ -58,9 +58,9 @@ final class LoadSession {
    * The session in use.
    *
    * @param number its number in the history
-   * @param home the index of its client
+   * @param localRegion the index of its client
    */
-  private record CurrentSession(int number, int home, Session session) {}
+  private record CurrentSession(int number, int localRegion, Session session) {}
 
   private final SessionLoad load;
   private final SplittableRandom random;
@@ -85,14 +85,16 @@ final class LoadSession {
   /**
    * Creates a fresh session.
    *
-   * @param home the index of its client
+   * @param localRegion the index of its client
    */
-  LoadSession(int number, int home, SessionLoad load, SplittableRandom random) {
+  LoadSession(int number, int localRegion, SessionLoad load, SplittableRandom random) {
     this.load = load;
     this.random = random;
     this.own = new OwnMessages(random, load::orderingDefects);
     this.latest = new LatestWrites(random);
-    this.current = new CurrentSession(number, home, load.homes().get(home).client().session());
+    this.current =
+        new CurrentSession(
+            number, localRegion, load.localRegions().get(localRegion).client().session());
   }
 
   /** Starts the next operation, if any remain. Never blocks. */
@@ -106,7 +108,7 @@ final class LoadSession {
       return;
     }
     if (!overlappingRead.isPending() && random.nextDouble() < load.behaviour().switches()) {
-      resumeFrom(current.number(), random.nextInt(load.homes().size()), current.session());
+      resumeFrom(current.number(), random.nextInt(load.localRegions().size()), current.session());
     }
     RareBehaviour rare = load.behaviour().rare();
     if (random.nextDouble() < MOVES_ON) {
@@ -141,14 +143,14 @@ final class LoadSession {
   }
 
   /** The index of the current client. */
-  int home() {
-    return current.home();
+  int localRegion() {
+    return current.localRegion();
   }
 
   private void adoptSession(LoadSession other) {
     long now = load.nanos();
     CurrentSession taken = other.current;
-    resumeFrom(load.nextSession(), current.home(), taken.session());
+    resumeFrom(load.nextSession(), current.localRegion(), taken.session());
     load.record(
         new Operation(
             current.number(),
@@ -161,15 +163,18 @@ final class LoadSession {
     load.scheduleNext(this);
   }
 
-  private void resumeFrom(int number, int home, Session from) {
+  private void resumeFrom(int number, int localRegion, Session from) {
     current =
-        new CurrentSession(number, home, load.homes().get(home).client().session(from.token()));
+        new CurrentSession(
+            number,
+            localRegion,
+            load.localRegions().get(localRegion).client().session(from.token()));
   }
 
   private void append() {
     long started = load.nanos();
-    int home = current.home();
-    long shown = load.newestShown(home);
+    int localRegion = current.localRegion();
+    long shown = load.newestShown(localRegion);
     PendingOperation naming =
         pending.begin(
             Action.Read.UNANSWERED,
@@ -181,7 +186,7 @@ final class LoadSession {
             .nameMessage()
             .whenComplete((id, failure) -> {
               if (failure == null) {
-                load.generated(home, id, shown);
+                load.generated(localRegion, id, shown);
                 appendAs(id, started);
               } else if (pending.failed(naming, Outcome.FAILED, WeirException.of(failure))) {
                 load.scheduleAfterFailure(this);
@@ -302,7 +307,7 @@ final class LoadSession {
   private Action seen(History asked, Page page) {
     if (!page.messages().isEmpty()) {
       lastSeen.put(channel, page.messages());
-      load.shown(current.home(), page.messages().getFirst().id());
+      load.shown(current.localRegion(), page.messages().getFirst().id());
     }
     return read(asked, page);
   }
@@ -375,11 +380,12 @@ final class LoadSession {
   }
 
   private RequestOptions terms(ReadLevel level, Durability durability) {
-    return new RequestOptions(load.homes().get(current.home()).region(), level, durability);
+    return new RequestOptions(
+        load.localRegions().get(current.localRegion()).region(), level, durability);
   }
 
   private WeirClient client() {
-    return load.homes().get(current.home()).client();
+    return load.localRegions().get(current.localRegion()).client();
   }
 
   /**

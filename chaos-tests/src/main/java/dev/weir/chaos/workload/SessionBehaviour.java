@@ -77,10 +77,10 @@ public record SessionBehaviour(
   }
 
   /** Returns a copy with this fraction of repeated writes. */
-  public SessionBehaviour repeating(double share) {
+  public SessionBehaviour repeating(double fraction) {
     return with(
         new RareBehaviour(
-            share,
+            fraction,
             rare.editsAfterDelete(),
             rare.overlappingReads(),
             rare.follows(),
@@ -88,14 +88,14 @@ public record SessionBehaviour(
   }
 
   /** Returns a copy with this fraction of {@code since} and {@code around} reads. */
-  public SessionBehaviour returning(double share) {
+  public SessionBehaviour returning(double fraction) {
     return with(
         new RareBehaviour(
             rare.repeats(),
             rare.editsAfterDelete(),
             rare.overlappingReads(),
             rare.follows(),
-            share));
+            fraction));
   }
 
   private SessionBehaviour with(RareBehaviour others) {

@@ -36,7 +36,7 @@ public final class SessionLoad {
 
   private static final Duration AFTER_FAILURE = Duration.ofMillis(20);
 
-  private final List<RegionalClient> homes;
+  private final List<RegionalClient> localRegions;
   private final SessionLoadConfig config;
   private final Ticker ticker;
   private final Pacing pacing;
@@ -61,21 +61,24 @@ public final class SessionLoad {
   /**
    * Creates a load that runs in real time.
    *
-   * @param homes assigned to the sessions round robin
+   * @param localRegions assigned to the sessions round robin
    * @param executor runs the sessions, which never block
    */
   public SessionLoad(
-      List<RegionalClient> homes, SessionLoadConfig config, Ticker ticker, Executor executor) {
-    this(homes, config, ticker, Pacing.on(executor));
+      List<RegionalClient> localRegions,
+      SessionLoadConfig config,
+      Ticker ticker,
+      Executor executor) {
+    this(localRegions, config, ticker, Pacing.on(executor));
   }
 
   public SessionLoad(
-      List<RegionalClient> homes, SessionLoadConfig config, Ticker ticker, Pacing pacing) {
-    this.homes = List.copyOf(homes);
+      List<RegionalClient> localRegions, SessionLoadConfig config, Ticker ticker, Pacing pacing) {
+    this.localRegions = List.copyOf(localRegions);
     this.config = config;
     this.ticker = ticker;
     this.pacing = pacing;
-    this.newestShown = new AtomicLongArray(homes.size());
+    this.newestShown = new AtomicLongArray(localRegions.size());
     this.thinkTime = config.behaviour().thinkTime();
     this.thinksAfterFailure = thinkTime.compareTo(AFTER_FAILURE) > 0 ? thinkTime : AFTER_FAILURE;
     this.sessionsBegun = new AtomicInteger(config.sessions());
@@ -83,8 +86,8 @@ public final class SessionLoad {
     SplittableRandom random = new SplittableRandom(config.seed());
     this.sessions =
         IntStream.range(0, config.sessions())
-            .mapToObj(
-                number -> new LoadSession(number, number % homes.size(), this, random.split()))
+            .mapToObj(number ->
+                new LoadSession(number, number % localRegions.size(), this, random.split()))
             .toList();
   }
 
@@ -171,10 +174,11 @@ public final class SessionLoad {
   }
 
   /** Checks a new id. {@code shown} is the highest id that its client had returned before. */
-  void generated(int home, MessageId id, long shown) {
+  void generated(int localRegion, MessageId id, long shown) {
     if (id.value() <= shown) {
       orderingDefects(
-          "client %d generated id %d after it had returned %d".formatted(home, id.value(), shown));
+          "client %d generated id %d after it had returned %d"
+              .formatted(localRegion, id.value(), shown));
     }
     if (!generated.add(id)) {
       repeatedIds.add(id);
@@ -182,12 +186,12 @@ public final class SessionLoad {
   }
 
   /** The highest message id that the client has returned. */
-  long newestShown(int home) {
-    return newestShown.get(home);
+  long newestShown(int localRegion) {
+    return newestShown.get(localRegion);
   }
 
-  void shown(int home, MessageId newest) {
-    newestShown.accumulateAndGet(home, newest.value(), Math::max);
+  void shown(int localRegion, MessageId newest) {
+    newestShown.accumulateAndGet(localRegion, newest.value(), Math::max);
   }
 
   void orderingDefects(String told) {
@@ -249,8 +253,8 @@ public final class SessionLoad {
     return config.behaviour();
   }
 
-  List<RegionalClient> homes() {
-    return homes;
+  List<RegionalClient> localRegions() {
+    return localRegions;
   }
 
   /** Returns an unused session number. */
@@ -267,10 +271,10 @@ public final class SessionLoad {
     if (config.behaviour().handsOverAcrossRegions()) {
       return sessions.get(any);
     }
-    int home = asking.home();
-    int place = any - any % homes.size() + home;
+    int localRegion = asking.localRegion();
+    int place = any - any % localRegions.size() + localRegion;
     if (place >= sessions.size()) {
-      place = home;
+      place = localRegion;
     }
     return place < sessions.size() ? sessions.get(place) : asking;
   }

@@ -175,8 +175,8 @@ final class FailoverRegions implements AutoCloseable {
             application.repair();
           }
         };
-    operator.bringHome(repair, LIMIT, System::nanoTime);
-    RegionOperator.of(us).bringHome(repair, LIMIT, System::nanoTime);
+    operator.failBack(repair, LIMIT, System::nanoTime);
+    RegionOperator.of(us).failBack(repair, LIMIT, System::nanoTime);
   }
 
   @Override

@@ -23,21 +23,21 @@ class RecentOperationsTest {
   void aRegionIsBack_afterASecondOfItsOwnAnswers() {
     ask(0, 2_000, 1);
     ask(2_000, 2_600, 0);
-    assertThat(isAtHome(2_600)).isFalse();
+    assertThat(isLocal(2_600)).isFalse();
     ask(2_600, 3_100, 0);
-    assertThat(isAtHome(3_100)).isTrue();
+    assertThat(isLocal(3_100)).isTrue();
   }
 
   @Test
   void regionWithoutRequests_isNotBack() {
     ask(0, 1_000, 0);
-    assertThat(isAtHome(5_000)).isFalse();
+    assertThat(isLocal(5_000)).isFalse();
   }
 
   @Test
   void fewCallers_areBackToo() {
     ask(0, 4_000, 0, 250);
-    assertThat(isAtHome(4_000)).isTrue();
+    assertThat(isLocal(4_000)).isTrue();
   }
 
   @Test
@@ -48,8 +48,8 @@ class RecentOperationsTest {
     assertThat(recent.stats(1, nanos(15_000), nanos(20_000)).operations()).isZero();
   }
 
-  private boolean isAtHome(long atMillis) {
-    return recent.isAtHome(0, nanos(atMillis));
+  private boolean isLocal(long atMillis) {
+    return recent.isLocal(0, nanos(atMillis));
   }
 
   /** Adds a request every 50 ms, answered by region {@code by}. */

@@ -60,7 +60,7 @@ final class ChaosCql implements AutoCloseable {
     List<InvariantBreach> breaches = new ArrayList<>();
     history.markRestored(ticker.nanos());
     try {
-      operator.bringHome(application::repair, LIMIT, ticker);
+      operator.failBack(application::repair, LIMIT, ticker);
     } catch (WeirException e) {
       breaches.add(new InvariantBreach("I12", e.getMessage()));
     }

@@ -269,7 +269,7 @@ final class ChaosRun implements AutoCloseable {
     long now = ticker.nanos();
     return OperationStats.of(
                 load.history(), now - CALM.toNanos() / 2, now, OperationStats::needsOneRegion)
-            .awayShare()
+            .awayFraction()
         <= MOST_AWAY;
   }
 

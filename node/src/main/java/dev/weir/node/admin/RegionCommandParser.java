@@ -117,14 +117,14 @@ final class RegionCommandParser {
       throw WeirException.invalid("expires_s %s: use 1 second to 30 days".formatted(expires));
     }
     String steps = values.getOrDefault(STEPS, "1,25,75,100");
-    List<Integer> shares =
+    List<Integer> percents =
         Arrays.stream(steps.split(",", -1)).map(step -> (int) number(STEPS, step)).toList();
     return only(
         values,
         Set.of(BY, EXPIRES, STEPS, STEP, FORCE),
         new RegionCommand.Evacuate(
             lasts,
-            shares,
+            percents,
             Duration.ofMillis(number(STEP, values.getOrDefault(STEP, "30000"))),
             values.containsKey(FORCE)));
   }

@@ -141,11 +141,11 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
   }
 
   /** The partitions that were throttled within a minute, most throttled first. */
-  public List<ThrottleReport> held() {
+  public List<ThrottleReport> throttleReports() {
     long now = ticker.nanos();
     return gates.asMap().values().stream()
         .flatMap(gate -> gate.report(now).stream())
-        .sorted(Comparator.comparingLong(ThrottleReport::held).reversed())
+        .sorted(Comparator.comparingLong(ThrottleReport::throttled).reversed())
         .toList();
   }
 
@@ -159,7 +159,7 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
     var work = new NativeWork<>(request, call, placement);
     work.onQueued();
     return Callback.future(
-        reply -> run(work, later -> later.await(() -> next.handle(request, call)), reply));
+        reply -> run(work, later -> later.completeFrom(() -> next.handle(request, call)), reply));
   }
 
   @Override

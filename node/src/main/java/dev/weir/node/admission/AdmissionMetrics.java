@@ -42,7 +42,7 @@ public final class AdmissionMetrics implements AdmissionEvents {
               "Requests shed by an overloaded shard's limit, the priority's part of it, the ramp"
                   + " for remote regions, the client's pending results, or a hot partition's"
                   + " limit.");
-  private static final Metric HELD =
+  private static final Metric THROTTLED =
       METRICS
           .counter("weir.work.held")
           .help("Requests that found no permit, also with cql.protect: measure.");
@@ -61,7 +61,7 @@ public final class AdmissionMetrics implements AdmissionEvents {
 
   public AdmissionMetrics(MeterRegistry registry) {
     this.registry = registry;
-    this.held = HELD.counter(registry);
+    this.held = THROTTLED.counter(registry);
     for (Priority priority : Priority.values()) {
       refused.put(priority, REFUSED.counters(registry, Reason.class, Metric.labelValue(priority)));
     }
@@ -77,7 +77,7 @@ public final class AdmissionMetrics implements AdmissionEvents {
     NodeTotals node = admission.node;
     LIMIT.observe(registry, admission::limit);
     PRESSURE.observe(registry, admission.retryAfterHint::pressure);
-    RAMP.observe(registry, node.ramp::share);
+    RAMP.observe(registry, node.ramp::fraction);
     for (Priority priority : Priority.values()) {
       WAITING.observe(registry, () -> node.waiting(priority), Metric.labelValue(priority));
       IN_FLIGHT.observe(registry, node.running(priority)::intValue, Metric.labelValue(priority));

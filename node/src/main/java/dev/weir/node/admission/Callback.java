@@ -19,7 +19,7 @@ public interface Callback<T> {
   void accept(@Nullable T answer, @Nullable Throwable failure);
 
   /** Starts a call, and takes its outcome. */
-  default void await(Supplier<CompletionStage<T>> call) {
+  default void completeFrom(Supplier<CompletionStage<T>> call) {
     try {
       var _ = call.get().whenComplete(this::accept);
     } catch (RuntimeException e) {

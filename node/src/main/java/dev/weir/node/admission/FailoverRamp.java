@@ -12,11 +12,11 @@ import java.util.concurrent.TimeUnit;
  */
 final class FailoverRamp {
 
-  static final double FIRST_SHARE = 0.2;
+  static final double FIRST_FRACTION = 0.2;
   private static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  private double share = FIRST_SHARE;
+  private double fraction = FIRST_FRACTION;
   private boolean begun;
   private long latestNanos;
   private long stepNanos;
@@ -35,26 +35,26 @@ final class FailoverRamp {
     double wanted = (inFlight + 1) / (double) limit;
     stepPeak = Math.max(stepPeak, wanted);
     calmPeak = Math.max(calmPeak, wanted);
-    return inFlight < Math.max(1, (int) (share * limit));
+    return inFlight < Math.max(1, (int) (fraction * limit));
   }
 
   /** The currently allowed share of the limit. */
-  synchronized double share() {
-    return share;
+  synchronized double fraction() {
+    return fraction;
   }
 
   private void advance(long nowNanos) {
     if (!begun || nowNanos - latestNanos >= CALM_NANOS) {
       begun = true;
-      share = FIRST_SHARE;
+      fraction = FIRST_FRACTION;
       step(nowNanos);
       calm(nowNanos);
     } else if (nowNanos - stepNanos >= STEP_NANOS) {
-      if (stepPeak > share / 2) {
-        share = Math.min(Priority.OTHER_REGION.part(), 2 * share);
+      if (stepPeak > fraction / 2) {
+        fraction = Math.min(Priority.OTHER_REGION.part(), 2 * fraction);
         calm(nowNanos);
       } else if (nowNanos - calmNanos >= CALM_NANOS) {
-        share = calmPeak < share / 4 ? Math.max(FIRST_SHARE, share / 2) : share;
+        fraction = calmPeak < fraction / 4 ? Math.max(FIRST_FRACTION, fraction / 2) : fraction;
         calm(nowNanos);
       }
       step(nowNanos);

@@ -57,7 +57,7 @@ public final class InFlightLimitHandler implements RequestHandler, SharedStage {
     return Callback.future(reply ->
         run(
             new NativeWork<>(request, call, NativeWork.Placement.UNKNOWN),
-            later -> later.await(() -> next.handle(request, call)),
+            later -> later.completeFrom(() -> next.handle(request, call)),
             reply));
   }
 

@@ -11,8 +11,8 @@ import java.util.Map;
  * @param dryRun whether its requests only would have waited; {@code meanWait} is then zero
  * @param ago since a request last waited; zero while one does
  * @param shard that of its first replica
- * @param held the requests that found no permit, the refused ones included
- * @param spared the requests of other partitions that have passed its queue
+ * @param throttled the requests that found no permit, the refused ones included
+ * @param bystanders the requests of other partitions that have passed its queue
  * @param meanWait of its recent requests; the others would have waited as long behind them
  * @param callers the held requests of its busiest callers
  */
@@ -24,8 +24,8 @@ public record ThrottleReport(
     Duration ago,
     DatabaseShard shard,
     int waiting,
-    long held,
+    long throttled,
     long refused,
-    long spared,
+    long bystanders,
     Duration meanWait,
     Map<String, Long> callers) {}

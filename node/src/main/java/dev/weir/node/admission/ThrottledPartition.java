@@ -33,9 +33,9 @@ final class ThrottledPartition {
   private long latestNanos;
   private long queueNanos;
   private int waiting;
-  private long held;
+  private long throttled;
   private long refused;
-  private long spared;
+  private long bystanders;
   private long waitNanos;
 
   ThrottledPartition(QueuedRequest<?> first) {
@@ -57,14 +57,14 @@ final class ThrottledPartition {
 
   void onThrottled(QueuedRequest<?> request, long nowNanos) {
     if (idleNanos(nowNanos) > REPORTED_NANOS) {
-      held = 0;
+      throttled = 0;
       refused = 0;
-      spared = 0;
+      bystanders = 0;
       waitNanos = 0;
       callers.clear();
     }
     queueNanos = waiting++ == 0 ? nowNanos : queueNanos;
-    held++;
+    throttled++;
     String caller = request.work.callerName();
     if (callers.size() == MAX_LISTED && !callers.containsKey(caller)) {
       callers.remove(Collections.min(callers.entrySet(), Map.Entry.comparingByValue()).getKey());
@@ -85,11 +85,11 @@ final class ThrottledPartition {
 
   /** Counts the requests that the node has passed since its previous tick. */
   void onPassed(long requests, long nowNanos) {
-    spared += idleNanos(nowNanos) < Sample.LONG_DELAY_NANOS ? requests : 0;
+    bystanders += idleNanos(nowNanos) < Sample.LONG_DELAY_NANOS ? requests : 0;
   }
 
   Optional<ThrottleReport> report(GateKey gate, long nowNanos) {
-    return held == 0 || idleNanos(nowNanos) > REPORTED_NANOS
+    return throttled == 0 || idleNanos(nowNanos) > REPORTED_NANOS
         ? Optional.empty()
         : Optional.of(
             new ThrottleReport(
@@ -100,9 +100,9 @@ final class ThrottledPartition {
                 Duration.ofNanos(idleNanos(nowNanos)),
                 gate.shard(),
                 waiting,
-                held,
+                throttled,
                 refused,
-                spared,
+                bystanders,
                 Duration.ofNanos(waitNanos),
                 Map.copyOf(callers)));
   }

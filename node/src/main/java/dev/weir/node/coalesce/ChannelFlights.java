@@ -46,10 +46,10 @@ final class ChannelFlights {
   private final TailReadBatches tailBatches;
 
   /** For flights served by this node. */
-  private final FlightPermits localSlots;
+  private final FlightPermits localPermits;
 
   /** For flights forwarded to a peer. Separate, because they may wait for a local slot there. */
-  private final FlightPermits forwardedSlots;
+  private final FlightPermits forwardedPermits;
 
   /** Orders flights and batches, so that none waits for a later one. */
   private long lastSequence;
@@ -61,8 +61,8 @@ final class ChannelFlights {
     this.settings = settings;
     this.events = events;
     this.tailBatches = new TailReadBatches(settings);
-    this.localSlots = new FlightPermits(settings);
-    this.forwardedSlots = new FlightPermits(settings);
+    this.localPermits = new FlightPermits(settings);
+    this.forwardedPermits = new FlightPermits(settings);
   }
 
   /** Flights that have waiters. */
@@ -78,8 +78,8 @@ final class ChannelFlights {
   boolean isIdle() {
     return latest.isEmpty()
         && tailBatches.isEmpty()
-        && localSlots.isIdle()
-        && forwardedSlots.isIdle();
+        && localPermits.isIdle()
+        && forwardedPermits.isIdle();
   }
 
   /** Records a token that all later flights may claim. */
@@ -108,28 +108,28 @@ final class ChannelFlights {
         || batchBehindTailReads(waiter, request, call, context)) {
       return JoinResult.Joined.joined();
     }
-    if (slots(context.here()).hasFree()) {
+    if (permits(context.here()).hasFree()) {
       return new JoinResult.Leads<>(lead(waiter, request, call, context));
     }
-    return awaitSlot(waiter, request, call, context)
+    return awaitPermit(waiter, request, call, context)
         ? JoinResult.Joined.joined()
         : new JoinResult.Alone<>(observed.claims(call, context.crossRegion()));
   }
 
   /** Queues a read for a slot, unless it would add too many distinct requests. */
-  private <A extends Answer> boolean awaitSlot(
+  private <A extends Answer> boolean awaitPermit(
       Waiter<A> waiter, Request<A> request, Call call, JoinContext context) {
-    FlightPermits slots = slots(context.here());
+    FlightPermits permits = permits(context.here());
     boolean mayBeFirst =
         latest.containsKey(new FlightKey(request, context.crossRegion()))
-            || latest.size() + slots.wanted() < settings.flightsPerChannel();
-    boolean waits = slots.await(waiter, request, call, context, mayBeFirst);
+            || latest.size() + permits.wanted() < settings.flightsPerChannel();
+    boolean waits = permits.await(waiter, request, call, context, mayBeFirst);
     waiters += waits ? 1 : 0;
     return waits;
   }
 
-  private FlightPermits slots(boolean isHere) {
-    return isHere ? localSlots : forwardedSlots;
+  private FlightPermits permits(boolean isHere) {
+    return isHere ? localPermits : forwardedPermits;
   }
 
   private <A extends Answer> boolean join(
@@ -143,7 +143,7 @@ final class ChannelFlights {
       }
       events.refused(refusal.get());
     }
-    return context.shares()
+    return context.coalesces()
         && request instanceof History wanted
         && joinLarger(waiter, request, wanted, call, context);
   }
@@ -177,7 +177,7 @@ final class ChannelFlights {
    */
   private <A extends Answer> boolean batchBehindTailReads(
       Waiter<A> waiter, Request<A> request, Call call, JoinContext context) {
-    return context.shares()
+    return context.coalesces()
         && request instanceof History wanted
         && PageOverlap.cursorOf(wanted).isPresent()
         && tailBatches.mustWaitFor(latest.values(), context, lastSequence, tailBatches.lags(wanted))
@@ -219,8 +219,8 @@ final class ChannelFlights {
         }
       }
     }
-    for (FlightPermits slots : List.of(localSlots, forwardedSlots)) {
-      for (WaiterBatch<?> ready : slots.pollReady(nowNanos)) {
+    for (FlightPermits permits : List.of(localPermits, forwardedPermits)) {
+      for (WaiterBatch<?> ready : permits.pollReady(nowNanos)) {
         started.add(start(ready, ready.startContext(nowNanos)));
       }
     }
@@ -285,7 +285,7 @@ final class ChannelFlights {
 
   private <A extends Answer> void register(Flight<A> flight) {
     flight.sequence = ++lastSequence;
-    slots(flight.here).acquire();
+    permits(flight.here).acquire();
     FlightKey key = FlightKey.of(flight);
     Flight<A> slower = flightOf(key);
     if (slower != null) {
@@ -307,7 +307,7 @@ final class ChannelFlights {
    * Ends a successful flight. Returns its waiters and those of older flights that it can replace.
    */
   <A extends Answer> List<Waiter<A>> succeed(Flight<A> flight) {
-    slots(flight.here).release();
+    permits(flight.here).release();
     if (flight.isEnded()) {
       return List.of();
     }
@@ -328,7 +328,7 @@ final class ChannelFlights {
 
   /** Ends a failed flight. Returns its waiters, unless a newer flight adopts them. */
   <A extends Answer> List<Waiter<A>> fail(Flight<A> flight) {
-    slots(flight.here).release();
+    permits(flight.here).release();
     if (flight.isEnded()) {
       return List.of();
     }
@@ -355,8 +355,8 @@ final class ChannelFlights {
       }
     }
     tailBatches.expireWaiters(nowNanos, expired);
-    localSlots.expireWaiters(nowNanos, expired);
-    forwardedSlots.expireWaiters(nowNanos, expired);
+    localPermits.expireWaiters(nowNanos, expired);
+    forwardedPermits.expireWaiters(nowNanos, expired);
     waiters -= expired.size() - before;
   }
 

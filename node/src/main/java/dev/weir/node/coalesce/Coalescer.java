@@ -201,10 +201,10 @@ public final class Coalescer implements RequestHandler {
     events.sealed(table.seal(channel, served == null ? Optional.empty() : ownToken(served)));
   }
 
-  private JoinContext joinContext(ChannelId channel, Call call, boolean shares) {
+  private JoinContext joinContext(ChannelId channel, Call call, boolean coalesces) {
     boolean here = call.forwarded() || ownership.isHere(channel);
     return new JoinContext(
-        ticker.nanos(), here, shares, hasSeenRemoteRegions(call), call.regional());
+        ticker.nanos(), here, coalesces, hasSeenRemoteRegions(call), call.regional());
   }
 
   private <A extends Answer> CompletionStage<Served<A>> coalesce(

@@ -161,14 +161,15 @@ final class FlightCompletion<A extends Answer> {
     /** An exception for one waiter must not leave the others waiting. */
     private void deliver(Waiter<A> waiter) {
       try {
-        CoalescedAnswer<A> share = shareOf(waiter);
-        waiter.complete(waiters.size() == 1 ? Served.of(share.answer(), share.receipt()) : share);
+        CoalescedAnswer<A> portion = portionOf(waiter);
+        waiter.complete(
+            waiters.size() == 1 ? Served.of(portion.answer(), portion.receipt()) : portion);
       } catch (RuntimeException e) {
         waiter.completeExceptionally(WeirException.of(e));
       }
     }
 
-    private CoalescedAnswer<A> shareOf(Waiter<A> waiter) {
+    private CoalescedAnswer<A> portionOf(Waiter<A> waiter) {
       return waiter.part.isEmpty() && !waiter.explained
           ? all
           : new CoalescedAnswer<>(whole, waiter.part, receiptOf(waiter));

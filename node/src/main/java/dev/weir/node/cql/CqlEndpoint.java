@@ -131,7 +131,7 @@ public final class CqlEndpoint implements AutoCloseable {
     BufferBudget buffers = new BufferBudget(config.bufferBytes());
     CqlMetrics metrics =
         new CqlMetrics(
-            instruments.registry(), config.share(), connections::size, buffers::usedBytes);
+            instruments.registry(), config.coalescing(), connections::size, buffers::usedBytes);
     var limits =
         new DatabasePools.Limits(
             config.requestTimeout(),
@@ -143,7 +143,7 @@ public final class CqlEndpoint implements AutoCloseable {
         new DatabasePools.Counts(metrics.retries::increment, metrics.reconnects::increment);
     var pools = new DatabasePools(database, limits, prepared, counts, loops, ticker);
     CqlMetrics.POOLED.observe(instruments.registry(), pools::connections);
-    CqlMetrics.NODES_LEFT.observe(instruments.registry(), pools::nodesLeft);
+    CqlMetrics.NODES_LEFT.observe(instruments.registry(), pools::nodesEjected);
     var access = new DriverAccess(security, database);
     this.context =
         new EndpointContext(
@@ -305,7 +305,7 @@ public final class CqlEndpoint implements AutoCloseable {
     }
     context.rules().tick(rank, serving);
     context.statistics().tick();
-    context.sharedReads().tick();
+    context.coalescing().tick();
   }
 
   /**
@@ -345,7 +345,7 @@ public final class CqlEndpoint implements AutoCloseable {
 
   /** Whether every read gets its own query, so that {@link #saved} is an estimate. */
   public boolean isMeasuring() {
-    return context.config().share() == CoalescingMode.MEASURE;
+    return context.config().coalescing() == CoalescingMode.MEASURE;
   }
 
   /** Returns the number of reads so far that needed no query of their own. Any thread may call. */
@@ -355,7 +355,7 @@ public final class CqlEndpoint implements AutoCloseable {
 
   /** The part of {@link #saved} that is real, although {@code cql.share} is not {@code on}. */
   public long savedByRules() {
-    return context.sharedReads().savedByRules();
+    return context.coalescing().savedByRules();
   }
 
   /** The part of {@link #saved} that {@code max-age} has allowed. */
@@ -368,12 +368,12 @@ public final class CqlEndpoint implements AutoCloseable {
     CqlMetrics metrics = context.metrics();
     // Read in this order, no count exceeds the one that it is a part of.
     long joined = saved();
-    long shareable = (long) metrics.shareable.count();
+    long coalescable = (long) metrics.coalescable.count();
     return new CqlReport(
-        Metric.labelValue(context.config().share()),
+        Metric.labelValue(context.config().coalescing()),
         TimeUnit.NANOSECONDS.toSeconds(context.ticker().nanos() - startedNanos),
         (long) metrics.reads.count(),
-        shareable,
+        coalescable,
         joined,
         context.hotPartitions().top(REPORTED_PARTITIONS));
   }

@@ -293,7 +293,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     context.metrics().refused(Refusal.DRAINING);
     Frame error =
         ErrorFrames.notRun(request.frame(), "this connection is closing: use another node");
-    if (!upstream.isStranded() && !unknownOutcomes.refusesWrites()) {
+    if (!upstream.hasNoConnection() && !unknownOutcomes.refusesWrites()) {
       request.redirect();
     } else if (admitted) {
       // The database is the cause, so the request counts as a failed read or write.

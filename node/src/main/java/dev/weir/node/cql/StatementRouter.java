@@ -70,15 +70,15 @@ final class StatementRouter {
             // Shows Weir's nodes in place of the database's. The answer depends on the driver.
             this::rewriteSystemTables,
             // Finds the operator's rules, before sharing, because they may differ by caller.
-            judge(session::asCaller),
+            matchRules(session::asCaller),
             // Ends kept answers after a write, once both databases of a copy have answered.
             rules::noteWrite,
             // Asks for columns that ALTER can change, before that flag enters a shared read's key.
             preparation::askForAlterableColumns,
             // Lets identical reads share a query, so the steps below run once for all of them.
-            this::shareRead,
+            this::coalesceRead,
             // Picks the database of a copy when the query starts, so it sees all earlier writes.
-            turnedReads::read,
+            shiftedReads::read,
             // Tells a copy of ALTER, DROP and TRUNCATE, which run on its source only.
             mirror::administer,
             // Sets the timestamp of a write that may run twice, so both runs get the same one.
@@ -103,17 +103,17 @@ final class StatementRouter {
     boolean forwarded = !session.isRegional();
     return link(
         List.of(
-            judge(() -> caller),
+            matchRules(() -> caller),
             rules::noteWrite,
             preparation::askForAlterableColumns,
-            shareForwardedRead(forwarded, caller.regional()),
+            coalesceForwardedRead(forwarded, caller.regional()),
             rules::limit,
             this::findPartition,
             protect(() -> caller, forwarded)));
   }
 
   /** A longer read is not shared, because its key would hold a second copy of it. */
-  private static final int MAX_SHARED_BYTES = 64 * 1024;
+  private static final int MAX_COALESCED_BYTES = 64 * 1024;
 
   @FunctionalInterface
   private interface Step {
@@ -146,7 +146,7 @@ final class StatementRouter {
   private final Preparation preparation;
   private final SystemTables systemTables;
   private final MirroredWrites mirror;
-  private final ShiftedReads turnedReads;
+  private final ShiftedReads shiftedReads;
   private final WriteClock clock;
   private final RuleSteps rules;
   private final CqlWork.Origin origin;
@@ -163,7 +163,7 @@ final class StatementRouter {
     this.preparation = new Preparation(context.prepared(), upstream);
     this.systemTables = new SystemTables(context.topology(), context.database(), upstream, loop);
     this.mirror = new MirroredWrites(context.mirror());
-    this.turnedReads = new ShiftedReads(context.mirror(), loop, session::hasLogin);
+    this.shiftedReads = new ShiftedReads(context.mirror(), loop, session::hasLogin);
     this.clock = new WriteClock(context);
     this.origin = new CqlWork.Origin(context, upstream, loop, clock);
     this.rules = new RuleSteps(context, session, loop);
@@ -235,9 +235,9 @@ final class StatementRouter {
       return unprepared(request, unknown.get());
     }
     String keyspace = request.keyspace();
-    Fingerprint shape = preparation.shapeOf(batch, keyspace);
+    Fingerprint fingerprint = preparation.fingerprintOf(batch, keyspace);
     return new Route(
-        CqlRequest.other(batch.frame(), RequestKind.WRITE, shape, keyspace, request), steps);
+        CqlRequest.other(batch.frame(), RequestKind.WRITE, fingerprint, keyspace, request), steps);
   }
 
   private Route other(DriverRequest request, Frame frame, RequestKind kind) {
@@ -304,16 +304,17 @@ final class StatementRouter {
     respondDecoded(request, rewritten, respond);
   }
 
-  private Step judge(Supplier<ForwardFrames.Caller> caller) {
-    return (request, next, respond) -> rules.judge(request, caller.get().name(), next, respond);
+  private Step matchRules(Supplier<ForwardFrames.Caller> caller) {
+    return (request, next, respond) ->
+        rules.matchRules(request, caller.get().name(), next, respond);
   }
 
-  private void shareRead(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
+  private void coalesceRead(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
     Statement statement = request.statement();
     if (request.kind() == RequestKind.READ && request.isOnData()) {
       context.metrics().reads.increment();
     }
-    if (!mayShare(request)) {
+    if (!mayCoalesce(request)) {
       next.handle(request, respond);
       return;
     }
@@ -326,28 +327,28 @@ final class StatementRouter {
             .countRead(statement, variables, parameters.values(), session.caller());
     ReadKey key = keyOf(request, false, false);
     CqlHandler query = next;
-    MatchedRules ruling = DriverRequest.of(request).ruling();
-    if (ruling.scope().isEmpty()
-        && context.sharedReads().isForwardedToo(key)
-        && context.mirror().turnedPercent() == 0) {
+    MatchedRules matchedRules = DriverRequest.of(request).matchedRules();
+    if (matchedRules.scope().isEmpty()
+        && context.coalescing().isForwardedToo(key)
+        && context.mirror().shiftedPercent() == 0) {
       // The read joins those of the peers, so that the region has one query.
       key = keyOf(request, true, false);
       query = link(List.of(this::findPartition, protect(session::asCaller, true)));
     }
     CqlRequest read =
-        ruling.maxAgeNanos() > 0 ? context.pools().partitions().locate(request) : request;
+        matchedRules.maxAgeNanos() > 0 ? context.pools().partitions().locate(request) : request;
     context
-        .sharedReads()
-        .share(new CoalescingStep.Request(read, key, counts, loop, query, respond));
+        .coalescing()
+        .coalesce(new CoalescingStep.Request(read, key, counts, loop, query, respond));
   }
 
-  private Step shareForwardedRead(boolean forwarded, boolean regional) {
+  private Step coalesceForwardedRead(boolean forwarded, boolean regional) {
     return (request, next, respond) -> {
-      if (mayShare(request)) {
+      if (mayCoalesce(request)) {
         ReadKey key = keyOf(request, forwarded, regional);
         context
-            .sharedReads()
-            .shareForwarded(new CoalescingStep.Request(request, key, null, loop, next, respond));
+            .coalescing()
+            .coalesceForwarded(new CoalescingStep.Request(request, key, null, loop, next, respond));
       } else {
         next.handle(request, respond);
       }
@@ -361,16 +362,16 @@ final class StatementRouter {
             read.keyspace(),
             forwarded,
             regional,
-            DriverRequest.of(read).ruling().scope()),
+            DriverRequest.of(read).matchedRules().scope()),
         read.parameters().orElseThrow());
   }
 
-  private boolean mayShare(CqlRequest request) {
-    CoalescingMode ruled = DriverRequest.of(request).ruling().share().orElse(null);
-    return request.isShareable()
-        && request.frame().body().length <= MAX_SHARED_BYTES
+  private boolean mayCoalesce(CqlRequest request) {
+    CoalescingMode ruled = DriverRequest.of(request).matchedRules().coalescing().orElse(null);
+    return request.isCoalescable()
+        && request.frame().body().length <= MAX_COALESCED_BYTES
         && (ruled == null
-            ? context.config().shares(request.statement().table())
+            ? context.config().coalesces(request.statement().table())
             : ruled != CoalescingMode.OFF);
   }
 

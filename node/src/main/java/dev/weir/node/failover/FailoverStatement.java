@@ -83,26 +83,27 @@ final class FailoverStatement<T> {
     final Route route;
 
     /** Null unless the statement follows the region's decision. */
-    final @Nullable ModeLease term;
+    final @Nullable ModeLease modeLease;
 
     /** Gives the write of its journal entries once it has succeeded; null if it needs none. */
     volatile @Nullable Supplier<CompletionStage<?>> journaled;
 
-    Attempt(Route route, @Nullable ModeLease term) {
+    Attempt(Route route, @Nullable ModeLease modeLease) {
       this.route = route;
-      this.term = term;
+      this.modeLease = modeLease;
     }
 
     boolean isRevoked() {
-      return term != null && (term.isRevoked() || (term.hasLapsed() && writesRemotely()));
+      return modeLease != null
+          && (modeLease.isRevoked() || (modeLease.hasLapsed() && writesRemotely()));
     }
 
     boolean writesRemotely() {
-      return work.isWrite() && !route.isHome() && !route.spanning();
+      return work.isWrite() && !route.isLocal() && !route.eachQuorum();
     }
 
     Notice notice() {
-      return term != null && term.hasLapsed() ? Notice.FALLBACK : route.notice();
+      return modeLease != null && modeLease.hasLapsed() ? Notice.FALLBACK : route.notice();
     }
 
     @Override
@@ -133,13 +134,13 @@ final class FailoverStatement<T> {
   /** This field and those below are guarded by this. */
   private final List<Route> failed = new ArrayList<>();
 
-  private @Nullable ModeLease latestTerm;
+  private @Nullable ModeLease latestLease;
   private @Nullable Attempt running;
   private @Nullable Throwable failure;
   private long waitingNanos;
 
   /** Whether the later stages have the statement. They take one attempt at a time. */
-  private boolean atHome;
+  private boolean atLocal;
 
   /** Whether an attempt has ended without the database's error, and may have run. */
   private boolean mayHaveRun;
@@ -186,10 +187,10 @@ final class FailoverStatement<T> {
     if (finished || attempt == null) {
       return finished ? WAIT : next();
     }
-    if (!attempt.isRevoked() && !isStranded(attempt.route)) {
+    if (!attempt.isRevoked() && !shouldLeave(attempt.route)) {
       return WAIT;
     }
-    boolean unsent = attempt.route.isHome() && work.withdrawFromHome();
+    boolean unsent = attempt.route.isLocal() && work.withdrawFromLocal();
     if (!unsent && !work.isIdempotent() && !attempt.isRevoked()) {
       // Its own answer is the only one that it can get.
       return WAIT;
@@ -200,17 +201,17 @@ final class FailoverStatement<T> {
   }
 
   /** Whether a route waits for the failed local database, and a better one is open. */
-  private boolean isStranded(Route route) {
-    if (!context.local().isFailedOver() || !(route.isHome() || route.spanning())) {
+  private boolean shouldLeave(Route route) {
+    if (!context.local().isFailedOver() || !(route.isLocal() || route.eachQuorum())) {
       return false;
     }
     Route best = best(shared.decision().current());
-    return best != null && !best.equals(route) && !(best.isHome() && route.isHome());
+    return best != null && !best.equals(route) && !(best.isLocal() && route.isLocal());
   }
 
   private synchronized Runnable onOutcome(
       Attempt attempt, @Nullable T answer, @Nullable Throwable error) {
-    atHome &= !attempt.route.isHome();
+    atLocal &= !attempt.route.isLocal();
     if (!attempt.equals(running)) {
       return WAIT;
     }
@@ -223,10 +224,10 @@ final class FailoverStatement<T> {
     Outcome<T> outcome = Outcome.of(error);
     boolean refusedInPart = isRefusedInPart(outcome);
     // A local Paxos round can succeed before its spanning commit finds too few replicas.
-    mayHaveRun |= refusedInPart && attempt.route.spanning() && !work.isIdempotent();
+    mayHaveRun |= refusedInPart && attempt.route.eachQuorum() && !work.isIdempotent();
 
     boolean fallsBack =
-        attempt.route.spanning()
+        attempt.route.eachQuorum()
             && shared.decision().allowsFallbacks()
             && work.isIdempotent()
             && isTimeout(error);
@@ -245,8 +246,8 @@ final class FailoverStatement<T> {
   private void end(Attempt attempt) {
     running = null;
     waitingNanos = context.ticker().nanos();
-    if (attempt.term != null) {
-      attempt.term.leave();
+    if (attempt.modeLease != null) {
+      attempt.modeLease.leave();
     }
   }
 
@@ -259,31 +260,32 @@ final class FailoverStatement<T> {
   }
 
   private Runnable nextByDecision(long now) {
-    ModeLease term = shared.decision().current();
-    if (!term.equals(latestTerm)) {
+    ModeLease modeLease = shared.decision().current();
+    if (!modeLease.equals(latestLease)) {
       // A new term may reopen a route, and the wait for it has used up no patience.
-      latestTerm = term;
+      latestLease = modeLease;
       failed.clear();
       waitingNanos = now;
     }
     if (work.isForwarded()
-        && (term.stance() == RoutingMode.BOTH || term.stance() == RoutingMode.FALLBACK)
-        && term.conditions() == LwtRegion.NOWHERE) {
+        && (modeLease.routingMode() == RoutingMode.BOTH
+            || modeLease.routingMode() == RoutingMode.FALLBACK)
+        && modeLease.lwtRegion() == LwtRegion.NOWHERE) {
       return giveUp("this node does not know its region's decision, so the sender serves");
     }
-    Route route = best(term);
-    while (route != null && shared.routes().skips(route, work, term)) {
+    Route route = best(modeLease);
+    while (route != null && shared.routes().skips(route, work, modeLease)) {
       failed.add(route);
-      route = best(term);
+      route = best(modeLease);
     }
     if (route != null) {
-      ModeLease entered = shared.decision().enter(work.isWrite() && !route.isHome());
-      Route taken = entered.equals(term) ? take(route, term) : null;
+      ModeLease entered = shared.decision().enter(work.isWrite() && !route.isLocal());
+      Route taken = entered.equals(modeLease) ? take(route, modeLease) : null;
       if (taken != null) {
-        return start(new Attempt(taken, term));
+        return start(new Attempt(taken, modeLease));
       }
       entered.leave();
-    } else if (work.reach() == Reach.CONDITION && shared.routes().isCutOffFromConditions(term)) {
+    } else if (work.reach() == Reach.LWT && shared.routes().isCutOffFromLwtRegion(modeLease)) {
       return giveUp("LOCAL_SERIAL stays in its region until weir region declare-lost");
     } else if (failure != null
         && Outcome.of(failure).isDueTo(Cause.REFUSED)
@@ -291,7 +293,7 @@ final class FailoverStatement<T> {
       // Only a part of the ring has failed, so no switch will follow.
       return giveUp(NO_ROUTE);
     }
-    return term.stance() == RoutingMode.WAITING ? WAIT : waitOrGiveUp(now);
+    return modeLease.routingMode() == RoutingMode.WAITING ? WAIT : waitOrGiveUp(now);
   }
 
   /** False for an error that the statement would get in any region. */
@@ -340,8 +342,8 @@ final class FailoverStatement<T> {
     return now - waitingNanos < PATIENCE.toNanos() ? WAIT : giveUp(NO_ROUTE);
   }
 
-  private @Nullable Route best(ModeLease term) {
-    for (Route route : shared.routes().of(work, term)) {
+  private @Nullable Route best(ModeLease modeLease) {
+    for (Route route : shared.routes().of(work, modeLease)) {
       if (!failed.contains(route)) {
         return route;
       }
@@ -353,46 +355,47 @@ final class FailoverStatement<T> {
    * Takes a route's permit; null if the statement has to wait. In a stall it waits at the local
    * database, as it would without Weir.
    */
-  private @Nullable Route take(Route route, ModeLease term) {
+  private @Nullable Route take(Route route, ModeLease modeLease) {
     if (tryTake(route)) {
       return route;
     }
-    var local = new Route(context.local(), route.spanning(), Notice.NONE);
+    var local = new Route(context.local(), route.eachQuorum(), Notice.NONE);
     boolean stalls = context.local().isFailedOver() && !context.local().isDown();
     return stalls
             && !failed.contains(local)
-            && shared.routes().of(work, term).contains(local)
+            && shared.routes().of(work, modeLease).contains(local)
             && tryTake(local)
         ? local
         : null;
   }
 
   private boolean tryTake(Route route) {
-    return route.isHome() ? !atHome : !isDependent(route) || shared.dependent().tryAcquire();
+    return route.isLocal() ? !atLocal : !isDependent(route) || shared.dependent().tryAcquire();
   }
 
   private boolean isDependent(Route route) {
-    return !route.isHome() && (route.spanning() || work.reach() == Reach.ANY_COORDINATOR);
+    return !route.isLocal() && (route.eachQuorum() || work.reach() == Reach.ANY_COORDINATOR);
   }
 
   private Runnable start(Attempt attempt) {
     Route route = attempt.route;
     running = attempt;
     // At home, the call to the database or to the owner deposits.
-    if (!started && !route.isHome()) {
+    if (!started && !route.isLocal()) {
       context.budget().deposit();
     }
     started = true;
-    if (!route.isHome()) {
+    if (!route.isLocal()) {
       return () -> {
         if (attempt.writesRemotely()) {
-          attempt.journaled = attempt.term == null ? this::journalIfAway : journal(attempt.term);
+          attempt.journaled =
+              attempt.modeLease == null ? this::journalIfAway : journal(attempt.modeLease);
         }
-        work.sendTo(route.region().region(), route.spanning(), attempt);
+        work.sendTo(route.region().region(), route.eachQuorum(), attempt);
       };
     }
-    atHome = true;
-    work.aimAtHome(route.spanning());
+    atLocal = true;
+    work.aimAtLocal(route.eachQuorum());
     return () -> rest.accept(attempt);
   }
 
@@ -400,23 +403,23 @@ final class FailoverStatement<T> {
    * The entries travel beside the write. That of a whole table follows it, because an invalid key
    * must cause no scan.
    */
-  private Supplier<CompletionStage<?>> journal(ModeLease term) {
+  private Supplier<CompletionStage<?>> journal(ModeLease modeLease) {
     List<JournalEntry> entries = work.journalEntries();
     if (entries.isEmpty()) {
       return () -> CompletableFuture.failedFuture(NOT_JOURNALED);
     }
     if (entries.stream().anyMatch(JournalEntry::isWholeTable)) {
-      return () -> term.journal().record(entries);
+      return () -> modeLease.journal().record(entries);
     }
-    CompletionStage<?> stored = term.journal().record(entries);
+    CompletionStage<?> stored = modeLease.journal().record(entries);
     return () -> stored;
   }
 
   /** A level such as ONE promises no local replica, so its answer does not wait for the journal. */
   private CompletionStage<?> journalIfAway() {
-    if (shared.decision().current().stance() == RoutingMode.AWAY) {
-      ModeLease term = shared.decision().enter(true);
-      var _ = journal(term).get().whenComplete((_, _) -> term.leave());
+    if (shared.decision().current().routingMode() == RoutingMode.AWAY) {
+      ModeLease modeLease = shared.decision().enter(true);
+      var _ = journal(modeLease).get().whenComplete((_, _) -> modeLease.leave());
     }
     return CompletableFuture.completedFuture(true);
   }
@@ -426,15 +429,15 @@ final class FailoverStatement<T> {
     Optional<ErrorCode> code =
         Optional.ofNullable(error).map(each -> WeirException.of(each).code());
     context.events().answered(route.region().region(), code);
-    if (!route.isHome() && code.map(ErrorCode.CONNECTION_LOST::equals).orElse(true)) {
+    if (!route.isLocal() && code.map(ErrorCode.CONNECTION_LOST::equals).orElse(true)) {
       AttemptOutcome outcome = error == null ? AttemptOutcome.GOOD : AttemptOutcome.FAILED;
       route
           .region()
           .recordOutcome(RequestTraits.STATEMENT, outcome, 0, "a CQL connection was lost");
     }
     boolean regionFailed = error != null && (isRegionsFault(Outcome.of(error)) || isTimeout(error));
-    if (route.spanning() && (error == null || regionFailed)) {
-      shared.routes().recordSpanning(work, error == null);
+    if (route.eachQuorum() && (error == null || regionFailed)) {
+      shared.routes().recordEachQuorum(work, error == null);
     }
     if (isDependent(route)) {
       if (error == null) {

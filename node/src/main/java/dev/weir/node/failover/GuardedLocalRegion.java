@@ -17,7 +17,7 @@ final class GuardedLocalRegion extends GuardedRegion {
 
   private final FailoverSettings settings;
   private final Ticker ticker;
-  private final IntSupplier awayShare;
+  private final IntSupplier awayFraction;
 
   /** Without remote regions, an open breaker would only turn slow answers into errors. */
   private final boolean singleRegion;
@@ -38,14 +38,14 @@ final class GuardedLocalRegion extends GuardedRegion {
   GuardedLocalRegion(
       FailoverTargets targets,
       FailoverSettings settings,
-      IntSupplier awayShare,
+      IntSupplier awayFraction,
       Clocks clocks,
       TransitionLog timeline) {
     super(targets.local(), settings.localInFlight());
     this.singleRegion = targets.remotes().isEmpty();
     this.settings = settings;
     this.ticker = clocks.ticker();
-    this.awayShare = awayShare;
+    this.awayFraction = awayFraction;
     this.breaker = new RegionBreaker(target.region(), settings, clocks, timeline);
     this.channels = new ChannelBreakers(settings.channels(), ticker);
     this.probe = new TimedProbe(targets.probe(), ticker);
@@ -58,17 +58,17 @@ final class GuardedLocalRegion extends GuardedRegion {
    * Whether channels at this {@linkplain RequestTraits#place place} are currently served locally.
    */
   boolean serves(int place) {
-    return place < share();
+    return place < fraction();
   }
 
   /** The percentage of channels that are neither evacuated nor failed over. */
-  private int share() {
-    return singleRegion ? ALL : admittedShare();
+  private int fraction() {
+    return singleRegion ? ALL : admittedFraction();
   }
 
-  private int admittedShare() {
+  private int admittedFraction() {
     return Math.min(
-        bestRegion ? ALL : breaker.share(), ALL - Math.clamp(awayShare.getAsInt(), 0, ALL));
+        bestRegion ? ALL : breaker.fraction(), ALL - Math.clamp(awayFraction.getAsInt(), 0, ALL));
   }
 
   /** Whether the breaker is open and a remote region could do better. */
@@ -241,7 +241,7 @@ final class GuardedLocalRegion extends GuardedRegion {
         region(),
         true,
         breaker.state(),
-        admittedShare(),
+        admittedFraction(),
         breaker.sinceMicros(),
         breaker.why(),
         inFlight(),

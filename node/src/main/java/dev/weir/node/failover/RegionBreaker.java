@@ -62,7 +62,7 @@ final class RegionBreaker {
   private long goodProbesInARow;
 
   private volatile BreakerState state = BreakerState.CLOSED;
-  private volatile int share = 100;
+  private volatile int fraction = 100;
   private volatile long sinceMicros;
   private volatile String why = "";
 
@@ -139,8 +139,8 @@ final class RegionBreaker {
   }
 
   /** The percentage of channels that may go to the region. */
-  int share() {
-    return share;
+  int fraction() {
+    return fraction;
   }
 
   /** When the state was entered, in Unix microseconds; 0 for the initial state. */
@@ -237,8 +237,8 @@ final class RegionBreaker {
   }
 
   private void step(int next) {
-    if (next != share) {
-      share = next;
+    if (next != fraction) {
+      fraction = next;
       move(
           next == 100 ? BreakerState.CLOSED : BreakerState.RETURNING,
           next + " % of the channels are back");
@@ -251,11 +251,11 @@ final class RegionBreaker {
     }
     if (window.getState() == CircuitBreaker.State.CLOSED) {
       gradualReturn.begin(nowNanos);
-      share = gradualReturn.share(nowNanos);
+      fraction = gradualReturn.share(nowNanos);
       move(
           BreakerState.RETURNING,
           "%d probes in a row were good, %d %% of the channels are back"
-              .formatted(GOOD_PROBES, share));
+              .formatted(GOOD_PROBES, fraction));
     }
   }
 
@@ -270,7 +270,7 @@ final class RegionBreaker {
       window.transitionToOpenState();
     }
     gradualReturn.recordOutage(nowNanos);
-    share = 0;
+    fraction = 0;
     move(
         BreakerState.OPEN,
         "%s; the hold-down is %d ms".formatted(reason, gradualReturn.holdDown().toMillis()));

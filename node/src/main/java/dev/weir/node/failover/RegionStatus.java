@@ -6,8 +6,8 @@ import dev.weir.topology.Region;
  * One region's state as seen by this node.
  *
  * @param local whether it is the local region
- * @param sharePercent percentage of channels it may serve; for a remote region, 0 if the breaker is
- *     open and 100 otherwise
+ * @param trafficPercent percentage of channels it may serve; for a remote region, 0 if the breaker
+ *     is open and 100 otherwise
  * @param sinceMicros time of the last transition, in Unix microseconds; 0 if none
  * @param lastReason human-readable reason for the last transition; empty if none
  * @param inFlight unanswered attempts
@@ -17,7 +17,7 @@ public record RegionStatus(
     Region region,
     boolean local,
     BreakerState state,
-    int sharePercent,
+    int trafficPercent,
     long sinceMicros,
     String lastReason,
     int inFlight,

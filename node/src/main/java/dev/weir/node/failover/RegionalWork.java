@@ -28,10 +28,10 @@ public interface RegionalWork<T> extends Work<T> {
     LOCAL_REPLICA,
 
     /** Its level is local, so the node's stance decides. */
-    STANCE,
+    ROUTING_MODE,
 
     /** It runs a local Paxos round, so the region's place for conditions decides. */
-    CONDITION
+    LWT
   }
 
   Reach reach();
@@ -46,12 +46,12 @@ public interface RegionalWork<T> extends Work<T> {
   boolean isIdempotent();
 
   /** Says how the later stages send it next. They send it unchanged by default. */
-  void aimAtHome(boolean spanning);
+  void aimAtLocal(boolean eachQuorum);
 
   /** Keeps the later stages from sending it. False if they have. */
-  boolean withdrawFromHome();
+  boolean withdrawFromLocal();
 
-  void sendTo(Region region, boolean spanning, Callback<T> reply);
+  void sendTo(Region region, boolean eachQuorum, Callback<T> reply);
 
   /** Declares that an answer of this region may lack another region's last writes. */
   T markIncomplete(T answer, Region servedBy);

@@ -34,23 +34,23 @@ final class StatementRoutes {
   /**
    * One way to run a statement.
    *
-   * @param spanning see {@link RegionalWork}
+   * @param eachQuorum see {@link RegionalWork}
    */
-  record Route(GuardedRegion region, boolean spanning, Notice notice) {
-    boolean isHome() {
+  record Route(GuardedRegion region, boolean eachQuorum, Notice notice) {
+    boolean isLocal() {
       return region instanceof GuardedLocalRegion;
     }
   }
 
-  private final GuardedLocalRegion home;
+  private final GuardedLocalRegion localRegion;
   private final List<GuardedRemoteRegion> remotes;
 
   private final RegionDecision decision;
 
   /** Reads have their own breaker, because on ScyllaDB they need every replica. */
-  private final AllRegionsBreaker spanningReads;
+  private final AllRegionsBreaker eachQuorumReads;
 
-  private final AllRegionsBreaker spanningWrites;
+  private final AllRegionsBreaker eachQuorumWrites;
   private final Ticker ticker;
   private volatile long writeFailedNanos;
 
@@ -58,9 +58,9 @@ final class StatementRoutes {
     this.decision = decision;
     this.ticker = context.ticker();
     this.writeFailedNanos = ticker.nanos() - AVOIDED.toNanos();
-    this.spanningReads = new AllRegionsBreaker(Deadline.MAX, context.ticker());
-    this.spanningWrites = new AllRegionsBreaker(Deadline.MAX, context.ticker());
-    this.home = context.local();
+    this.eachQuorumReads = new AllRegionsBreaker(Deadline.MAX, context.ticker());
+    this.eachQuorumWrites = new AllRegionsBreaker(Deadline.MAX, context.ticker());
+    this.localRegion = context.local();
     this.remotes = context.remotes();
   }
 
@@ -76,33 +76,36 @@ final class StatementRoutes {
   }
 
   /** Returns the routes that keep the statement's promise, best first, and then its fallbacks. */
-  List<Route> of(RegionalWork<?> work, ModeLease term) {
+  List<Route> of(RegionalWork<?> work, ModeLease modeLease) {
     return switch (work.reach()) {
       case ANY_REPLICA, ANY_COORDINATOR -> anywhere(work, false);
-      case LOCAL_REPLICA -> withFallbacks(ofOneReplica(work, term), work, term);
-      case STANCE -> withFallbacks(ofStance(work, term.stance()), work, term);
-      case CONDITION -> ofCondition(work, term);
+      case LOCAL_REPLICA -> withFallbacks(ofOneReplica(work, modeLease), work, modeLease);
+      case ROUTING_MODE ->
+          withFallbacks(ofRoutingMode(work, modeLease.routingMode()), work, modeLease);
+      case LWT -> ofLwt(work, modeLease);
     };
   }
 
-  private List<Route> ofStance(RegionalWork<?> work, RoutingMode stance) {
-    return switch (stance) {
-      case HOME -> List.of(new Route(home, false, Notice.NONE));
+  private List<Route> ofRoutingMode(RegionalWork<?> work, RoutingMode routingMode) {
+    return switch (routingMode) {
+      case HOME -> List.of(new Route(localRegion, false, Notice.NONE));
       case WAITING, FALLBACK -> List.of();
-      case AWAY -> atRefuge(work, false, Notice.INCOMPLETE);
-      case BOTH -> spanning(work);
+      case AWAY -> atFailoverRegion(work, false, Notice.INCOMPLETE);
+      case BOTH -> eachQuorum(work);
     };
   }
 
-  private List<Route> ofOneReplica(RegionalWork<?> work, ModeLease term) {
-    if (term.stance() != RoutingMode.BOTH && term.stance() != RoutingMode.WAITING) {
-      return ofStance(work, term.stance());
+  private List<Route> ofOneReplica(RegionalWork<?> work, ModeLease modeLease) {
+    if (modeLease.routingMode() != RoutingMode.BOTH
+        && modeLease.routingMode() != RoutingMode.WAITING) {
+      return ofRoutingMode(work, modeLease.routingMode());
     }
-    if (decision.isDeclaredLost() && term.isBehind()) {
-      return ofStance(work, RoutingMode.AWAY);
+    if (decision.isDeclaredLost() && modeLease.needsRepair()) {
+      return ofRoutingMode(work, RoutingMode.AWAY);
     }
     return anywhere(work, false).stream()
-        .map(route -> route.isHome() ? new Route(home, false, noticeAtHome(term)) : route)
+        .map(route ->
+            route.isLocal() ? new Route(localRegion, false, localNotice(modeLease)) : route)
         .toList();
   }
 
@@ -110,17 +113,23 @@ final class StatementRoutes {
    * A write never falls back to the failover region, because no journal would bring it home. A read
    * starts in the region that most likely has the latest writes.
    */
-  private List<Route> withFallbacks(List<Route> regular, RegionalWork<?> work, ModeLease term) {
+  private List<Route> withFallbacks(
+      List<Route> regular, RegionalWork<?> work, ModeLease modeLease) {
     if (!decision.allowsFallbacks()) {
       return regular;
     }
     List<Route> routes = new ArrayList<>(regular);
-    if (term.stance() != RoutingMode.HOME && mayFallBackHome(term)) {
-      routes.add(new Route(home, false, Notice.FALLBACK));
+    if (modeLease.routingMode() != RoutingMode.HOME && mayFallBackToLocal(modeLease)) {
+      routes.add(new Route(localRegion, false, Notice.FALLBACK));
     }
-    if (!work.isWrite() && term.stance() != RoutingMode.AWAY && remotes.getFirst().isUsable()) {
-      boolean first = home.isDown() || (term.stance() == RoutingMode.BOTH && term.isBehind());
-      routes.addAll(first ? regular.size() : routes.size(), atRefuge(work, false, Notice.FALLBACK));
+    if (!work.isWrite()
+        && modeLease.routingMode() != RoutingMode.AWAY
+        && remotes.getFirst().isUsable()) {
+      boolean first =
+          localRegion.isDown()
+              || (modeLease.routingMode() == RoutingMode.BOTH && modeLease.needsRepair());
+      routes.addAll(
+          first ? regular.size() : routes.size(), atFailoverRegion(work, false, Notice.FALLBACK));
     }
     return routes;
   }
@@ -129,57 +138,59 @@ final class StatementRoutes {
    * A dead database would leave a write's outcome unknown, so it gets one only if no switch can
    * follow.
    */
-  private boolean mayFallBackHome(ModeLease term) {
+  private boolean mayFallBackToLocal(ModeLease modeLease) {
     return decision.allowsFallbacks()
         && !decision.isDeclaredLost()
-        && (term.stance() == RoutingMode.FALLBACK || !home.isDown());
+        && (modeLease.routingMode() == RoutingMode.FALLBACK || !localRegion.isDown());
   }
 
   /**
    * Unless the region is evacuated, a second coordinator would most likely wait for dead replicas.
    */
-  private List<Route> spanning(RegionalWork<?> work) {
+  private List<Route> eachQuorum(RegionalWork<?> work) {
     List<Route> routes = anywhere(work, true);
-    return routes.getFirst().isHome() || home.isDown() ? routes.subList(0, 1) : routes;
+    return routes.getFirst().isLocal() || localRegion.isDown() ? routes.subList(0, 1) : routes;
   }
 
   /** A condition reads only its own region's replicas, whatever the level of its write. */
-  private List<Route> ofCondition(RegionalWork<?> work, ModeLease term) {
-    if (term.stance() == RoutingMode.WAITING
-        || term.conditions() == LwtRegion.NOWHERE
-        || isCutOffFromConditions(term)) {
+  private List<Route> ofLwt(RegionalWork<?> work, ModeLease modeLease) {
+    if (modeLease.routingMode() == RoutingMode.WAITING
+        || modeLease.lwtRegion() == LwtRegion.NOWHERE
+        || isCutOffFromLwtRegion(modeLease)) {
       return List.of();
     }
-    if (term.conditions() == LwtRegion.REFUGE) {
-      return atRefuge(work, term.stance() != RoutingMode.AWAY, Notice.INCOMPLETE);
+    if (modeLease.lwtRegion() == LwtRegion.REFUGE) {
+      return atFailoverRegion(work, modeLease.routingMode() != RoutingMode.AWAY, Notice.INCOMPLETE);
     }
-    var fallback = new Route(home, false, Notice.FALLBACK);
-    if (term.stance() == RoutingMode.FALLBACK) {
+    var fallback = new Route(localRegion, false, Notice.FALLBACK);
+    if (modeLease.routingMode() == RoutingMode.FALLBACK) {
       return List.of(fallback);
     }
-    var regular = new Route(home, term.stance() != RoutingMode.HOME, noticeAtHome(term));
-    return regular.spanning() && mayFallBackHome(term)
+    var regular =
+        new Route(localRegion, modeLease.routingMode() != RoutingMode.HOME, localNotice(modeLease));
+    return regular.eachQuorum() && mayFallBackToLocal(modeLease)
         ? List.of(regular, fallback)
         : List.of(regular);
   }
 
-  private static Notice noticeAtHome(ModeLease term) {
-    return term.isBehind() ? Notice.INCOMPLETE : Notice.NONE;
+  private static Notice localNotice(ModeLease modeLease) {
+    return modeLease.needsRepair() ? Notice.INCOMPLETE : Notice.NONE;
   }
 
   /** Whether conditions stay at a database that this node has left. A peer may still reach it. */
-  boolean isCutOffFromConditions(ModeLease term) {
-    return (term.stance() == RoutingMode.AWAY || term.stance() == RoutingMode.BOTH)
-        && term.conditions() != LwtRegion.REFUGE
-        && home.isDown();
+  boolean isCutOffFromLwtRegion(ModeLease modeLease) {
+    return (modeLease.routingMode() == RoutingMode.AWAY
+            || modeLease.routingMode() == RoutingMode.BOTH)
+        && modeLease.lwtRegion() != LwtRegion.REFUGE
+        && localRegion.isDown();
   }
 
   /**
    * Whether a statement should skip a raised level that keeps failing, and take its fallback. A
    * write that cannot be repeated has no second try, so one failure counts.
    */
-  boolean skips(Route route, RegionalWork<?> work, ModeLease term) {
-    if (!route.spanning() || of(work, term).getLast().notice() != Notice.FALLBACK) {
+  boolean skips(Route route, RegionalWork<?> work, ModeLease modeLease) {
+    if (!route.eachQuorum() || of(work, modeLease).getLast().notice() != Notice.FALLBACK) {
 
       return false;
     }
@@ -189,7 +200,7 @@ final class StatementRoutes {
   }
 
   /** Reports whether a spanning attempt has found its replicas. */
-  void recordSpanning(RegionalWork<?> work, boolean found) {
+  void recordEachQuorum(RegionalWork<?> work, boolean found) {
     if (found) {
       breakerOf(work).answered(0);
     } else {
@@ -201,25 +212,25 @@ final class StatementRoutes {
   }
 
   private AllRegionsBreaker breakerOf(RegionalWork<?> work) {
-    return work.isWrite() ? spanningWrites : spanningReads;
+    return work.isWrite() ? eachQuorumWrites : eachQuorumReads;
   }
 
-  private List<Route> atRefuge(RegionalWork<?> work, boolean spanning, Notice notice) {
-    GuardedRemoteRegion refuge = remotes.getFirst();
-    return work.isServedBy(refuge.region())
-        ? List.of(new Route(refuge, spanning, notice))
+  private List<Route> atFailoverRegion(RegionalWork<?> work, boolean eachQuorum, Notice notice) {
+    GuardedRemoteRegion failoverRegion = remotes.getFirst();
+    return work.isServedBy(failoverRegion.region())
+        ? List.of(new Route(failoverRegion, eachQuorum, notice))
         : List.of();
   }
 
-  private List<Route> anywhere(RegionalWork<?> work, boolean spanning) {
+  private List<Route> anywhere(RegionalWork<?> work, boolean eachQuorum) {
     List<Route> routes = new ArrayList<>();
     for (GuardedRemoteRegion remote : remotes) {
       if (remote.isUsable() && !remote.isPassedOver() && work.isServedBy(remote.region())) {
-        routes.add(new Route(remote, spanning, spanning ? Notice.NONE : Notice.INCOMPLETE));
+        routes.add(new Route(remote, eachQuorum, eachQuorum ? Notice.NONE : Notice.INCOMPLETE));
       }
     }
-    boolean stays = home.serves(new ChannelId(work.key()).place());
-    routes.add(stays ? 0 : routes.size(), new Route(home, spanning, Notice.NONE));
+    boolean stays = localRegion.serves(new ChannelId(work.key()).place());
+    routes.add(stays ? 0 : routes.size(), new Route(localRegion, eachQuorum, Notice.NONE));
     return routes;
   }
 }

@@ -23,10 +23,10 @@ public final class CqlViewMapper {
     return new CqlView(
         node,
         Optional.of(address.toString()),
-        report.share(),
+        report.coalescing(),
         report.seconds(),
         report.reads(),
-        report.shareable(),
+        report.coalescable(),
         report.joined(),
         report.partitions().stream().map(CqlViewMapper::view).toList(),
         byRules);

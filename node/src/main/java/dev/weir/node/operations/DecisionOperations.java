@@ -35,12 +35,12 @@ public final class DecisionOperations {
 
   public static final MetricGroup METRICS = new MetricGroup("CQL failover of a whole region");
 
-  private static final Metric STANCE =
+  private static final Metric ROUTING_MODE =
       METRICS
           .gauge("weir.failover.stance")
           .label("stance", RoutingMode.class)
           .help("1 for the stance in which the node serves LOCAL_ONE and LOCAL_QUORUM, else 0.");
-  public static final Metric BEHIND =
+  public static final Metric NEEDS_REPAIR =
       METRICS
           .gauge("weir.failover.behind")
           .help("1 from the region's switch until its catch-up or repair has ended, else 0.");
@@ -57,7 +57,7 @@ public final class DecisionOperations {
 
   private final String self;
   private final Region region;
-  private final Region refuge;
+  private final Region failoverRegion;
   private final RegionLock lock;
   private final Supplier<Map<String, String>> endpoints;
   private final CatchUp catchUp;
@@ -71,12 +71,12 @@ public final class DecisionOperations {
   public DecisionOperations(
       NodeId self,
       Region region,
-      Region refuge,
+      Region failoverRegion,
       RegionLock lock,
       Supplier<Map<String, String>> endpoints) {
     this.self = self.name();
     this.region = region;
-    this.refuge = refuge;
+    this.failoverRegion = failoverRegion;
     this.lock = lock;
     this.endpoints = endpoints;
     this.catchUp = new CatchUp(self.name(), lock, this::isPresent);
@@ -86,8 +86,8 @@ public final class DecisionOperations {
     return region;
   }
 
-  public Region refuge() {
-    return refuge;
+  public Region failoverRegion() {
+    return failoverRegion;
   }
 
   public RegionLock lock() {
@@ -103,11 +103,13 @@ public final class DecisionOperations {
   }
 
   public void registerMetrics(MeterRegistry registry) {
-    for (RoutingMode stance : RoutingMode.values()) {
-      STANCE.observe(
-          registry, () -> lock.current().stance() == stance ? 1 : 0, Metric.labelValue(stance));
+    for (RoutingMode routingMode : RoutingMode.values()) {
+      ROUTING_MODE.observe(
+          registry,
+          () -> lock.current().routingMode() == routingMode ? 1 : 0,
+          Metric.labelValue(routingMode));
     }
-    BEHIND.observe(registry, () -> lock.status().claims().isBehind() ? 1 : 0);
+    NEEDS_REPAIR.observe(registry, () -> lock.status().claims().needsRepair() ? 1 : 0);
     BLOCKED.observe(registry, () -> obstacles(lock.status()).findAny().isPresent() ? 1 : 0);
   }
 
@@ -116,10 +118,10 @@ public final class DecisionOperations {
     RegionLock.Status status = lock.status();
     Claims claims = status.claims();
     return new DecisionView(
-        refuge.name(),
-        Metric.labelValue(status.term().stance()),
-        Metric.labelValue(status.term().conditions()),
-        claims.isBehind(),
+        failoverRegion.name(),
+        Metric.labelValue(status.modeLease().routingMode()),
+        Metric.labelValue(status.modeLease().lwtRegion()),
+        claims.needsRepair(),
         claims.outage().stream().boxed().findAny(),
         status.problem(),
         claims.active().stream()
@@ -127,55 +129,59 @@ public final class DecisionOperations {
             .map(claim ->
                 new DecisionView.Holder(
                     claim.node(),
-                    Metric.labelValue(claim.stance()),
-                    Metric.labelValue(claim.conditions()),
+                    Metric.labelValue(claim.routingMode()),
+                    Metric.labelValue(claim.lwtRegion()),
                     isPresent(claim.node())))
             .toList(),
-        callers(status.term()),
-        Stream.concat(obstacles(status), wayHome(status).stream()).toList(),
+        callers(status.modeLease()),
+        Stream.concat(obstacles(status), failback(status).stream()).toList(),
         catchUp.progress().map(CatchUpProgress::describe));
   }
 
-  private String callers(ModeLease term) {
+  private String callers(ModeLease modeLease) {
     String plain =
-        switch (term.stance()) {
+        switch (modeLease.routingMode()) {
           case HOME -> "run in " + region;
-          case WAITING -> "wait for the switch to " + refuge;
-          case AWAY -> "run in %s, and may miss %s's last writes".formatted(refuge, region);
+          case WAITING -> "wait for the switch to " + failoverRegion;
+          case AWAY -> "run in %s, and may miss %s's last writes".formatted(failoverRegion, region);
           case BOTH ->
               "need a quorum in every region, except reads at LOCAL_ONE"
                   + (lock.allowsFallbacks() ? ", or else get the fallback mark" : "");
           case FALLBACK -> "run in %s, with the fallback mark".formatted(region);
         };
     String serial =
-        switch (term.conditions()) {
+        switch (modeLease.lwtRegion()) {
           case HOME ->
-              term.stance() == RoutingMode.AWAY
+              modeLease.routingMode() == RoutingMode.AWAY
                   ? "fails until %s's database is back, or is declared lost".formatted(region)
                   : "runs in " + region;
-          case REFUGE -> "runs in " + refuge;
+          case REFUGE -> "runs in " + failoverRegion;
           case NOWHERE -> "fails";
         };
     return "LOCAL_ONE and LOCAL_QUORUM %s. LOCAL_SERIAL %s. Weir's own clients %s."
         .formatted(
             plain,
             serial,
-            term.stance() == RoutingMode.AWAY ? "fail over too" : "follow each node's breaker");
+            modeLease.routingMode() == RoutingMode.AWAY
+                ? "fail over too"
+                : "follow each node's breaker");
   }
 
   private Stream<DecisionView.Step> obstacles(RegionLock.Status status) {
-    if (status.orders().refugeLost()) {
+    if (status.orders().failoverRegionLost()) {
       return Stream.empty();
     }
     if (status.problem().isPresent()) {
       String effect =
-          status.term().stance() == RoutingMode.HOME
+          status.modeLease().routingMode() == RoutingMode.HOME
               ? "its CQL traffic cannot fail over."
               : "its LOCAL_* statements %s. If %s is gone, declare it lost."
-                  .formatted(lock.allowsFallbacks() ? "get the fallback mark" : "may fail", refuge);
+                  .formatted(
+                      lock.allowsFallbacks() ? "get the fallback mark" : "may fail",
+                      failoverRegion);
       String cause =
           "%s cannot read its claims in %s, so %s Last error: %s"
-              .formatted(region, refuge, effect, status.problem().get());
+              .formatted(region, failoverRegion, effect, status.problem().get());
       return Stream.of(step(Rule.REFUGE_UNREACHABLE, region.name(), cause, STATUS));
     }
     return Stream.concat(absentNodes(status), otherSettings(status.claims()));
@@ -203,7 +209,7 @@ public final class DecisionOperations {
 
   /** An expired claim is in the way only when lightweight transactions have to move. */
   private Stream<DecisionView.Step> absentNodes(RegionLock.Status status) {
-    boolean expires = lock.allowsFallbacks() && status.term().conditions() != LwtRegion.NOWHERE;
+    boolean expires = lock.allowsFallbacks() && status.modeLease().lwtRegion() != LwtRegion.NOWHERE;
     return names(
             status.claims(), claim -> !isPresent(claim.node()) && !(expires && claim.isLeased()))
         .map(node ->
@@ -217,18 +223,18 @@ public final class DecisionOperations {
                     .formatted(region, ShellQuoting.quoted(node))));
   }
 
-  private Optional<DecisionView.Step> wayHome(RegionLock.Status status) {
+  private Optional<DecisionView.Step> failback(RegionLock.Status status) {
     Claims claims = status.claims();
-    if (!claims.isBehind() || status.orders().refugeLost()) {
+    if (!claims.needsRepair() || status.orders().failoverRegionLost()) {
       return Optional.empty();
     }
     if (claims.outage().isEmpty()) {
       String away =
-          names(claims, claim -> claim.stance() == RoutingMode.AWAY)
+          names(claims, claim -> claim.routingMode() == RoutingMode.AWAY)
               .collect(Collectors.joining(", "));
       String cause =
           "%s serves CQL through %s, on %s. Bring its database back; the catch-up or a repair follows."
-              .formatted(region, refuge, away);
+              .formatted(region, failoverRegion, away);
       return Optional.of(step(Rule.REGION_BEHIND, region.name(), cause, STATUS));
     }
     String lacks = "The database of %s may lack the outage's writes".formatted(region);
@@ -301,7 +307,7 @@ public final class DecisionOperations {
     } catch (CompletionException e) {
       throw new WeirException(
           ErrorCode.UNAVAILABLE,
-          "%s, which keeps the claims of %s, does not answer".formatted(refuge, region),
+          "%s, which keeps the claims of %s, does not answer".formatted(failoverRegion, region),
           e);
     }
   }

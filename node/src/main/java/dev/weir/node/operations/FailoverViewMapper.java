@@ -25,7 +25,7 @@ public final class FailoverViewMapper {
     return new FailoverView.Target(
         region.region().name(),
         region.reachable() ? word(region.state()) : "unreachable",
-        region.sharePercent(),
+        region.trafficPercent(),
         region.sinceMicros() == 0 ? "" : time(region.sinceMicros()),
         region.lastReason());
   }

@@ -121,7 +121,7 @@ public final class RegionOperations {
 
   private boolean setsOverride(Region region, RegionCommand command, Instant now) {
     return command instanceof RegionCommand.Repaired
-        ? overrides.known().of(region).filter(last -> last.awayShare(now) > 0).isPresent()
+        ? overrides.known().of(region).filter(last -> last.awayFraction(now) > 0).isPresent()
         : !(command instanceof RegionCommand.Forget);
   }
 
@@ -163,16 +163,17 @@ public final class RegionOperations {
         yield "";
       }
       case RegionCommand.Restore _ -> {
-        String behind =
+        String needingRepair =
             decision.filter(own -> own.region().equals(region) && own.view().behind()).isPresent()
                 ? "its CQL traffic returns after the catch-up or a repair: see weir region status"
                 : "";
         if (last.filter(override -> override.action() instanceof RegionOverride.Evacuate)
             .isEmpty()) {
           throw WeirException.invalid(
-              "%s is not evacuated%s".formatted(region, behind.isEmpty() ? "" : "; " + behind));
+              "%s is not evacuated%s"
+                  .formatted(region, needingRepair.isEmpty() ? "" : "; " + needingRepair));
         }
-        yield behind;
+        yield needingRepair;
       }
       case RegionCommand.DeclareLost _ -> {
         if (region.equals(identity.region())) {

@@ -47,9 +47,9 @@ public final class ThrottledViewMapper {
         partition.dryRun(),
         partition.ago().toMillis(),
         partition.waiting(),
-        partition.held(),
+        partition.throttled(),
         partition.refused(),
-        partition.spared(),
+        partition.bystanders(),
         TimeUnit.MICROSECONDS.convert(partition.meanWait()),
         ThrottledView.callersOf(partition.callers()),
         Optional.of(partition.shard().toString()).filter(name -> !name.isEmpty()));

@@ -101,8 +101,9 @@ final class BucketIndex {
   /** Jumps over the entries between the last bucket of format 1 and the home. */
   private static int after(int number, ChannelLayout layout, ScanDirection direction) {
     return switch (direction) {
-      case DOWN -> number > Bucket.HOME ? number - 1 : Math.min(number - 1, lastOfFormat1(layout));
-      case UP -> Math.max(number + 1, Bucket.HOME);
+      case DOWN ->
+          number > Bucket.INITIAL ? number - 1 : Math.min(number - 1, lastOfFormat1(layout));
+      case UP -> Math.max(number + 1, Bucket.INITIAL);
     };
   }
 

@@ -19,7 +19,7 @@ record BucketRange(Bucket bucket, long low, long high) {
   boolean isPartition() {
     return low == bucket.first()
         && high == bucket.last()
-        && !bucket.isHome()
+        && !bucket.isInitial()
         && !bucket.isCutShort();
   }
 

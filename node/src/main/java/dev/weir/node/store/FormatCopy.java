@@ -85,7 +85,7 @@ final class FormatCopy {
     this.unindex =
         database.prepare(
             "DELETE FROM channel_buckets USING TIMESTAMP ? WHERE channel_id = ? AND bucket >= "
-                + Bucket.HOME);
+                + Bucket.INITIAL);
   }
 
   /** Copies one channel after another, and reports the counts after each page. */

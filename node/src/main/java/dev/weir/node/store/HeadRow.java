@@ -29,7 +29,7 @@ record HeadRow(Map<Change, Boolean> changes, OptionalLong noIdsBeforeMillis) {
 
   /** Selects the head row of the channel that is bound to the marker. */
   static final String WHERE =
-      " WHERE channel_id = ? AND bucket = " + Bucket.HOME + " AND message_id = " + ID;
+      " WHERE channel_id = ? AND bucket = " + Bucket.INITIAL + " AND message_id = " + ID;
 
   /** The columns that {@link #of} expects. */
   static final String COLUMNS = "changes, no_ids_before";

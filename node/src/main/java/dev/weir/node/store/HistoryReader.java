@@ -93,8 +93,8 @@ final class HistoryReader {
 
   CompletionStage<Page> page(History request, Call call) {
     ChannelId channel = request.channel();
-    if (request.slice() instanceof Slice.Newest && startsAtHome(channel, call)) {
-      return fromHome(channel, Budget.all(request), call)
+    if (request.slice() instanceof Slice.Newest && startsAtInitial(channel, call)) {
+      return fromInitialBucket(channel, Budget.all(request), call)
           .thenApply(side -> counted(newestPage(side)));
     }
     long upToId =
@@ -127,56 +127,57 @@ final class HistoryReader {
     return followable(ScanResult.newestPage(side.result));
   }
 
-  /** Only a guess: {@link #fromHome} is right for every channel. */
-  private boolean startsAtHome(ChannelId channel, Call call) {
+  /** Only a guess: {@link #fromInitialBucket} is right for every channel. */
+  private boolean startsAtInitial(ChannelId channel, Call call) {
     if (wall.millis() < format.fromMillis()
         || call.level() == ReadLevel.STRONG
-        || !newest.fitsHome(channel)
-        || !context.purged().unconfirmed(new Partition(channel, Bucket.HOME)).isEmpty()
-        || context.splitPoints().isSplit(new Partition(channel, Bucket.HOME))) {
+        || !newest.fitsInitialBucket(channel)
+        || !context.purged().unconfirmed(new Partition(channel, Bucket.INITIAL)).isEmpty()
+        || context.splitPoints().isSplit(new Partition(channel, Bucket.INITIAL))) {
       return false;
     }
     ChannelLayout known = layouts.cached(format, channel, Long.MAX_VALUE);
-    return known == null || newest.isNewest(homeOf(known));
+    return known == null || newest.isNewest(initialBucketOf(known));
   }
 
   /** Reads the layout and the newest rows of the home bucket in one statement. */
-  private CompletionStage<IndexedScan> fromHome(ChannelId channel, Budget budget, Call call) {
+  private CompletionStage<IndexedScan> fromInitialBucket(
+      ChannelId channel, Budget budget, Call call) {
     Layouts.Moment sent = layouts.now();
     int rows = Math.min(context.limits().fetchRows(), budget.limit + 1);
     return context
         .messages()
-        .selectHome(channel, rows, call)
-        .handle((home, error) ->
+        .selectInitial(channel, rows, call)
+        .handle((initialBucket, error) ->
             error == null
                 ? layouts
-                    .learn(format, channel, home.head().changes(), sent, call)
-                    .thenCompose(
-                        layout -> withHome(new Source(channel, layout, call), home, budget))
-                : withoutHome(channel, error, budget, call))
+                    .learn(format, channel, initialBucket.head().changes(), sent, call)
+                    .thenCompose(layout ->
+                        withInitial(new Source(channel, layout, call), initialBucket, budget))
+                : withoutInitial(channel, error, budget, call))
         .thenCompose(side -> side);
   }
 
-  private CompletionStage<IndexedScan> withHome(
+  private CompletionStage<IndexedScan> withInitial(
       Source source, MessageTable.HomeRows read, Budget budget) {
     BucketScan.Bounds bounds = source.down(Long.MAX_VALUE);
-    Bucket home = homeOf(source.layout);
-    if (!newest.isNewest(home)) {
+    Bucket initialBucket = initialBucketOf(source.layout);
+    if (!newest.isNewest(initialBucket)) {
       return side(bounds, budget);
     }
     CompletionStage<MessageTable.Rows> rows = CompletableFuture.completedStage(read.rows());
     return newScan(bounds, budget)
-        .adopting(home, rows)
-        .run(List.of(home), false)
+        .adopting(initialBucket, rows)
+        .run(List.of(initialBucket), false)
         .thenCompose(result -> {
           if (result.end() != ScanResult.End.NOTHING_FURTHER
               || !OlderMessages.mayExist(read.head(), format)) {
             if (!result.messages().isEmpty()) {
-              newest.recordNewest(source.channel, home);
+              newest.recordNewest(source.channel, initialBucket);
             }
             return CompletableFuture.completedStage(new IndexedScan(result, true));
           }
-          BucketScan scan = newScan(bounds, budget).adopting(home, rows);
+          BucketScan scan = newScan(bounds, budget).adopting(initialBucket, rows);
           return byIndex(scan, bounds, budget)
               .thenApply(side -> {
                 if (side.indexed && !scan.endedInFormat1()) {
@@ -188,7 +189,7 @@ final class HistoryReader {
   }
 
   /** Hands the failure to a scan, which then reads the home in smaller ranges. */
-  private CompletionStage<IndexedScan> withoutHome(
+  private CompletionStage<IndexedScan> withoutInitial(
       ChannelId channel, Throwable error, Budget budget, Call call) {
     if (!DriverErrors.mayNeedSmallerRange(error)) {
       return CompletableFuture.failedStage(error);
@@ -199,13 +200,13 @@ final class HistoryReader {
           BucketScan.Bounds bounds = new Source(channel, layout, call).down(Long.MAX_VALUE);
           BucketScan scan =
               newScan(bounds, budget)
-                  .adopting(homeOf(layout), CompletableFuture.failedStage(error));
+                  .adopting(initialBucketOf(layout), CompletableFuture.failedStage(error));
           return byIndex(scan, bounds, budget);
         });
   }
 
-  private static Bucket homeOf(ChannelLayout layout) {
-    return layout.bucket(Bucket.HOME).orElseThrow();
+  private static Bucket initialBucketOf(ChannelLayout layout) {
+    return layout.bucket(Bucket.INITIAL).orElseThrow();
   }
 
   /**
@@ -338,7 +339,7 @@ final class HistoryReader {
     }
     return indexed.thenCompose(found -> {
       List<Bucket> ahead =
-          orHome(found, bounds).stream().filter(each -> !bounds.range(each).isEmpty()).toList();
+          orInitial(found, bounds).stream().filter(each -> !bounds.range(each).isEmpty()).toList();
       List<Bucket> first = ahead.subList(0, Math.min(buckets, ahead.size()));
       return scan.run(first, ahead.size() > buckets)
           .thenApply(result -> {
@@ -351,8 +352,10 @@ final class HistoryReader {
   }
 
   /** The newest page shows a first message whose index write has failed, so every page must. */
-  private List<Bucket> orHome(List<Bucket> found, BucketScan.Bounds bounds) {
-    return found.isEmpty() && format.isSwitched() ? List.of(homeOf(bounds.layout())) : found;
+  private List<Bucket> orInitial(List<Bucket> found, BucketScan.Bounds bounds) {
+    return found.isEmpty() && format.isSwitched()
+        ? List.of(initialBucketOf(bounds.layout()))
+        : found;
   }
 
   private BucketScan newScan(BucketScan.Bounds bounds, Budget budget) {

@@ -102,7 +102,7 @@ final class MessageTable {
   private final TombstoneScans tombstones;
   private final Statements format1;
   private final Statements format2;
-  private final PreparedStatement selectHome;
+  private final PreparedStatement selectInitial;
   private final UserDefinedType bodyType;
 
   MessageTable(CqlExecutor database, StoreEvents events) {
@@ -111,7 +111,7 @@ final class MessageTable {
     tombstones = new TombstoneScans(database::metadata);
     format1 = new Statements(database, "messages");
     format2 = new Statements(database, "messages_2");
-    selectHome =
+    selectInitial =
         database.prepare(
             "SELECT %s, %s FROM messages_2%s LIMIT ?"
                 .formatted(StoredRow.COLUMNS, HeadRow.COLUMNS, BUCKET));
@@ -186,13 +186,13 @@ final class MessageTable {
   }
 
   /** Reads a channel's head row and at least {@code limit} rows below it, if there are as many. */
-  CompletionStage<HomeRows> selectHome(ChannelId channel, int limit, Call call) {
+  CompletionStage<HomeRows> selectInitial(ChannelId channel, int limit, Call call) {
     int withHead = limit + 1;
     BoundStatement statement =
-        selectHome
+        selectInitial
             .boundStatementBuilder()
             .setLong(0, channel.value())
-            .setInt(1, Bucket.HOME)
+            .setInt(1, Bucket.INITIAL)
             .setInt(2, withHead)
             .setPageSize(withHead)
             .build();

@@ -42,7 +42,7 @@ final class NewestBucketHints {
   private final long marginMillis;
 
   /** Moving share of first reads that the current bucket filled. Lost updates are harmless. */
-  private volatile int busyShare;
+  private volatile int busyFraction;
 
   /**
    * Creates empty hints.
@@ -62,9 +62,9 @@ final class NewestBucketHints {
   }
 
   /** Whether the channel's newest page probably needs its home bucket and no other. */
-  boolean fitsHome(ChannelId channel) {
+  boolean fitsInitialBucket(ChannelId channel) {
     Seen seen = find(channel).orElse(null);
-    return seen == null || (seen.bucket == Bucket.HOME && !seen.neededOlder);
+    return seen == null || (seen.bucket == Bucket.INITIAL && !seen.neededOlder);
   }
 
   /** The current bucket, if it probably satisfies the scan alone. */
@@ -72,7 +72,7 @@ final class NewestBucketHints {
     Optional<Seen> found = find(bounds.channel());
     Bucket present = present(bounds.layout());
     if (found.isEmpty()) {
-      return bounds.isWhole() && busyShare > NEARLY_ALL && isNewest(present)
+      return bounds.isWhole() && busyFraction > NEARLY_ALL && isNewest(present)
           ? Optional.of(present)
           : Optional.empty();
     }
@@ -102,7 +102,7 @@ final class NewestBucketHints {
     int messages = scan.seenInFirstBucket();
     if (find(bounds.channel()).isEmpty()) {
       boolean busy = messages > wanted && newest.equals(present(bounds.layout()));
-      busyShare += ((busy ? ALL : 0) - busyShare) / MEMORY;
+      busyFraction += ((busy ? ALL : 0) - busyFraction) / MEMORY;
     }
     record(new Seen(bounds.channel(), newest.number(), messages, scan.endedInFormat1()));
   }

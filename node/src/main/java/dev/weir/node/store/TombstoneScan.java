@@ -17,7 +17,7 @@ public record TombstoneScan(
 
   /** The name of the partition's table. */
   public String table() {
-    return bucket < Bucket.HOME ? "messages" : "messages_2";
+    return bucket < Bucket.INITIAL ? "messages" : "messages_2";
   }
 
   /**

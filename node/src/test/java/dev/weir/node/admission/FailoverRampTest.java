@@ -61,11 +61,11 @@ class FailoverRampTest {
     for (int second = 0; second < 5; second++) {
       admits(second, 70);
     }
-    assertThat(ramp.share()).isCloseTo(0.8, within(1e-9));
+    assertThat(ramp.fraction()).isCloseTo(0.8, within(1e-9));
     for (int second = 5; second < 40; second++) {
       admits(second, 5);
     }
-    assertThat(ramp.share()).isCloseTo(0.4, within(1e-9));
+    assertThat(ramp.fraction()).isCloseTo(0.4, within(1e-9));
   }
 
   @Test

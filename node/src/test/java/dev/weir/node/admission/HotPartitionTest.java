@@ -109,7 +109,7 @@ class HotPartitionTest {
           work,
           reply -> {
             started++;
-            database.after(wastedNanos, () -> reply.await(query));
+            database.after(wastedNanos, () -> reply.completeFrom(query));
           },
           (_, failure) -> {
             (failure == null ? millis : refusedMillis).add((database.nowNanos() - begun) / 1e6);
@@ -181,11 +181,11 @@ class HotPartitionTest {
     assertThat(crowd.millis.size()).isGreaterThan(7_500);
     assertThat(admission.isThrottled(HOT, false)).isTrue();
     assertThat(admission.isThrottled(HOT, true)).isFalse();
-    ThrottleReport held = admission.held().getFirst();
+    ThrottleReport held = admission.throttleReports().getFirst();
     assertThat(held.name()).hasToString("chat.messages (-1)");
     assertThat(held.shard()).isEqualTo(SHARD);
     assertThat(held.callers()).containsOnlyKeys("shop");
-    assertThat(held.spared()).isBetween(1_900L, 2_010L);
+    assertThat(held.bystanders()).isBetween(1_900L, 2_010L);
     assertThat(held.meanWait().toMillis()).isBetween(800L, 1_200L);
   }
 
@@ -264,9 +264,9 @@ class HotPartitionTest {
     database.pass(3);
     first.stopped = true;
     database.pass(30);
-    assertThat(admission.held()).hasSize(1);
+    assertThat(admission.throttleReports()).hasSize(1);
     database.pass(40);
-    assertThat(admission.held()).isEmpty();
+    assertThat(admission.throttleReports()).isEmpty();
 
     assertThat(burst(new Load("shop", () -> HOT - 1))).isEqualTo(500);
     assertThat(burst(hot())).isLessThan(30);
@@ -325,7 +325,7 @@ class HotPartitionTest {
     hot().taking(() -> millis * admission.count() / callers).closedLoop(callers);
     database.pass(3);
 
-    assertThat(admission.held()).isEmpty();
+    assertThat(admission.throttleReports()).isEmpty();
   }
 
   @Test
@@ -336,7 +336,7 @@ class HotPartitionTest {
     database.pass(60);
 
     assertThat(crowd.millis.size()).isGreaterThan(58_500);
-    assertThat(admission.held().getFirst().held()).isPositive();
+    assertThat(admission.throttleReports().getFirst().throttled()).isPositive();
   }
 
   @Test
@@ -425,7 +425,9 @@ class HotPartitionTest {
     settleAndRun(5, backlog);
 
     assertThat(backlog.percentile(50)).isLessThan(2 * 200);
-    assertThat(admission.held().getFirst().callers()).containsKey("shop").hasSizeLessThan(20);
+    assertThat(admission.throttleReports().getFirst().callers())
+        .containsKey("shop")
+        .hasSizeLessThan(20);
   }
 
   @Test
@@ -469,7 +471,7 @@ class HotPartitionTest {
 
     database.pass(5);
 
-    assertThat(admission.held()).isEmpty();
+    assertThat(admission.throttleReports()).isEmpty();
   }
 
   @Test
@@ -483,7 +485,7 @@ class HotPartitionTest {
     database.pass(0.03);
 
     assertThat(admission.waiting()).isZero();
-    assertThat(admission.held()).hasSizeBetween(10, 20);
+    assertThat(admission.throttleReports()).hasSizeBetween(10, 20);
   }
 
   @Test
@@ -493,12 +495,13 @@ class HotPartitionTest {
     Load crowd = hot().closedLoop(100);
     database.pass(3);
     assertThat(admission.count()).isGreaterThanOrEqualTo(100);
-    assertThat(admission.held().getFirst().held()).isGreaterThan(crowd.started * 9L / 10);
+    assertThat(admission.throttleReports().getFirst().throttled())
+        .isGreaterThan(crowd.started * 9L / 10);
 
     crowd.taking(() -> 5);
     database.pass(3);
 
-    assertThat(admission.held().getFirst().ago()).isGreaterThan(Duration.ofSeconds(1));
+    assertThat(admission.throttleReports().getFirst().ago()).isGreaterThan(Duration.ofSeconds(1));
   }
 
   @ParameterizedTest

@@ -170,7 +170,8 @@ class OverloadTest {
           work.run(
               statement,
               later ->
-                  later.await(() -> database.handle(read(), limited).thenApply(served -> served)),
+                  later.completeFrom(
+                      () -> database.handle(read(), limited).thenApply(served -> served)),
               reply));
     }
   }
@@ -329,10 +330,12 @@ class OverloadTest {
     Client remote = new Client(CALL.stay(), SECOND).arrive(3 * CAPACITY);
 
     database.pass(0.5);
-    assertThat(work.node.ramp.share()).isEqualTo(0.2);
+    assertThat(work.node.ramp.fraction()).isEqualTo(0.2);
     database.pass(10);
-    assertThat(work.node.ramp.share()).isGreaterThan(0.2);
+    assertThat(work.node.ramp.fraction()).isGreaterThan(0.2);
     assertThat(remote.good()).isGreaterThan((int) (0.8 * CAPACITY * 10));
-    assertThat(work.held()).extracting(ThrottleReport::name).containsExactly(Work.Name.MANY);
+    assertThat(work.throttleReports())
+        .extracting(ThrottleReport::name)
+        .containsExactly(Work.Name.MANY);
   }
 }

@@ -27,7 +27,7 @@ record SingleRegion(Region region, RequestHandler handler) implements RegionTarg
             List.of()),
         FailoverSettings.DEFAULT,
         () -> 0,
-        RegionDecision.atHome(),
+        RegionDecision.atLocal(),
         budget,
         new Clocks(ticker, InstantSource.system()),
         FailoverEvents.NONE);

@@ -73,9 +73,9 @@ class CqlCoalescingIT {
     "measure, '', 8, 10",
     "off, '', 0, 10"
   })
-  void settings_decideWhatIsSharedAndCounted(String share, String tables, int joined, int queries)
-      throws IOException {
-    try (var weir = new TestEndpoint(Map.of("cql.share", share, "cql.tables", tables))) {
+  void settings_decideWhatIsSharedAndCounted(
+      String coalescing, String tables, int joined, int queries) throws IOException {
+    try (var weir = new TestEndpoint(Map.of("cql.share", coalescing, "cql.tables", tables))) {
       RawDriver driver = weir.connect();
       long before = weir.retries.firstTries();
       weir.relay.hold();

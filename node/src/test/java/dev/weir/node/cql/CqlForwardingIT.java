@@ -186,7 +186,8 @@ class CqlForwardingIT {
     }
     sendToOwner(21, new Execute(write.queryId, RawDriver.options(1, 1, key(8))));
     eventually(() -> !RawDriver.rows(direct("SELECT v FROM hop.t WHERE k = 8")).isEmpty());
-    assertThat(owner.admission.held().getFirst().callers()).containsOnlyKeys("127.0.0.1 (shop)");
+    assertThat(owner.admission.throttleReports().getFirst().callers())
+        .containsOnlyKeys("127.0.0.1 (shop)");
 
     // Each step brings a heartbeat, which the owner answers.
     for (int step = 0; step < 5; step++) {

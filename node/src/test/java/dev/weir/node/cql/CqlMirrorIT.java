@@ -264,7 +264,7 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
         var entry = new TestEndpoint(Map.of())) {
       Mirror ofOwner = mirror(owner, SECOND);
       Mirror ofEntry = mirror(entry, SECOND);
-      ofOwner.turn(100);
+      ofOwner.shiftReads(100);
       var address = new InetSocketAddress(owner.address.host(), owner.address.port());
       entry.peers.add(PeerPools.node(TestEndpoint.OWNER, owner.address.host(), address));
       direct(insert(900, "source"));
@@ -410,7 +410,7 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
       Execute read = driver.prepare("SELECT v FROM mirrored.t WHERE k = ?", number(60));
       assertThat(cell(driver.call(read))).isEqualTo("source");
 
-      mirror.turn(100);
+      mirror.shiftReads(100);
       eventually(() -> cell(driver.call(read)).equals("target"));
       driver.query("UPDATE mirrored.t SET v = 'own write' WHERE k = 61 IF EXISTS");
       assertThat(cell(driver.query(select(61)))).isEqualTo("own write");
@@ -434,7 +434,7 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
     try (var weir = new TestEndpoint(SECOND, Map.of())) {
       direct(insert(70, "target"));
       second.query(insert(70, "source"));
-      mirror(weir, SharedCassandra.get().contactPoint(), Optional.empty()).turn(100);
+      mirror(weir, SharedCassandra.get().contactPoint(), Optional.empty()).shiftReads(100);
       RawDriver owner = weir.open();
       RawDriver guest = weir.open();
       for (RawDriver driver : List.of(owner, guest)) {

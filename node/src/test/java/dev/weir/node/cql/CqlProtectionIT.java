@@ -152,7 +152,7 @@ class CqlProtectionIT {
       driver.disconnect();
       weir.pass(Duration.ofMillis(125));
 
-      eventually(() -> weir.admission.held().getFirst().refused() == 1);
+      eventually(() -> weir.admission.throttleReports().getFirst().refused() == 1);
     }
   }
 
@@ -164,7 +164,9 @@ class CqlProtectionIT {
       crowd(weir, weir.connect(), CqlProtectionIT::write);
 
       eventually(() -> likes() == before + PERMITS + 100);
-      assertThat(weir.admission.held()).hasSize(reported).allMatch(ThrottleReport::dryRun);
+      assertThat(weir.admission.throttleReports())
+          .hasSize(reported)
+          .allMatch(ThrottleReport::dryRun);
     }
   }
 }

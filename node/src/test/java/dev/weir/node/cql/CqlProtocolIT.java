@@ -126,7 +126,7 @@ class CqlProtocolIT {
           keyspaces.stream()
               .map(each -> session.executeAsync(READ.setKeyspace(each)).toCompletableFuture())
               .toList();
-      eventually(() -> weir.endpoint.report().shareable() == keyspaces.size());
+      eventually(() -> weir.endpoint.report().coalescable() == keyspaces.size());
       weir.relay.release();
 
       assertThat(answers).map(each -> each.join().one().getString(0)).isEqualTo(keyspaces);

@@ -81,7 +81,7 @@ class CqlRulesIT {
     driver.query("USE ruled");
     Rule rule =
         set(
-            new Target("", Fingerprint.format(Statement.of(WRITE, "").shape().id()), "", ""),
+            new Target("", Fingerprint.format(Statement.of(WRITE, "").fingerprint().id()), "", ""),
             new Action.Block());
     String simple = "update T set v='x' where k=10";
 
@@ -145,14 +145,14 @@ class CqlRulesIT {
   void writeThatWaitsTooLongAtALimit_isRefusedUnrun() throws IOException {
     Rule rule = set(TABLE, new Action.Limit(1));
     Execute write = driver.prepare(WRITE, key(40));
-    RuleLimiter places = takeTablesPlace();
+    RuleLimiter limiter = takeTablesPermit();
     send(driver, List.of(write));
     weir.pass(Duration.ofMillis(1_001));
 
     Frame refusal = driver.receive();
     assertThat(CqlFailures.of(refusal, RequestKind.WRITE)).hasMessageContaining("a rule refused");
     assertThat(refusal.errorText()).startsWith("Weir: overloaded, not run: rule " + rule.id());
-    places.release();
+    limiter.release();
     assertThat(RawDriver.rows(driver.call(read(40)))).isEmpty();
   }
 
@@ -175,33 +175,33 @@ class CqlRulesIT {
         .submit(() -> steps.limit(work.request, throwing, answers::add))
         .awaitUninterruptibly();
 
-    RuleLimiter places = takeTablesPlace();
+    RuleLimiter limiter = takeTablesPermit();
     late.getFirst().accept(work.request.frame());
-    assertThat(places.tryTake()).isFalse();
+    assertThat(limiter.tryTake()).isFalse();
     assertThat(answers).singleElement().matches(ErrorFrames::isOutcomeUnknown);
   }
 
   @Test
   void block_stopsTheStatementsThatWaitAtALimit() throws IOException {
     Rule limit = set(TABLE, new Action.Limit(1));
-    RuleLimiter places = takeTablesPlace();
+    RuleLimiter limiter = takeTablesPermit();
     send(driver, List.of(driver.prepare(WRITE, key(42)), read(42), read(42), read(42), read(43)));
 
     weir.endpoint
         .rules()
         .set(List.of(limit, rule(new Target("ruled.t", "", "0x0000002a", ""), new Action.Block())));
-    places.release();
+    limiter.release();
 
     Map<Integer, Frame> answers = driver.receive(5);
     assertThat(answers.remove(5).errorText()).isEmpty();
     assertThat(answers.values()).extracting(Frame::errorCode).containsOnly(ErrorCode.INVALID);
-    assertThat(places.tryTake()).isTrue();
+    assertThat(limiter.tryTake()).isTrue();
   }
 
   @Test
   void blockOfOneCaller_isNotReportedToAnotherThatSharesItsQuery() throws IOException {
     set(TABLE, new Action.Limit(1));
-    takeTablesPlace();
+    takeTablesPermit();
     Execute read = read(44);
     RawDriver other = connectAs("mail");
     send(driver, List.of(read, read));
@@ -216,7 +216,7 @@ class CqlRulesIT {
   @Test
   void replacedLimit_passesItsQueueToTheNewOne() throws IOException {
     set(TABLE, new Action.Limit(1));
-    takeTablesPlace();
+    takeTablesPermit();
     send(driver, List.of(read(45), read(46), read(47), read(48)));
     weir.relay.hold();
 
@@ -230,27 +230,27 @@ class CqlRulesIT {
     assertThat(weir.endpoint.rules().report().getFirst().matched()).isEqualTo(4);
   }
 
-  private RuleLimiter takeTablesPlace() {
-    Fingerprint shape = Statement.of(WRITE, "").shape();
-    RuleLimiter places =
+  private RuleLimiter takeTablesPermit() {
+    Fingerprint fingerprint = Statement.of(WRITE, "").fingerprint();
+    RuleLimiter limiter =
         weir.endpoint
             .rules()
-            .judge(shape, List.of(), List.of(), false)
+            .matchRules(fingerprint, List.of(), List.of(), false)
             .limits()
             .getFirst()
-            .places();
-    assertThat(places.tryTake()).isTrue();
-    return places;
+            .limiter();
+    assertThat(limiter.tryTake()).isTrue();
+    return limiter;
   }
 
   @ParameterizedTest
   @CsvSource({"off, ON, 8, 0", "measure, ON, 8, 0", "on, MEASURE, 0, 8", "on, OFF, 0, 0"})
   void shareRule_overridesTheSetting(
-      String setting, CoalescingMode share, long coalesced, long would) throws IOException {
+      String setting, CoalescingMode coalescing, long coalesced, long would) throws IOException {
     weir.close();
     weir = new TestEndpoint(Map.of("cql.share", setting));
     driver = weir.connect();
-    set(TABLE, new Action.Sharing(share));
+    set(TABLE, new Action.Sharing(coalescing));
     Execute read = read(1);
     weir.relay.hold();
     send(driver, Collections.nCopies(10, read));
@@ -266,7 +266,7 @@ class CqlRulesIT {
         .containsExactly(coalesced, would, 10 - coalesced, coalesced);
     assertThat(
             weir.endpoint.report().partitions().stream()
-                .anyMatch(CqlReport.Partition::sharedByRule))
+                .anyMatch(CqlReport.Partition::coalescedByRule))
         .isEqualTo(coalesced > 0);
   }
 

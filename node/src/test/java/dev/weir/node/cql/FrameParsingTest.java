@@ -72,14 +72,14 @@ class FrameParsingTest {
     Frame plain = execute(ConsistencyLevel.ONE, 1);
     byte[] withPayload = ByteBuffer.allocate(2 + plain.body().length).put(2, plain.body()).array();
 
-    assertThat(new StatementFrame(plain).allowsSharing()).isTrue();
+    assertThat(new StatementFrame(plain).allowsCoalescing()).isTrue();
     assertThat(
             List.of(
                 execute(ConsistencyLevel.SERIAL, 1),
                 execute(ConsistencyLevel.LOCAL_SERIAL, 1),
                 new Frame(4, Frame.TRACING, 0, plain.opcode(), plain.body()),
                 new Frame(4, Frame.CUSTOM_PAYLOAD, 0, plain.opcode(), withPayload)))
-        .noneMatch(frame -> new StatementFrame(frame).allowsSharing());
+        .noneMatch(frame -> new StatementFrame(frame).allowsCoalescing());
   }
 
   @Test

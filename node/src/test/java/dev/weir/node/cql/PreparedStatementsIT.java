@@ -78,8 +78,8 @@ class PreparedStatementsIT {
         answerWithAmbiguousId(weir.relay, text);
       }
 
-      for (int turn = 0; turn < 4; turn++) {
-        assertThat(reads.get(turn % 2).call()).isEqualTo(TENANTS.get(turn % 2));
+      for (int shiftReads = 0; shiftReads < 4; shiftReads++) {
+        assertThat(reads.get(shiftReads % 2).call()).isEqualTo(TENANTS.get(shiftReads % 2));
       }
     }
   }

@@ -83,15 +83,15 @@ class RegionalStatementIT {
       DefaultConsistencyLevel level,
       DefaultConsistencyLevel serial,
       Reach reach,
-      DefaultConsistencyLevel spanning,
+      DefaultConsistencyLevel eachQuorum,
       boolean isSafe)
       throws IOException {
     var write = (RegionalStatement) delete(region, where, level, serial);
-    write.aimAtHome(true);
+    write.aimAtLocal(true);
 
     assertThat(write.reach()).isEqualTo(reach);
-    assertThat(new RequestStatements(write.takeForHome().frame()).consistency())
-        .isEqualTo(spanning.getProtocolCode());
+    assertThat(new RequestStatements(write.takeForLocal().frame()).consistency())
+        .isEqualTo(eachQuorum.getProtocolCode());
     assertThat(delete(safe, where, level, serial) instanceof RegionalStatement).isEqualTo(isSafe);
   }
 

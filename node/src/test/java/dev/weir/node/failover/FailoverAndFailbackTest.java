@@ -226,7 +226,7 @@ class FailoverAndFailbackTest {
     assertThat(fixture.home().state()).isEqualTo(BreakerState.RETURNING);
     assertThat(homeOf100()).isBetween(15, 35);
     fixture.pass(1_000);
-    assertThat(fixture.home().sharePercent()).isEqualTo(50);
+    assertThat(fixture.home().trafficPercent()).isEqualTo(50);
     assertThat(homeOf100()).isBetween(35, 65);
     fixture.pass(1_000);
     assertThat(fixture.home().state()).isEqualTo(BreakerState.CLOSED);

@@ -149,7 +149,7 @@ final class FailoverFixture implements FailoverEvents, RegionDecision {
   boolean replicated = true;
   boolean lost;
   boolean leaves;
-  ModeLease term = RegionDecision.atHome().current();
+  ModeLease term = RegionDecision.atLocal().current();
 
   /** Runs once, just before the next request's first attempt. */
   Runnable meanwhile = () -> {};
@@ -172,7 +172,7 @@ final class FailoverFixture implements FailoverEvents, RegionDecision {
         new Failover(
             new FailoverTargets(eu, HOME, this::probe, List.copyOf(peers)),
             settings,
-            this::awayShare,
+            this::awayFraction,
             this,
             budget,
             new Clocks(() -> nowNanos, () -> Instant.EPOCH.plusNanos(nowNanos)),
@@ -180,7 +180,7 @@ final class FailoverFixture implements FailoverEvents, RegionDecision {
   }
 
   /** Called before each request's first attempt. */
-  private int awayShare() {
+  private int awayFraction() {
     Runnable now = meanwhile;
     meanwhile = () -> {};
     now.run();

@@ -29,9 +29,9 @@ class FailoverStatementTest {
     return new FakeStatement(node, reach, kind);
   }
 
-  private void switchTo(RoutingMode stance) {
+  private void switchTo(RoutingMode routingMode) {
     node.term.revoke();
-    node.term = new ModeLease(stance, LwtRegion.HOME, false);
+    node.term = new ModeLease(routingMode, LwtRegion.HOME, false);
   }
 
   @ParameterizedTest
@@ -49,8 +49,8 @@ class FailoverStatementTest {
     "ANY_REPLICA, WAITING, NOWHERE, eu, rows"
   })
   void decision_picksTheRoute(
-      Reach reach, RoutingMode stance, LwtRegion conditions, String route, String answer) {
-    node.term = new ModeLease(stance, conditions, false);
+      Reach reach, RoutingMode routingMode, LwtRegion lwtRegion, String route, String answer) {
+    node.term = new ModeLease(routingMode, lwtRegion, false);
 
     FakeStatement read = start(reach, Kind.READ);
     read.answer();
@@ -76,7 +76,7 @@ class FailoverStatementTest {
   void nodeThatAloneLosesItsDatabase_movesNoLocalLevel() {
     node.stallLocalDatabase();
 
-    FakeStatement local = start(Reach.STANCE, Kind.READ);
+    FakeStatement local = start(Reach.ROUTING_MODE, Kind.READ);
     local.fail(ErrorCode.NOT_CONNECTED);
     node.pass(FailoverStatement.PATIENCE.toMillis());
 
@@ -88,9 +88,9 @@ class FailoverStatementTest {
   @ParameterizedTest
   @EnumSource(names = {"INSERT", "COUNTER"})
   void writeThatHasNotRun_waitsForTheSwitch(Kind kind) {
-    FakeStatement refused = start(Reach.STANCE, kind);
+    FakeStatement refused = start(Reach.ROUTING_MODE, kind);
     refused.fail(ErrorCode.NOT_CONNECTED);
-    FakeStatement queued = start(Reach.STANCE, kind);
+    FakeStatement queued = start(Reach.ROUTING_MODE, kind);
     queued.queued = true;
     switchTo(RoutingMode.WAITING);
     node.pass(2_000);
@@ -121,7 +121,7 @@ class FailoverStatementTest {
 
   @Test
   void missingReplicasInAPartOfTheRing_failAtOnce() {
-    FakeStatement write = start(Reach.STANCE, Kind.INSERT);
+    FakeStatement write = start(Reach.ROUTING_MODE, Kind.INSERT);
     write.fail(ErrorCode.DRAINING);
 
     assertThat(failureOf(write.outcome)).isEqualTo(ErrorCode.DRAINING);
@@ -138,8 +138,8 @@ class FailoverStatementTest {
 
   @Test
   void answerOfARevokedTerm_reachesNoCaller() {
-    FakeStatement insert = start(Reach.STANCE, Kind.INSERT);
-    FakeStatement counter = start(Reach.STANCE, Kind.COUNTER);
+    FakeStatement insert = start(Reach.ROUTING_MODE, Kind.INSERT);
+    FakeStatement counter = start(Reach.ROUTING_MODE, Kind.COUNTER);
     switchTo(RoutingMode.AWAY);
 
     insert.answer();
@@ -177,12 +177,12 @@ class FailoverStatementTest {
 
   @ParameterizedTest
   @EnumSource(names = {"AWAY", "BOTH"})
-  void localCondition_isRefusedAtOnce_withoutItsDatabase(RoutingMode stance) {
+  void localCondition_isRefusedAtOnce_withoutItsDatabase(RoutingMode routingMode) {
     node.stallLocalDatabase();
     node.pass(5_000);
-    switchTo(stance);
+    switchTo(routingMode);
 
-    FakeStatement lock = start(Reach.CONDITION, Kind.COUNTER);
+    FakeStatement lock = start(Reach.LWT, Kind.COUNTER);
 
     assertThat(lock.routes).isEmpty();
     assertThat(FailoverFixture.exceptionOf(lock.outcome)).hasMessageContaining("declare-lost");
@@ -191,7 +191,7 @@ class FailoverStatementTest {
   @Test
   void lockWhoseSpanningCommitIsRefused_hasAnUnknownOutcome() {
     switchTo(RoutingMode.BOTH);
-    FakeStatement lock = start(Reach.CONDITION, Kind.COUNTER);
+    FakeStatement lock = start(Reach.LWT, Kind.COUNTER);
 
     lock.fail(ErrorCode.DRAINING);
 
@@ -202,7 +202,7 @@ class FailoverStatementTest {
   void evacuation_fallsBackToTheHealthyDatabase() {
     node.away = 100;
     switchTo(RoutingMode.BOTH);
-    FakeStatement counter = start(Reach.STANCE, Kind.COUNTER);
+    FakeStatement counter = start(Reach.ROUTING_MODE, Kind.COUNTER);
 
     counter.fail(ErrorCode.NOT_CONNECTED);
 
@@ -214,7 +214,7 @@ class FailoverStatementTest {
     node.replicated = false;
     switchTo(RoutingMode.AWAY);
 
-    assertThat(start(Reach.STANCE, Kind.READ).routes).containsExactly("eu");
+    assertThat(start(Reach.ROUTING_MODE, Kind.READ).routes).containsExactly("eu");
   }
 
   @Test
@@ -286,7 +286,7 @@ class FailoverStatementTest {
 
   @Test
   void switchThatEndsAtHome_triesHomeAgain() {
-    FakeStatement write = start(Reach.STANCE, Kind.INSERT);
+    FakeStatement write = start(Reach.ROUTING_MODE, Kind.INSERT);
     write.fail(ErrorCode.NOT_CONNECTED);
     switchTo(RoutingMode.WAITING);
     node.pass(2_000);
@@ -299,7 +299,7 @@ class FailoverStatementTest {
   @Test
   void conditionAtHome_warnsWhileTheRegionIsBehind() {
     node.term = new ModeLease(RoutingMode.BOTH, LwtRegion.HOME, true);
-    FakeStatement read = start(Reach.CONDITION, Kind.READ);
+    FakeStatement read = start(Reach.LWT, Kind.READ);
     read.answer();
 
     assertThat(read.outcome).isCompletedWithValue("rows of eu");

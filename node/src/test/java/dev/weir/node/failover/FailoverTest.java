@@ -301,7 +301,7 @@ class FailoverTest {
       fixture.readOf(i);
     }
     assertThat(fixture.us().asked).hasSize(2 * first);
-    assertThat(fixture.home().sharePercent()).isEqualTo(70);
+    assertThat(fixture.home().trafficPercent()).isEqualTo(70);
     assertThat(fixture.us().asked.stream().map(FailoverFixture.Asked::request).distinct())
         .hasSize(first);
   }

@@ -32,7 +32,7 @@ final class FakeStatement implements RegionalWork<String> {
   private final Reach reach;
   private final Kind kind;
   private final long deadlineNanos;
-  private boolean spansFromHome;
+  private boolean localIsEachQuorum;
   boolean queued;
 
   FakeStatement(FailoverFixture node, Reach reach, Kind kind) {
@@ -43,7 +43,7 @@ final class FakeStatement implements RegionalWork<String> {
     this.outcome =
         Callback.<String>future(reply ->
                 node.failover.run(
-                    this, later -> sendTo(node.eu.region, spansFromHome, later), reply))
+                    this, later -> sendTo(node.eu.region, localIsEachQuorum, later), reply))
             .toCompletableFuture();
   }
 
@@ -65,8 +65,8 @@ final class FakeStatement implements RegionalWork<String> {
   }
 
   @Override
-  public void sendTo(Region region, boolean spanning, Callback<String> reply) {
-    routes.add(region + (spanning ? " spanning" : ""));
+  public void sendTo(Region region, boolean eachQuorum, Callback<String> reply) {
+    routes.add(region + (eachQuorum ? " spanning" : ""));
     replies.add(reply);
   }
 
@@ -106,12 +106,12 @@ final class FakeStatement implements RegionalWork<String> {
   }
 
   @Override
-  public void aimAtHome(boolean spanning) {
-    spansFromHome = spanning;
+  public void aimAtLocal(boolean eachQuorum) {
+    localIsEachQuorum = eachQuorum;
   }
 
   @Override
-  public boolean withdrawFromHome() {
+  public boolean withdrawFromLocal() {
     return queued;
   }
 

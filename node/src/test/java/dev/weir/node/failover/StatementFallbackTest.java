@@ -30,7 +30,7 @@ class StatementFallbackTest {
   }
 
   private FakeStatement start(Kind kind) {
-    return new FakeStatement(node, Reach.STANCE, kind);
+    return new FakeStatement(node, Reach.ROUTING_MODE, kind);
   }
 
   @ParameterizedTest

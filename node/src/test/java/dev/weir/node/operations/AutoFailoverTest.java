@@ -110,7 +110,7 @@ class AutoFailoverTest {
     claims.reachable = false;
     assertThat(stancesAfter(3)).containsOnly(HOME);
     assertThat(stancesAfter(2)).containsOnly(FALLBACK);
-    assertThat(first.lock().current().conditions()).isEqualTo(LwtRegion.HOME);
+    assertThat(first.lock().current().lwtRegion()).isEqualTo(LwtRegion.HOME);
     claims.reachable = true;
 
     assertThat(stancesAfter(1)).containsOnly(HOME);
@@ -249,6 +249,6 @@ class AutoFailoverTest {
         thread.remove().run();
       }
     }
-    return running.values().stream().map(node -> node.lock().current().stance()).toList();
+    return running.values().stream().map(node -> node.lock().current().routingMode()).toList();
   }
 }

@@ -74,7 +74,7 @@ class RegionDecisionTest {
     stancesWithout();
     first.tick(true, false, true);
 
-    assertThat(first.current().stance()).isEqualTo(HOME);
+    assertThat(first.current().routingMode()).isEqualTo(HOME);
   }
 
   @Test
@@ -115,7 +115,7 @@ class RegionDecisionTest {
     table.reachable = false;
     RegionLock third = start("eu-3");
     assertThat(stancesWithout(first, second)).containsExactly(HOME, HOME, BOTH);
-    assertThat(third.current().conditions()).isEqualTo(LwtRegion.NOWHERE);
+    assertThat(third.current().lwtRegion()).isEqualTo(LwtRegion.NOWHERE);
     assertThat(operator.view().problem()).contains("no endpoint");
     orders = new Orders(false, false, true);
     assertThat(stancesWithout()).containsOnly(HOME);
@@ -131,14 +131,14 @@ class RegionDecisionTest {
   void conditions_leaveOnlyALostDatabase_andStayAwayUntilTheRepair() {
     orders = new Orders(false, true, false);
     stancesWithout();
-    assertThat(second.current().conditions()).isEqualTo(LwtRegion.HOME);
+    assertThat(second.current().lwtRegion()).isEqualTo(LwtRegion.HOME);
     int outage = outage();
     orders = Orders.NONE;
     stancesWithout();
-    assertThat(second.current().conditions()).isEqualTo(LwtRegion.REFUGE);
+    assertThat(second.current().lwtRegion()).isEqualTo(LwtRegion.REFUGE);
     operator.markRepaired(outage);
     stancesWithout();
-    assertThat(second.current().conditions()).isEqualTo(LwtRegion.HOME);
+    assertThat(second.current().lwtRegion()).isEqualTo(LwtRegion.HOME);
   }
 
   @Test
@@ -191,6 +191,6 @@ class RegionDecisionTest {
         lock.tick(lacks, !lacks, true);
       }
     }
-    return running.values().stream().map(lock -> lock.current().stance()).toList();
+    return running.values().stream().map(lock -> lock.current().routingMode()).toList();
   }
 }

@@ -1,6 +1,6 @@
 package dev.weir.node.store;
 
-import static dev.weir.node.store.layout.Bucket.HOME;
+import static dev.weir.node.store.layout.Bucket.INITIAL;
 import static java.util.concurrent.CompletableFuture.completedStage;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -33,18 +33,30 @@ class BucketIndexTest {
   /** 439 to 441 hold copies in format 1. HOME + 70 starts no bucket. */
   private static final NavigableSet<Integer> INDEX =
       new TreeSet<>(
-          List.of(437, 438, 439, 440, 441, HOME, HOME + 60, HOME + 70, HOME + 120, HOME + 180));
+          List.of(
+              437,
+              438,
+              439,
+              440,
+              441,
+              INITIAL,
+              INITIAL + 60,
+              INITIAL + 70,
+              INITIAL + 120,
+              INITIAL + 180));
 
   @Test
   void strayEntryOfFormatTwo_hidesNoOlderBucket() {
-    assertThat(read(HOME + 180, ScanDirection.DOWN))
-        .containsExactly(HOME + 180, HOME + 120, HOME + 60, HOME);
+    assertThat(read(INITIAL + 180, ScanDirection.DOWN))
+        .containsExactly(INITIAL + 180, INITIAL + 120, INITIAL + 60, INITIAL);
   }
 
   @Test
   void copiesInFormatOne_areSkippedInBothDirections() {
-    assertThat(read(HOME + 60, ScanDirection.DOWN)).containsExactly(HOME + 60, HOME, 438, 437);
-    assertThat(read(438, ScanDirection.UP)).containsExactly(438, HOME, HOME + 60, HOME + 120);
+    assertThat(read(INITIAL + 60, ScanDirection.DOWN))
+        .containsExactly(INITIAL + 60, INITIAL, 438, 437);
+    assertThat(read(438, ScanDirection.UP))
+        .containsExactly(438, INITIAL, INITIAL + 60, INITIAL + 120);
   }
 
   private static List<Integer> read(int from, ScanDirection direction) {

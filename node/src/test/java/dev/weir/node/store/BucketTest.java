@@ -65,11 +65,11 @@ final class BucketTest {
   void knownHome_isTrustedOnlyForRecentIds() {
     SettableClock wall = CqlStores.wall();
     IndexedBucketCache known = new IndexedBucketCache(10, wall);
-    Bucket home = new Bucket(Bucket.HOME, 0, Long.MAX_VALUE);
-    known.wrote(CHANNEL, home, wall.millis());
+    Bucket initialBucket = new Bucket(Bucket.INITIAL, 0, Long.MAX_VALUE);
+    known.wrote(CHANNEL, initialBucket, wall.millis());
     long dayAgo = wall.millis() - Duration.ofDays(1).toMillis();
-    assertThat(known.isKnown(CHANNEL, home, MessageId.floor(wall.millis()))).isTrue();
-    assertThat(known.isKnown(CHANNEL, home, MessageId.floor(dayAgo))).isFalse();
+    assertThat(known.isKnown(CHANNEL, initialBucket, MessageId.floor(wall.millis()))).isTrue();
+    assertThat(known.isKnown(CHANNEL, initialBucket, MessageId.floor(dayAgo))).isFalse();
   }
 
   @Test

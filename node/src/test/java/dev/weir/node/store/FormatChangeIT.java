@@ -91,7 +91,7 @@ final class FormatChangeIT {
     assertThat(highestVersion()).isEqualTo(3);
     assertThat(rows("SELECT message_id FROM messages_2")).isEmpty();
     assertThat(rows("SELECT bucket FROM channel_buckets"))
-        .allMatch(row -> row.getInt(0) < Bucket.HOME);
+        .allMatch(row -> row.getInt(0) < Bucket.INITIAL);
 
     change(UP, _ -> writeAndCompare());
     WALL.advance(PAST_THE_SWITCH);

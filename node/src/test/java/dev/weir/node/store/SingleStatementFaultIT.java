@@ -57,7 +57,7 @@ final class SingleStatementFaultIT {
     FORMAT_1(FormatStage.ONE),
     BOTH_READ_1(FormatStage.BOTH_READ_ONE),
     BOTH_READ_2(FormatStage.BOTH_READ_TWO),
-    HOME(FormatStage.TWO),
+    INITIAL(FormatStage.TWO),
     HOURLY(FormatStage.TWO);
 
     private final FormatStage stage;

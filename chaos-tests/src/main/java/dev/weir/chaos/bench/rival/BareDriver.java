@@ -170,7 +170,7 @@ public final class BareDriver implements AutoCloseable {
   private int bucket(MessageId id) {
     return switch (format) {
       case ONE -> (int) Math.floorDiv(id.unixMillis() - MessageId.EPOCH_MILLIS, BUCKET_MILLIS);
-      case TWO -> Bucket.HOME;
+      case TWO -> Bucket.INITIAL;
     };
   }
 

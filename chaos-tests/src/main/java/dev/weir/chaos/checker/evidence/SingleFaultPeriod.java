@@ -23,8 +23,8 @@ public record SingleFaultPeriod(String name, Period period, Map<Integer, Set<Int
   }
 
   /** Whether the channel is unaffected for sessions of this home region. */
-  public boolean spares(int home, int channel) {
-    return untouched.getOrDefault(home, Set.of()).contains(channel);
+  public boolean spares(int localRegion, int channel) {
+    return untouched.getOrDefault(localRegion, Set.of()).contains(channel);
   }
 
   /** Returns this period with the stricter promise that no unaffected request fails. */

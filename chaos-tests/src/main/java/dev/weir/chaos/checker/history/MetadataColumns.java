@@ -21,7 +21,7 @@ final class MetadataColumns {
   private static final Durability[] DURABILITIES = Durability.values();
   private static final ErrorCode[] CODES = ErrorCode.values();
 
-  private final byte[] homes = new byte[OperationChunk.OPERATIONS];
+  private final byte[] localRegions = new byte[OperationChunk.OPERATIONS];
   private final byte[] levels = new byte[OperationChunk.OPERATIONS];
   private final byte[] durabilities = new byte[OperationChunk.OPERATIONS];
   private final int[] timeouts = new int[OperationChunk.OPERATIONS];
@@ -37,7 +37,7 @@ final class MetadataColumns {
   private final long[] micros = new long[OperationChunk.OPERATIONS];
 
   void put(int slot, RequestOptions terms, ResponseMetadata metadata) {
-    homes[slot] = (byte) terms.home();
+    localRegions[slot] = (byte) terms.localRegion();
     levels[slot] = (byte) terms.level().ordinal();
     durabilities[slot] = (byte) terms.durability().ordinal();
     timeouts[slot] = terms.timeoutMicros();
@@ -54,7 +54,7 @@ final class MetadataColumns {
 
   RequestOptions terms(int slot) {
     return new RequestOptions(
-        homes[slot], LEVELS[levels[slot]], DURABILITIES[durabilities[slot]], timeouts[slot]);
+        localRegions[slot], LEVELS[levels[slot]], DURABILITIES[durabilities[slot]], timeouts[slot]);
   }
 
   ResponseMetadata metadata(int slot) {

@@ -75,7 +75,7 @@ public record OperationStats(
       degraded += operation.isDegraded() ? 1 : 0;
       away +=
           metadata.region() != ResponseMetadata.UNKNOWN_REGION
-                  && metadata.region() != operation.terms().home()
+                  && metadata.region() != operation.terms().localRegion()
               ? 1
               : 0;
     }
@@ -109,13 +109,15 @@ public record OperationStats(
   }
 
   /** The fraction of answers from outside the home region. */
-  public double awayShare() {
+  public double awayFraction() {
     return answered == 0 ? 0 : away / (double) answered;
   }
 
   /** Nearest-rank percentile. */
-  private static double percentile(double[] sorted, double share) {
-    return sorted.length == 0 ? 0 : sorted[Math.max(0, (int) Math.ceil(share * sorted.length) - 1)];
+  private static double percentile(double[] sorted, double fraction) {
+    return sorted.length == 0
+        ? 0
+        : sorted[Math.max(0, (int) Math.ceil(fraction * sorted.length) - 1)];
   }
 
   @Override
@@ -129,6 +131,6 @@ public record OperationStats(
             failed,
             failures.isEmpty() ? "" : " " + new TreeMap<>(failures),
             degraded,
-            100 * awayShare());
+            100 * awayFraction());
   }
 }

@@ -18,15 +18,15 @@ public record OperationTimeline(List<Second> seconds) {
    * One second of one home region.
    *
    * @param second counted from 0; negative before the start
-   * @param home the region's number
+   * @param localRegion the region's number
    */
-  public record Second(long second, int home, OperationStats stretch) {}
+  public record Second(long second, int localRegion, OperationStats stretch) {}
 
-  private record Key(long second, int home) implements Comparable<Key> {
+  private record Key(long second, int localRegion) implements Comparable<Key> {
     @Override
     public int compareTo(Key other) {
       int bySecond = Long.compare(second, other.second);
-      return bySecond == 0 ? Integer.compare(home, other.home) : bySecond;
+      return bySecond == 0 ? Integer.compare(localRegion, other.localRegion) : bySecond;
     }
   }
 
@@ -48,7 +48,8 @@ public record OperationTimeline(List<Second> seconds) {
             Math.floorDiv(
                 operation.span().startedNanos() - beginNanos, TimeUnit.SECONDS.toNanos(1));
         operations
-            .computeIfAbsent(new Key(second, operation.terms().home()), _ -> new ArrayList<>())
+            .computeIfAbsent(
+                new Key(second, operation.terms().localRegion()), _ -> new ArrayList<>())
             .add(operation);
       }
     }
@@ -57,7 +58,7 @@ public record OperationTimeline(List<Second> seconds) {
             .map(entry ->
                 new Second(
                     entry.getKey().second(),
-                    entry.getKey().home(),
+                    entry.getKey().localRegion(),
                     OperationStats.of(entry.getValue())))
             .toList());
   }
@@ -70,7 +71,8 @@ public record OperationTimeline(List<Second> seconds) {
   public List<String> lines(List<String> names) {
     return seconds.stream()
         .map(each ->
-            "%+4d s  %-4s %s".formatted(each.second(), names.get(each.home()), each.stretch()))
+            "%+4d s  %-4s %s"
+                .formatted(each.second(), names.get(each.localRegion()), each.stretch()))
         .collect(Collectors.toList());
   }
 }

@@ -6,12 +6,13 @@ import dev.weir.messages.ReadLevel;
 /**
  * The options with which an operation was sent.
  *
- * @param home the session's home region
+ * @param localRegion the session's home region
  * @param level for reads
  * @param durability for writes
  * @param timeoutMicros from start to deadline; {@value #NO_TIMEOUT} if unknown
  */
-public record RequestOptions(int home, ReadLevel level, Durability durability, int timeoutMicros) {
+public record RequestOptions(
+    int localRegion, ReadLevel level, Durability durability, int timeoutMicros) {
 
   public static final int NO_TIMEOUT = 0;
 
@@ -25,8 +26,8 @@ public record RequestOptions(int home, ReadLevel level, Durability durability, i
   }
 
   /** Creates options with an unknown deadline. */
-  public RequestOptions(int home, ReadLevel level, Durability durability) {
-    this(home, level, durability, NO_TIMEOUT);
+  public RequestOptions(int localRegion, ReadLevel level, Durability durability) {
+    this(localRegion, level, durability, NO_TIMEOUT);
   }
 
   /**
@@ -35,6 +36,7 @@ public record RequestOptions(int home, ReadLevel level, Durability durability, i
    * @param nanos at most half an hour
    */
   public RequestOptions within(long nanos) {
-    return new RequestOptions(home, level, durability, Math.toIntExact(Math.ceilDiv(nanos, 1_000)));
+    return new RequestOptions(
+        localRegion, level, durability, Math.toIntExact(Math.ceilDiv(nanos, 1_000)));
   }
 }

@@ -25,9 +25,9 @@ public final class DatabaseFaultProxy implements AutoCloseable {
   private final Map<CqlError, AtomicLong> injected = new EnumMap<>(CqlError.class);
   private final Random random;
   private final AtomicLong lost = new AtomicLong();
-  private volatile double share;
-  private volatile double refusedShare;
-  private volatile double lostShare;
+  private volatile double fraction;
+  private volatile double refusedFraction;
+  private volatile double lostFraction;
 
   private DatabaseFaultProxy(InetSocketAddress database, long seed) {
     this.random = new Random(seed);
@@ -66,17 +66,17 @@ public final class DatabaseFaultProxy implements AutoCloseable {
 
   /** Fails this share (0 to 1) of prepared statements with errors of all kinds. */
   public void injectErrors(double part) {
-    share = part;
+    fraction = part;
   }
 
   /** Fails this share (0 to 1) of prepared statements with UNAVAILABLE. */
   public void refuse(double part) {
-    refusedShare = part;
+    refusedFraction = part;
   }
 
   /** Drops this share (0 to 1) of the responses to writes. */
   public void lose(double part) {
-    lostShare = part;
+    lostFraction = part;
   }
 
   /** Returns the number of applied writes whose response was dropped. */
@@ -101,7 +101,7 @@ public final class DatabaseFaultProxy implements AutoCloseable {
 
     @Override
     public void onRequest(CqlFrame request, ProxiedCqlConnection line) throws IOException {
-      if (request.isStatement() && random.nextDouble() < refusedShare) {
+      if (request.isStatement() && random.nextDouble() < refusedFraction) {
         respondWithError(request, CqlError.UNAVAILABLE, line);
       } else if (request.isStatement() && failsBeforeExecution()) {
         respondWithError(request, CqlError.randomRejection(random), line);
@@ -119,7 +119,7 @@ public final class DatabaseFaultProxy implements AutoCloseable {
       if (isOfStatement && answer.isResult() && failsAfterExecution()) {
         respondWithError(
             answer, answer.isRows() ? CqlError.READ_TIMEOUT : CqlError.WRITE_TIMEOUT, line);
-      } else if (isOfStatement && answer.isDone() && random.nextDouble() < lostShare) {
+      } else if (isOfStatement && answer.isDone() && random.nextDouble() < lostFraction) {
         lost.incrementAndGet();
       } else {
         line.answer(answer);
@@ -129,11 +129,11 @@ public final class DatabaseFaultProxy implements AutoCloseable {
 
   /** Half of the errors are injected before the statement reaches the database. */
   private boolean failsBeforeExecution() {
-    return random.nextDouble() < share / 2;
+    return random.nextDouble() < fraction / 2;
   }
 
   private boolean failsAfterExecution() {
-    double half = share / 2;
+    double half = fraction / 2;
     return random.nextDouble() < half / (1 - half);
   }
 

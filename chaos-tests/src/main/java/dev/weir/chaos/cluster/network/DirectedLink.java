@@ -18,7 +18,7 @@ final class DirectedLink {
   /** Maximum queueing delay on a bandwidth-limited link, like a router's buffer. */
   private static final long BUFFER_NANOS = Duration.ofMillis(200).toNanos();
 
-  private static final long HELD_BACK_NANOS = Duration.ofMillis(10).toNanos();
+  private static final long DELAY_NANOS = Duration.ofMillis(10).toNanos();
   private static final double SECOND_NANOS = 1e9;
 
   private final TunDevice receiver;
@@ -92,7 +92,7 @@ final class DirectedLink {
     long due = left + now.latency().toNanos() + upTo(now.jitter().toNanos());
     if (happens(now.reordered())) {
       count(PacketFault.REORDERED);
-      due += upTo(HELD_BACK_NANOS);
+      due += upTo(DELAY_NANOS);
     } else {
       due = later(due, last);
       last = due;
@@ -120,8 +120,8 @@ final class DirectedLink {
     packetFaults.computeIfAbsent(packetFault, _ -> new LongAdder()).increment();
   }
 
-  private boolean happens(double share) {
-    return share > 0 && random.nextDouble() < share;
+  private boolean happens(double fraction) {
+    return fraction > 0 && random.nextDouble() < fraction;
   }
 
   private long upTo(long nanos) {

@@ -33,9 +33,9 @@ public record LinkConditions(
   public LinkConditions {
     requireTime("latency", latency);
     requireTime("jitter", jitter);
-    requireShare("lost", loss);
-    requireShare("duplicated", duplicates);
-    requireShare("reordered", reordered);
+    requireFraction("lost", loss);
+    requireFraction("duplicated", duplicates);
+    requireFraction("reordered", reordered);
     if (bytesPerSecond < 0) {
       throw WeirException.invalid(
           "invalid bandwidth %d bytes/s: use a positive value, or 0 for no limit"
@@ -50,10 +50,10 @@ public record LinkConditions(
     }
   }
 
-  private static void requireShare(String what, double share) {
-    if (!(share >= 0 && share <= 1)) {
+  private static void requireFraction(String what, double fraction) {
+    if (!(fraction >= 0 && fraction <= 1)) {
       throw WeirException.invalid(
-          "invalid fraction %s of %s packets: use 0 to 1".formatted(share, what));
+          "invalid fraction %s of %s packets: use 0 to 1".formatted(fraction, what));
     }
   }
 
@@ -61,16 +61,17 @@ public record LinkConditions(
     return new LinkConditions(time, more, loss, duplicates, reordered, bytesPerSecond, cut);
   }
 
-  public LinkConditions withLoss(double share) {
-    return new LinkConditions(latency, jitter, share, duplicates, reordered, bytesPerSecond, cut);
+  public LinkConditions withLoss(double fraction) {
+    return new LinkConditions(
+        latency, jitter, fraction, duplicates, reordered, bytesPerSecond, cut);
   }
 
-  public LinkConditions withDuplicates(double share) {
-    return new LinkConditions(latency, jitter, loss, share, reordered, bytesPerSecond, cut);
+  public LinkConditions withDuplicates(double fraction) {
+    return new LinkConditions(latency, jitter, loss, fraction, reordered, bytesPerSecond, cut);
   }
 
-  public LinkConditions withReordered(double share) {
-    return new LinkConditions(latency, jitter, loss, duplicates, share, bytesPerSecond, cut);
+  public LinkConditions withReordered(double fraction) {
+    return new LinkConditions(latency, jitter, loss, duplicates, fraction, bytesPerSecond, cut);
   }
 
   public LinkConditions withBandwidth(long most) {

@@ -42,7 +42,7 @@ public final class DrillEvaluator {
         run.openings().mapToLong(event -> times.fault() + (long) (event.seconds() * 1e9)).min();
     recovery =
         RecoveryTimes.of(
-            run.history(), run.home(), times, opened, spec.objectives().p99().toMillis());
+            run.history(), run.localRegion(), times, opened, spec.objectives().p99().toMillis());
     data = DataFindings.of(run, spec.load().channels());
     if (!run.evidence().isEmpty()) {
       checkObjectives(spec.objectives());
@@ -70,7 +70,7 @@ public final class DrillEvaluator {
           limits.rpo());
       none("writes for every region missing elsewhere", data.missingAwayEveryRegion());
     }
-    OperationStats during = run.during(run.home());
+    OperationStats during = run.during(run.localRegion());
     errorRate("failed requests", during);
     percent(
         "answers that say they may lack something",
@@ -78,11 +78,11 @@ public final class DrillEvaluator {
         during.answered(),
         limits.stalePercent());
     long recovered = times.fault() + (long) (recovery.total().orElse(0.0) * 1e6);
-    double p99 = run.stats(run.home(), recovered, times.heal()).p99Millis();
+    double p99 = run.stats(run.localRegion(), recovered, times.heal()).p99Millis();
     time("p99 after the recovery", "%.0f ms".formatted(p99), p99, limits.p99());
     run.regions()
         .forEach((number, name) -> {
-          if (number != run.home()) {
+          if (number != run.localRegion()) {
             errorRate("failed requests in " + name, run.during(number));
           }
         });
@@ -97,7 +97,7 @@ public final class DrillEvaluator {
     none("stale answers that do not say so", data.stale());
     none("invariants violated, all told", data.violated());
     none("channels that could not be read in the end", data.unswept());
-    errorRate("failed requests after the heal", run.after(run.home()));
+    errorRate("failed requests after the heal", run.after(run.localRegion()));
     results.add(
         ObjectiveResult.withinMillis(
             "the slowest request ends by its deadline", run.slowestMillis(), MAX_CALL_MILLIS));
@@ -171,9 +171,9 @@ public final class DrillEvaluator {
   }
 
   private void percent(String what, long some, long all, double max) {
-    double share = all == 0 ? 0 : 100.0 * some / all;
-    String measured = "%.2f %% (%d of %d)".formatted(share, some, all);
-    behaviour(what, measured, "<= " + max + " %", share <= max);
+    double fraction = all == 0 ? 0 : 100.0 * some / all;
+    String measured = "%.2f %% (%d of %d)".formatted(fraction, some, all);
+    behaviour(what, measured, "<= " + max + " %", fraction <= max);
   }
 
   /** Assembles the report. */
@@ -181,7 +181,7 @@ public final class DrillEvaluator {
     List<String> reasons = new ArrayList<>();
     DrillOutcome outcome = outcome(reasons);
     OptionalLong back =
-        new ReturnDetector(run.history(), run.home()).at(times.healed(), times.end());
+        new ReturnDetector(run.history(), run.localRegion()).at(times.healed(), times.end());
     return new DrillReport(
         spec.name(),
         spec.about(),
@@ -258,7 +258,7 @@ public final class DrillEvaluator {
     OperationStats stats = second.stretch();
     return new PerSecondStats(
         second.second(),
-        run.regions().getOrDefault(second.home(), "?"),
+        run.regions().getOrDefault(second.localRegion(), "?"),
         stats.answered(),
         stats.failed(),
         stats.away(),

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /**
  * Everything recorded during a drill.
  *
- * @param home the affected region's number
+ * @param localRegion the affected region's number
  * @param regions region names by number
  * @param transitions circuit breaker transitions since the fault
  * @param usage node counters before, during and after the fault
@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * @param cql empty without CQL load
  */
 public record DrillRecording(
-    int home,
+    int localRegion,
     Map<Integer, String> regions,
     PhaseTimes times,
     RecordedHistory history,
@@ -56,7 +56,7 @@ public record DrillRecording(
 
   /** Selects a home region's operations that a single region can serve. */
   public static Predicate<Operation> callersOf(int region) {
-    return each -> each.terms().home() == region && OperationStats.needsOneRegion(each);
+    return each -> each.terms().localRegion() == region && OperationStats.needsOneRegion(each);
   }
 
   /** Summarises the {@linkplain #callersOf operations of a region} that started in an interval. */
@@ -93,6 +93,7 @@ public record DrillRecording(
 
   /** Returns the openings of the affected region's circuit breakers since the fault. */
   public Stream<TimelineEvent> openings() {
-    return transitionsTo("open").filter(event -> event.what().startsWith(regions.get(home) + ":"));
+    return transitionsTo("open")
+        .filter(event -> event.what().startsWith(regions.get(localRegion) + ":"));
   }
 }

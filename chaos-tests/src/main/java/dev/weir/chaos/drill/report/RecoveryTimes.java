@@ -43,11 +43,11 @@ public record RecoveryTimes(
    */
   static RecoveryTimes of(
       RecordedHistory history,
-      int home,
+      int localRegion,
       PhaseTimes times,
       OptionalLong opened,
       double limitMillis) {
-    List<Operation> operations = overlapping(history, home, times);
+    List<Operation> operations = overlapping(history, localRegion, times);
     OptionalLong healthy = healthyFrom(operations, times, limitMillis);
     if (healthy.isEmpty()) {
       return new RecoveryTimes(
@@ -69,12 +69,13 @@ public record RecoveryTimes(
   }
 
   /** Returns the operations that overlap the fault, ordered by start time. */
-  private static List<Operation> overlapping(RecordedHistory history, int home, PhaseTimes times) {
+  private static List<Operation> overlapping(
+      RecordedHistory history, int localRegion, PhaseTimes times) {
     List<Operation> overlapping = new ArrayList<>();
     for (int i = 0; i < history.size(); i++) {
       Operation each = history.operation(i);
       if (each.channel() != Operation.EVERY_CHANNEL
-          && each.terms().home() == home
+          && each.terms().localRegion() == localRegion
           && OperationStats.needsOneRegion(each)
           && each.span().endedNanos() - times.fault() >= 0
           && each.span().startedNanos() - times.heal() < 0) {
@@ -143,7 +144,7 @@ public record RecoveryTimes(
         operations.stream()
             .filter(each -> each.isOk() && each.span().startedNanos() - times.fault() >= 0)
             .filter(each -> each.metadata().region() >= 0)
-            .filter(each -> each.metadata().region() != each.terms().home())
+            .filter(each -> each.metadata().region() != each.terms().localRegion())
             .mapToLong(each -> each.span().endedNanos())
             .min();
     if (opened.isEmpty() && away.isEmpty()) {
@@ -167,8 +168,8 @@ public record RecoveryTimes(
       return Map.of();
     }
     Map<String, Double> percentiles = new HashMap<>();
-    PERCENTILES.forEach((name, share) ->
-        percentiles.put(name, millis[Math.max(0, (int) Math.ceil(share * millis.length) - 1)]));
+    PERCENTILES.forEach((name, fraction) ->
+        percentiles.put(name, millis[Math.max(0, (int) Math.ceil(fraction * millis.length) - 1)]));
     percentiles.put("max", millis[millis.length - 1]);
     return percentiles;
   }

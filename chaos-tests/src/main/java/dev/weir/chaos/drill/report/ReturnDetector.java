@@ -13,8 +13,8 @@ public final class ReturnDetector {
   /** A region is back when at most this share of a window's answers comes from remote regions. */
   private static final double BACK = 0.02;
 
-  private static final double MIN_MIXED_SHARE = 0.1;
-  private static final double MAX_MIXED_SHARE = 0.9;
+  private static final double MIN_MIXED_FRACTION = 0.1;
+  private static final double MAX_MIXED_FRACTION = 0.9;
   private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final int MIN_ANSWERS = 10;
@@ -22,9 +22,9 @@ public final class ReturnDetector {
   private final RecordedHistory history;
   private final Predicate<Operation> which;
 
-  public ReturnDetector(RecordedHistory history, int home) {
+  public ReturnDetector(RecordedHistory history, int localRegion) {
     this.history = history;
-    this.which = DrillRecording.callersOf(home);
+    this.which = DrillRecording.callersOf(localRegion);
   }
 
   /**
@@ -49,7 +49,7 @@ public final class ReturnDetector {
     for (long at = fromNanos; at - untilNanos < 0; at += WINDOW_NANOS) {
       OperationStats window = window(at);
       boolean between =
-          window.awayShare() > MIN_MIXED_SHARE && window.awayShare() < MAX_MIXED_SHARE;
+          window.awayFraction() > MIN_MIXED_FRACTION && window.awayFraction() < MAX_MIXED_FRACTION;
       steps += between ? 1 : 0;
     }
     return steps;
@@ -60,6 +60,6 @@ public final class ReturnDetector {
   }
 
   private static boolean isBack(OperationStats window) {
-    return window.answered() >= MIN_ANSWERS && window.awayShare() <= BACK;
+    return window.answered() >= MIN_ANSWERS && window.awayFraction() <= BACK;
   }
 }

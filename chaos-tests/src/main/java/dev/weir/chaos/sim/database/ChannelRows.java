@@ -89,6 +89,7 @@ final class ChannelRows {
 
   /** Returns the rows without the change log and the buckets of format 2. */
   ChannelRows inFormatOne() {
-    return new ChannelRows(new TreeMap<>(partitions.subMap(LOG, false, Bucket.HOME, false)), blank);
+    return new ChannelRows(
+        new TreeMap<>(partitions.subMap(LOG, false, Bucket.INITIAL, false)), blank);
   }
 }

@@ -9,7 +9,7 @@ public final class CoordinatorFaults {
   public static final class ErrorRate {
 
     private final RandomGenerator random;
-    private double share;
+    private double fraction;
     private long hits;
 
     ErrorRate(RandomGenerator random) {
@@ -18,7 +18,7 @@ public final class CoordinatorFaults {
 
     /** Sets the fraction of statements that fail, 0 to 1. */
     public void set(double ofAll) {
-      share = ofAll;
+      fraction = ofAll;
     }
 
     public long hits() {
@@ -26,7 +26,7 @@ public final class CoordinatorFaults {
     }
 
     boolean strikes() {
-      boolean strikes = share > 0 && random.nextDouble() < share;
+      boolean strikes = fraction > 0 && random.nextDouble() < fraction;
       hits += strikes ? 1 : 0;
       return strikes;
     }

@@ -39,7 +39,7 @@ public final class Replica {
   private final List<Mutation> missed = new ArrayList<>();
   private List<Hint> hints = new ArrayList<>();
   private double slowness = 1;
-  private double lateShare;
+  private double lateFraction;
   private long lateNanos;
   private long late;
   private long busyUntilNanos;
@@ -103,8 +103,8 @@ public final class Replica {
   }
 
   /** Delays a fraction of the writes by up to {@code mostNanos}, which reorders them. */
-  public void late(double share, long mostNanos) {
-    lateShare = share;
+  public void late(double fraction, long mostNanos) {
+    lateFraction = fraction;
     lateNanos = mostNanos;
   }
 
@@ -143,7 +143,7 @@ public final class Replica {
   /** Applies a write after its service time, then runs {@code kept}. */
   void applyWrite(Mutation mutation, long nowNanos, Runnable kept) {
     long after = workNanos(nowNanos);
-    if (lateShare > 0 && random.nextDouble() < lateShare) {
+    if (lateFraction > 0 && random.nextDouble() < lateFraction) {
       late++;
       after += random.nextLong(lateNanos);
     }

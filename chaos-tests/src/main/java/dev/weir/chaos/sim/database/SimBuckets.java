@@ -78,7 +78,7 @@ final class SimBuckets {
     ChannelId channel = request.channel();
     if (request.slice() instanceof Slice.Newest
         && layouts.cached(format, channel, Long.MAX_VALUE) == null) {
-      return fromHome(request, call);
+      return fromInitialBucket(request, call);
     }
     long upTo = request.slice() instanceof Slice.Before(MessageId id) ? id.value() : Long.MAX_VALUE;
     return layouts
@@ -87,7 +87,7 @@ final class SimBuckets {
   }
 
   /** Reads the log with the rows, which is the only statement unless the channel has changes. */
-  private CompletionStage<Page> fromHome(History request, Call call) {
+  private CompletionStage<Page> fromInitialBucket(History request, Call call) {
     ChannelLayout unchanged = new ChannelLayout(format, List.of(), plan.scale());
     Layouts.Moment sent = layouts.now();
     return statements
@@ -98,12 +98,12 @@ final class SimBuckets {
                 new Home(
                     SimChangeLog.entries(merged),
                     InMemoryPaging.page(request, merged.seenWith(unchanged))))
-        .thenCompose(home ->
+        .thenCompose(initialBucket ->
             layouts
-                .learn(format, request.channel(), home.log(), sent, call)
+                .learn(format, request.channel(), initialBucket.log(), sent, call)
                 .thenCompose(layout ->
                     layout.changes().isEmpty()
-                        ? CompletableFuture.completedStage(home.page())
+                        ? CompletableFuture.completedStage(initialBucket.page())
                         : page(request, layout, call)));
   }
 

@@ -84,7 +84,7 @@ final class SimFormatKeyspace implements FormatKeyspace {
   }
 
   private static void merge(ChannelRows channel, Map<Long, RowCells> merged) {
-    for (int number : channel.buckets().tailSet(Bucket.HOME)) {
+    for (int number : channel.buckets().tailSet(Bucket.INITIAL)) {
       PartitionRows rows = channel.partition(number);
       for (int i = 0; i < rows.size(); i++) {
         merged.merge(rows.id(i), rows.cells(i), RowCells::merge);

@@ -28,8 +28,8 @@ final class DataCentres {
   private final BiConsumer<Invariant, String> violated;
   private final Map<Invariant, Long> judged = new EnumMap<>(Invariant.class);
   private final Map<Enum<?>, Long> lastAnswerNanos = new HashMap<>();
-  private final Set<Long> locksAtHome = new HashSet<>();
-  private final Set<Long> locksAtRefuge = new HashSet<>();
+  private final Set<Long> localLocks = new HashSet<>();
+  private final Set<Long> remoteLocks = new HashSet<>();
   private final Set<Long> granted = new HashSet<>();
 
   /** For each key, the numbers of its latest writes at the refuge alone. */
@@ -65,18 +65,19 @@ final class DataCentres {
    * Reads all keys and writes one in this stance. Run the result if the caller gets an answer
    * without a mark.
    */
-  Runnable readAndWrite(RoutingMode stance, int key) {
+  Runnable readAndWrite(RoutingMode routingMode, int key) {
     long startNanos = events.nanos();
-    long write = stance == RoutingMode.AWAY ? ++written[key] : 0;
+    long write = routingMode == RoutingMode.AWAY ? ++written[key] : 0;
     boolean stale =
-        stance == RoutingMode.HOME
+        routingMode == RoutingMode.HOME
             && IntStream.range(0, KEYS).anyMatch(each -> acknowledged[each] > repaired[each]);
     return () -> {
       acknowledged[key] = Math.max(acknowledged[key], write);
       check(Invariant.CQL_STALE, stale, "a read at home misses a write of the outage");
-      if (stance != RoutingMode.BOTH) {
-        RoutingMode rival = stance == RoutingMode.HOME ? RoutingMode.AWAY : RoutingMode.HOME;
-        check(Invariant.CQL_STALE, overlaps(stance, rival, startNanos), "HOME and AWAY overlap");
+      if (routingMode != RoutingMode.BOTH) {
+        RoutingMode rival = routingMode == RoutingMode.HOME ? RoutingMode.AWAY : RoutingMode.HOME;
+        check(
+            Invariant.CQL_STALE, overlaps(routingMode, rival, startNanos), "HOME and AWAY overlap");
       }
     };
   }
@@ -85,32 +86,32 @@ final class DataCentres {
    * Tries to take a lock. Run the result if the caller gets the answer. Locks from home always
    * reach the refuge, because {@code declare-lost} waives the others.
    */
-  Runnable takeLock(long lock, ModeLease term) {
+  Runnable takeLock(long lock, ModeLease modeLease) {
     long startNanos = events.nanos();
-    boolean atHome = term.conditions() == LwtRegion.HOME;
-    boolean applied = (atHome ? locksAtHome : locksAtRefuge).add(lock);
+    boolean atLocal = modeLease.lwtRegion() == LwtRegion.HOME;
+    boolean applied = (atLocal ? localLocks : remoteLocks).add(lock);
     return () -> {
-      if (applied && (atHome || term.stance() != RoutingMode.AWAY)) {
-        (atHome ? locksAtRefuge : locksAtHome).add(lock);
+      if (applied && (atLocal || modeLease.routingMode() != RoutingMode.AWAY)) {
+        (atLocal ? remoteLocks : localLocks).add(lock);
       }
-      LwtRegion rival = atHome ? LwtRegion.REFUGE : LwtRegion.HOME;
+      LwtRegion rival = atLocal ? LwtRegion.REFUGE : LwtRegion.HOME;
       check(Invariant.CQL_LOCK, applied && !granted.add(lock), "a lock is granted twice");
       check(
           Invariant.CQL_LOCK,
-          overlaps(term.conditions(), rival, startNanos),
+          overlaps(modeLease.lwtRegion(), rival, startNanos),
           "two regions grant locks");
-      check(Invariant.CQL_LOCK, !atHome && !mayMove, "conditions leave a region that is not lost");
-      mayMove = atHome ? nodesThatKnowLost > 0 : mayMove;
+      check(Invariant.CQL_LOCK, !atLocal && !mayMove, "conditions leave a region that is not lost");
+      mayMove = atLocal ? nodesThatKnowLost > 0 : mayMove;
     };
   }
 
   /** Starts a repair, which covers the writes up to now. Run the result to end it. */
   Runnable repair() {
     long[] covered = written.clone();
-    List<Long> locks = List.copyOf(locksAtRefuge);
+    List<Long> locks = List.copyOf(remoteLocks);
     return () -> {
       Arrays.setAll(repaired, key -> Math.max(repaired[key], covered[key]));
-      locksAtHome.addAll(locks);
+      localLocks.addAll(locks);
     };
   }
 

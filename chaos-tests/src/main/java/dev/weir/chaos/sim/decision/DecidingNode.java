@@ -182,31 +182,33 @@ final class DecidingNode {
 
   /** Follows the rules of the production failover stage for terms, leases and the journal. */
   private void serve(RegionLock lock) {
-    ModeLease term = lock.enter(true);
-    if (term.stance() == RoutingMode.WAITING) {
-      term.leave();
+    ModeLease modeLease = lock.enter(true);
+    if (modeLease.routingMode() == RoutingMode.WAITING) {
+      modeLease.leave();
       return;
     }
     long startNanos = events.nanos();
     long recentLock = startNanos / (200 * MILLI) - SeededRandom.logUniform(random, 1, 100);
     int key = random.nextInt(DataCentres.KEYS);
-    boolean locks = term.conditions() != LwtRegion.NOWHERE && random.nextBoolean();
+    boolean locks = modeLease.lwtRegion() != LwtRegion.NOWHERE && random.nextBoolean();
     Runnable answer =
-        locks ? data.takeLock(recentLock, term) : data.readAndWrite(term.stance(), key);
+        locks
+            ? data.takeLock(recentLock, modeLease)
+            : data.readAndWrite(modeLease.routingMode(), key);
     CompletionStage<?> journaled =
-        term.journal().record(locks ? List.of() : List.of(new JournalEntry("app.rows", key)));
+        modeLease.journal().record(locks ? List.of() : List.of(new JournalEntry("app.rows", key)));
     BiConsumer<Object, @Nullable Throwable> end =
         (_, failure) -> {
-          boolean marked = term.hasLapsed() || term.stance() == RoutingMode.FALLBACK;
+          boolean marked = modeLease.hasLapsed() || modeLease.routingMode() == RoutingMode.FALLBACK;
           if (marked) {
             data.onFallbackMark(startNanos);
           }
           // The mark excuses no lock.
-          boolean counts = !marked || (locks && term.stance() != RoutingMode.AWAY);
-          if (failure == null && !term.isRevoked() && counts) {
+          boolean counts = !marked || (locks && modeLease.routingMode() != RoutingMode.AWAY);
+          if (failure == null && !modeLease.isRevoked() && counts) {
             answer.run();
           }
-          term.leave();
+          modeLease.leave();
         };
     long mostMillis = random.nextInt(10) == 0 ? 8_000 : 300;
     after(

@@ -215,14 +215,16 @@ public final class DecisionRun {
     return nodes.get(random.nextInt(nodes.size()));
   }
 
-  private void expect(RoutingMode stance, long withinNanos, String when) {
+  private void expect(RoutingMode routingMode, long withinNanos, String when) {
     BooleanSupplier reached =
         () ->
             nodes.stream()
                 .map(node -> node.process().orElseThrow().current())
-                .allMatch(term -> term.stance() == stance && term.conditions() == LwtRegion.HOME);
+                .allMatch(modeLease ->
+                    modeLease.routingMode() == routingMode
+                        && modeLease.lwtRegion() == LwtRegion.HOME);
     if (!events.runUntil(reached, events.nanos() + withinNanos)) {
-      violated(Invariant.RECOVERED, "the nodes are not %s in time %s".formatted(stance, when));
+      violated(Invariant.RECOVERED, "the nodes are not %s in time %s".formatted(routingMode, when));
     }
   }
 

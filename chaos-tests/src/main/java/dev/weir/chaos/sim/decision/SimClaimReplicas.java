@@ -69,7 +69,7 @@ final class SimClaimReplicas {
 
       @Override
       public CompletionStage<?> markRepaired(List<Claim> claims) {
-        return put(claims.stream().map(each -> blank(each.holder(), 0, each.absence())).toList());
+        return put(claims.stream().map(each -> blank(each.holder(), 0, each.outage())).toList());
       }
 
       @Override

@@ -66,7 +66,7 @@ final class SimJournal {
       @Override
       public CompletionStage<?> delete(Claim claim, int bucket) {
         return call(
-            () -> deletions.merge(new Bucket(claim.holder(), bucket), claim.absence(), Math::max),
+            () -> deletions.merge(new Bucket(claim.holder(), bucket), claim.outage(), Math::max),
             works,
             process);
       }

@@ -166,9 +166,9 @@ final class SimDatabaseFaults {
     void start() {
       replicas = List.of(any(cluster.database().replicas()), any(cluster.database().replicas()));
       before = late();
-      double share = 0.2 + 0.8 * random.nextDouble();
+      double fraction = 0.2 + 0.8 * random.nextDouble();
       long most = between(100, 8_000);
-      replicas.forEach(replica -> replica.late(share, most));
+      replicas.forEach(replica -> replica.late(fraction, most));
     }
 
     private long late() {
@@ -198,13 +198,13 @@ final class SimDatabaseFaults {
     @Override
     void start() {
       before = met();
-      double share = 0.02 + 0.3 * random.nextDouble();
-      meet(share);
+      double fraction = 0.02 + 0.3 * random.nextDouble();
+      meet(fraction);
     }
 
-    private void meet(double share) {
+    private void meet(double fraction) {
       for (int region = 0; region < cluster.plan().regions(); region++) {
-        cluster.database().coordinatorFaults(region).answerLost.set(share);
+        cluster.database().coordinatorFaults(region).answerLost.set(fraction);
       }
     }
 

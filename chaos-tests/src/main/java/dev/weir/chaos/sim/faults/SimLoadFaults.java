@@ -90,7 +90,7 @@ final class SimLoadFaults {
 
     private final UnrecordedReaders crowd;
     private final int region;
-    private double share = TOO_MUCH;
+    private double fraction = TOO_MUCH;
 
     Overload(SimCluster cluster, PlannedFault plan, UnrecordedReaders crowd) {
       super(cluster, plan);
@@ -107,7 +107,7 @@ final class SimLoadFaults {
     void start() {
       List<Replica> replicas = cluster.database().replicas(region);
       replicas.forEach(replica -> replica.limit(CAPACITY_PER_SECOND));
-      later(Math.min(lastsNanos * 2 / 3, 12_000_000_000L), () -> share = ENOUGH);
+      later(Math.min(lastsNanos * 2 / 3, 12_000_000_000L), () -> fraction = ENOUGH);
       List<SimClient> clients = cluster.clients(region);
       sendRead(clients);
     }
@@ -115,7 +115,7 @@ final class SimLoadFaults {
     private void sendRead(List<SimClient> clients) {
       effects++;
       crowd.getRandomMessage(any(clients).client(), crowd.channel(random), random);
-      long every = (long) (1e9 / (CAPACITY_PER_SECOND * share));
+      long every = (long) (1e9 / (CAPACITY_PER_SECOND * fraction));
       later(every, () -> sendRead(clients));
     }
 

@@ -44,8 +44,8 @@ final class SimPacketFaults {
     void start() {
       links = links(cluster, this);
       before = lost();
-      double share = LOSSES[random.nextInt(LOSSES.length)];
-      links.forEach(link -> link.lose(share));
+      double fraction = LOSSES[random.nextInt(LOSSES.length)];
+      links.forEach(link -> link.lose(fraction));
     }
 
     private long lost() {

@@ -32,16 +32,16 @@ public final class SeededRandom {
     return least + random.nextInt(most - least + 1);
   }
 
-  /** Draws 0.5 to 60 ms with probability {@code share}, otherwise 0. */
-  public static long straggleNanos(RandomGenerator random, double share) {
-    return share > 0 && random.nextDouble() < share
+  /** Draws 0.5 to 60 ms with probability {@code fraction}, otherwise 0. */
+  public static long straggleNanos(RandomGenerator random, double fraction) {
+    return fraction > 0 && random.nextDouble() < fraction
         ? logUniform(random, LEAST_STRAGGLE_NANOS, MOST_STRAGGLE_NANOS)
         : 0;
   }
 
   /** Draws an exponential delay, capped at eight times the mean. */
   public static long exponential(RandomGenerator random, long meanNanos) {
-    double share = -Math.log(1 - random.nextDouble());
-    return (long) (meanNanos * Math.min(8, share));
+    double fraction = -Math.log(1 - random.nextDouble());
+    return (long) (meanNanos * Math.min(8, fraction));
   }
 }

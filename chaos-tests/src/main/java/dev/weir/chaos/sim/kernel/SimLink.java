@@ -119,19 +119,19 @@ public final class SimLink {
   }
 
   /** Sets the fraction of lost packets. */
-  public void lose(double share) {
-    loss = share;
+  public void lose(double fraction) {
+    loss = fraction;
   }
 
   /**
    * Delays a quarter of the packets and duplicates some.
    *
    * @param mostNanos the maximum delay; 0 for none
-   * @param share the fraction of at-least-once messages that are duplicated
+   * @param fraction the fraction of at-least-once messages that are duplicated
    */
-  public void disorder(long mostNanos, double share) {
+  public void disorder(long mostNanos, double fraction) {
     disorderNanos = mostNanos;
-    duplicates = share;
+    duplicates = fraction;
   }
 
   /** The number of blocked packets. */

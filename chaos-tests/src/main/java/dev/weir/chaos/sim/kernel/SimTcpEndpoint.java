@@ -39,11 +39,11 @@ public final class SimTcpEndpoint {
     other = far;
     far.other = this;
     TcpPipe away = new TcpPipe(network, there, this, far);
-    TcpPipe home = new TcpPipe(network, back, far, this);
+    TcpPipe localRegion = new TcpPipe(network, back, far, this);
     out = away;
-    in = home;
+    in = localRegion;
     far.in = away;
-    far.out = home;
+    far.out = localRegion;
   }
 
   void connected() {

@@ -43,7 +43,7 @@ public final class HistoryFile {
             (span.endedNanos() - span.startedNanos()) / 1e6,
             operation.session(),
             operation.channel(),
-            operation.terms().home(),
+            operation.terms().localRegion(),
             what(operation),
             outcome(operation));
   }

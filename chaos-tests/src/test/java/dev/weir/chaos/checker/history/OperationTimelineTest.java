@@ -36,7 +36,7 @@ class OperationTimelineTest {
         .isEqualTo(
             new OperationStats(3, 1, 1, 2, 20, 4_000, 4_000, Map.of(ErrorCode.UNAVAILABLE, 1L)));
     assertThat(stats.operations()).isEqualTo(4);
-    assertThat(stats.awayShare()).isEqualTo(2 / 3.0);
+    assertThat(stats.awayFraction()).isEqualTo(2 / 3.0);
   }
 
   @Test
@@ -44,7 +44,7 @@ class OperationTimelineTest {
     OperationStats none = OperationStats.of(history, 0, nanos(1_000), each -> true);
     assertThat(none.operations()).isZero();
     assertThat(none.p99Millis()).isZero();
-    assertThat(none.awayShare()).isZero();
+    assertThat(none.awayFraction()).isZero();
   }
 
   @Test
@@ -83,7 +83,7 @@ class OperationTimelineTest {
             "  +0 s  us   1 ops p50 10.0 ms p99 10.0 ms max 10 ms, failed 0, degraded 0, away 0 %");
   }
 
-  private void add(int home, long fromMillis, long toMillis, ResponseMetadata metadata) {
+  private void add(int localRegion, long fromMillis, long toMillis, ResponseMetadata metadata) {
     history.add(
         new Operation(
             1,
@@ -91,7 +91,7 @@ class OperationTimelineTest {
             Action.Read.UNANSWERED,
             metadata.failure().isEmpty() ? Outcome.OK : Outcome.UNKNOWN,
             new TimeSpan(nanos(fromMillis), nanos(toMillis)),
-            new RequestOptions(home, ReadLevel.SESSION, Durability.REGION),
+            new RequestOptions(localRegion, ReadLevel.SESSION, Durability.REGION),
             metadata));
   }
 

@@ -96,10 +96,10 @@ public final class SampleRecordings {
     return recordings;
   }
 
-  private void read(int home, int channel, long atMillis, long takes, int by) {
+  private void read(int localRegion, int channel, long atMillis, long takes, int by) {
     operations.add(
         operation(
-            home,
+            localRegion,
             channel,
             Action.Read.UNANSWERED,
             Outcome.OK,
@@ -107,11 +107,11 @@ public final class SampleRecordings {
             new ResponseMetadata(by, Optional.empty(), Optional.empty())));
   }
 
-  public SampleRecordings failing(int home, int count, long atMillis) {
+  public SampleRecordings failing(int localRegion, int count, long atMillis) {
     for (int i = 0; i < count; i++) {
       operations.add(
           operation(
-              home,
+              localRegion,
               i % 10,
               Action.Read.UNANSWERED,
               Outcome.FAILED,
@@ -188,19 +188,19 @@ public final class SampleRecordings {
   }
 
   private static Operation operation(
-      int home,
+      int localRegion,
       int channel,
       Action action,
       Outcome outcome,
       TimeSpan span,
       ResponseMetadata metadata) {
     return new Operation(
-        home,
+        localRegion,
         channel,
         action,
         outcome,
         span,
-        new RequestOptions(home, ReadLevel.SESSION, Durability.REGION),
+        new RequestOptions(localRegion, ReadLevel.SESSION, Durability.REGION),
         metadata);
   }
 

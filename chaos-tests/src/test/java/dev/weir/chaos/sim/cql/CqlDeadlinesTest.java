@@ -61,7 +61,7 @@ class CqlDeadlinesTest {
     requests.addAll(load(ofSeconds(3)));
 
     assertServed(requests, ofMillis(3_200));
-    assertThat(share(requests, run -> run.sender().region() == 0)).isOne();
+    assertThat(fraction(requests, run -> run.sender().region() == 0)).isOne();
   }
 
   @Test
@@ -93,11 +93,11 @@ class CqlDeadlinesTest {
     assertServed(switching, DRIVERS_TIMEOUT);
     List<Request> later = load(ofSeconds(2));
     assertServed(later, ofMillis(500));
-    assertThat(share(later, run -> run.sender().region() == 1)).isOne();
+    assertThat(fraction(later, run -> run.sender().region() == 1)).isOne();
 
     heal();
     assertServed(load(ofSeconds(10)), DRIVERS_TIMEOUT);
-    assertThat(share(load(ofSeconds(1)), run -> run.sender().region() == 0)).isOne();
+    assertThat(fraction(load(ofSeconds(1)), run -> run.sender().region() == 0)).isOne();
   }
 
   @ParameterizedTest
@@ -155,14 +155,15 @@ class CqlDeadlinesTest {
     start(Map.of("rack", "rack0"));
     script(List.of(firstNode()), Behaviour.DELAYS);
     assertServed(load(ofSeconds(6)), ofSeconds(1));
-    assertThat(share(load(ofSeconds(1)), run -> run.coordinator() == firstNode())).isLessThan(0.1);
+    assertThat(fraction(load(ofSeconds(1)), run -> run.coordinator() == firstNode()))
+        .isLessThan(0.1);
     assertFirstNodeIsReadmitted();
   }
 
   private void assertFirstNodeIsReadmitted() {
     heal();
     assertServed(load(ofSeconds(10)), ofSeconds(1));
-    assertThat(share(load(ofSeconds(1)), run -> run.coordinator() == firstNode()))
+    assertThat(fraction(load(ofSeconds(1)), run -> run.coordinator() == firstNode()))
         .isGreaterThan(0.95);
   }
 
@@ -173,7 +174,7 @@ class CqlDeadlinesTest {
     repeat(ofMillis(200), () -> drivers.forEach(driver -> crowd(driver, Operation.READ)));
     List<Request> hot =
         repeat(PACE, () -> drivers.forEach(driver -> crowd(driver, Operation.READ)));
-    double atSecond = share(hot, run -> run.sender() == drivers.getLast().endpoint.node);
+    double atSecond = fraction(hot, run -> run.sender() == drivers.getLast().endpoint.node);
     assertThat(atSecond).as("one owner serves both nodes").isIn(0.0, 1.0);
     int owner = (int) atSecond;
 
@@ -292,7 +293,7 @@ class CqlDeadlinesTest {
     return Collections.max(requests.stream().map(request -> request.latency).toList());
   }
 
-  private double share(List<Request> requests, Predicate<Origin> wanted) {
+  private double fraction(List<Request> requests, Predicate<Origin> wanted) {
     return requests.stream()
         .flatMap(request -> deployment.database.executionsOf(request).stream())
         .mapToInt(run -> wanted.test(run.origin()) ? 1 : 0)

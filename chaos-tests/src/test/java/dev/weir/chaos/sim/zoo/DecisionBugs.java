@@ -31,7 +31,7 @@ final class DecisionBugs {
   static List<PlantedBug> all() {
     return List.of(
         PlantedBug.of("return-at-once", "A region returns without a repair.", STALE)
-            .in(CLAIMS, "allowHome", callGives("Claims.isBehind", ReplacementValue.of(false))),
+            .in(CLAIMS, "allowLocal", callGives("Claims.needsRepair", ReplacementValue.of(false))),
         PlantedBug.of("node-leaves-alone", "A node leaves while another is at home.", STALE)
             .in(CLAIMS, "allowAway", returns(ReplacementValue.of(true))),
         PlantedBug.of("relapse-ignored", "A repair counts for a later outage too.", STALE)
@@ -55,19 +55,16 @@ final class DecisionBugs {
         PlantedBug.of("term-not-revoked", "Answers outlive the right to give them.", STALE)
             .in(DECISION + "ModeLease", "revoke", returns(ReplacementValue.none())),
         PlantedBug.of("absence-dies-with-node", "A retired claim loses its absence.", STALE)
-            .in(
-                DECISION + "Claim",
-                "retired",
-                fieldGives("Claim.absence", ReplacementValue.none())),
+            .in(DECISION + "Claim", "retired", fieldGives("Claim.outage", ReplacementValue.none())),
         PlantedBug.of(
                 "unconfirmed-claim-counts", "A claim counts though its write failed.", STALE, TWICE)
             .in(LOCK, "learn", fieldGives("RegionLock.stored", ReplacementValue.of(true)), 2),
         PlantedBug.of("conditions-in-two-places", "Each node moves its conditions alone.", TWICE)
-            .in(CLAIMS, "allowConditions", returns(ReplacementValue.of(true))),
+            .in(CLAIMS, "allowLwt", returns(ReplacementValue.of(true))),
         PlantedBug.of("conditions-return-early", "Conditions return before the repair.", TWICE)
-            .in(CLAIMS, "haveMovedConditions", returns(ReplacementValue.of(false))),
+            .in(CLAIMS, "haveMovedLwt", returns(ReplacementValue.of(false))),
         PlantedBug.of("conditions-leave-unasked", "Conditions leave without declare-lost.", TWICE)
-            .in(LOCK, "wantedConditions", callGives("Orders.lost", ReplacementValue.of(true))),
+            .in(LOCK, "wantedLwtRegion", callGives("Orders.lost", ReplacementValue.of(true))),
         PlantedBug.of("old-claim-stays", "A restarted node leaves its old claim in place.", "I12")
             .in(LOCK, "tidy", returns(ReplacementValue.none())));
   }

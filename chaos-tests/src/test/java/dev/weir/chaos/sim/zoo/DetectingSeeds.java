@@ -54,9 +54,10 @@ record DetectingSeeds(Map<String, Long> byBug) {
   }
 
   /** Writes the table to the test resources in the source tree. */
-  void write(Path home) throws IOException {
+  void write(Path localRegion) throws IOException {
     Path folder =
-        home.resolve("chaos-tests/src/test/resources")
+        localRegion
+            .resolve("chaos-tests/src/test/resources")
             .resolve(DetectingSeeds.class.getPackageName().replace('.', '/'));
     Files.writeString(folder.resolve(FILE), text());
   }

@@ -26,7 +26,7 @@ final class FlightBugs {
     return List.of(
         PlantedBug.of("never-shares", "No read joins a flight.", "I17")
             .in(CHANNEL, "join", returns(ReplacementValue.of(false)))
-            .in(CHANNEL, "awaitSlot", returns(ReplacementValue.of(false)))
+            .in(CHANNEL, "awaitPermit", returns(ReplacementValue.of(false)))
             .in(CHANNEL, "batchBehindTailReads", returns(ReplacementValue.of(false))),
         PlantedBug.of(
                 "leader-takes-all-along",

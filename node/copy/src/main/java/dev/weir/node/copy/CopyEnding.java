@@ -35,7 +35,7 @@ record CopyEnding(CopyHost host, CopyTables tables, CopyStatus status) {
                 + " run weir copy finish, or drop them with weir copy stop --force");
       }
     }
-    turnReadsBack(record);
+    shiftReadsBack(record);
     return tables.control().update(record.id(), now -> now.in(State.STOPPED));
   }
 
@@ -50,7 +50,7 @@ record CopyEnding(CopyHost host, CopyTables tables, CopyStatus status) {
           .control()
           .update(record.id(), now -> now.with(new Finish(host.millis(), false)));
     }
-    turnReadsBack(record);
+    shiftReadsBack(record);
     await(record, newerThanNow(record));
     Verdict last = status.verdict(record);
     if (!last.reasons().isEmpty()) {
@@ -75,8 +75,8 @@ record CopyEnding(CopyHost host, CopyTables tables, CopyStatus status) {
   }
 
   /** Reads return first, or one node could read what another no longer mirrors. */
-  private void turnReadsBack(CopyRecord record) {
-    tables.control().update(record.id(), now -> now.turned(0));
+  private void shiftReadsBack(CopyRecord record) {
+    tables.control().update(record.id(), now -> now.shifted(0));
     await(record, roster -> roster.effectivePercent(0) == 0);
   }
 

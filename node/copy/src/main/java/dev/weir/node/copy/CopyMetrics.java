@@ -33,7 +33,7 @@ public final class CopyMetrics {
           .counter("weir.copy.reads")
           .label("outcome", "target", "fallback")
           .help("Turned reads that the target answered, or the source in its place.");
-  private static final Metric TURNED =
+  private static final Metric SHIFTED =
       METRICS
           .gauge("weir.copy.reads.turned.ratio")
           .help("The share of the partitions that the node reads from the target, 0 to 1.");
@@ -46,7 +46,7 @@ public final class CopyMetrics {
   final LongAdder compared = new LongAdder();
   final LongAdder repaired = new LongAdder();
   volatile long missedKeys;
-  volatile int turnedPercent;
+  volatile int shiftedPercent;
   volatile boolean proven;
 
   CopyMetrics(MeterRegistry registry, Mirror mirror) {
@@ -60,7 +60,7 @@ public final class CopyMetrics {
     MISSED.observe(registry, () -> missedKeys);
     READS.observe(registry, () -> mirror.counts().targetReads(), "target");
     READS.observe(registry, () -> mirror.counts().fallbackReads(), "fallback");
-    TURNED.observe(registry, () -> turnedPercent / 100.0);
+    SHIFTED.observe(registry, () -> shiftedPercent / 100.0);
     PROVEN.observe(registry, () -> proven ? 1 : 0);
   }
 }

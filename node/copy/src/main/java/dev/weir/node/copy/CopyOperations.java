@@ -52,7 +52,7 @@ public final class CopyOperations {
     admin.addChange("/copy/stop", query -> view(() -> stop(isForced(query))));
     addCommand(admin, "/copy/finish", this::finish);
     addCommand(admin, "/copy/compare", this::compare);
-    admin.addChange("/copy/turn", query -> view(() -> turn(percent(query))));
+    admin.addChange("/copy/turn", query -> view(() -> shiftReads(percent(query))));
   }
 
   private void addCommand(AdminServer admin, String path, Supplier<CopyRecord> command) {
@@ -199,9 +199,9 @@ public final class CopyOperations {
     });
   }
 
-  private CopyRecord turn(int percent) {
+  private CopyRecord shiftReads(int percent) {
     if (percent == 0) {
-      return replace(found -> found.orElseThrow(() -> Problems.refused(NO_PLAN)).turned(0));
+      return replace(found -> found.orElseThrow(() -> Problems.refused(NO_PLAN)).shifted(0));
     }
     return changeActive(record -> {
       if (CopySpec.of(record.plan()).into().isPresent()) {
@@ -211,7 +211,7 @@ public final class CopyOperations {
       if (doubt.isPresent()) {
         throw Problems.refused("the copy is not proven: " + doubt.get());
       }
-      return record.turned(percent);
+      return record.shifted(percent);
     });
   }
 

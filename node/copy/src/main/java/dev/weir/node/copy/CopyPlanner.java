@@ -202,7 +202,7 @@ final class CopyPlanner {
             .filter(shape -> !shape.has(Column.Kind.COUNTER))
             .toList();
     if (!candidates.isEmpty()) {
-      tryCondition(keyspace, candidates)
+      tryLwt(keyspace, candidates)
           .ifPresent(why ->
               first.notes.add(
                   "%s: the plan could not try a conditional write in the target: %s"
@@ -215,11 +215,9 @@ final class CopyPlanner {
    *
    * @return why the answer is unknown
    */
-  private Optional<String> tryCondition(String keyspace, List<TableShape> candidates) {
+  private Optional<String> tryLwt(String keyspace, List<TableShape> candidates) {
     Optional<String> cql =
-        candidates.stream()
-            .flatMap(shape -> TargetChecks.futileCondition(shape).stream())
-            .findFirst();
+        candidates.stream().flatMap(shape -> TargetChecks.futileLwt(shape).stream()).findFirst();
     if (cql.isEmpty()) {
       return Optional.of("no table has a simple key and a further column");
     }

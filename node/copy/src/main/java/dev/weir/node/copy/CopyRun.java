@@ -186,13 +186,13 @@ final class CopyRun implements CopyPart {
     if (!roster.older().isEmpty() || record.plan().revision() < Plan.REVISION) {
       run.missed().weak.assume();
     }
-    boolean holdsHistoryBack =
+    boolean delaysBackfill =
         !acknowledges && record.proof().history().stage() == Pass.Stage.WAITING;
     return run.missed()
         .weak
         .follow(
             record,
-            holdsHistoryBack,
+            delaysBackfill,
             host.millis(),
             _ -> run.update(now -> now.withWeakWrites(host.millis())));
   }
@@ -223,7 +223,7 @@ final class CopyRun implements CopyPart {
             recent.lastMillis(),
             underWay,
             recent.uncompared(),
-            Optional.of(repairs.share()),
+            Optional.of(repairs.assignment()),
             Optional.empty());
     var heartbeat =
         new Participant.Heartbeat(

@@ -79,8 +79,8 @@ record CopyStatus(CopyHost host, CopyTables tables) {
         CopySpec.of(record.plan()).target(),
         record.active() ? problems(proof, present) : List.of(),
         Optional.of(proof.history())
-            .filter(history -> history.stage() != Pass.Stage.WAITING)
-            .map(history -> pass(record, history, present)),
+            .filter(backfill -> backfill.stage() != Pass.Stage.WAITING)
+            .map(backfill -> pass(record, backfill, present)),
         proof.comparison().map(comparison -> pass(record, comparison, present)),
         writes(roster, present),
         reads(record, roster, present),

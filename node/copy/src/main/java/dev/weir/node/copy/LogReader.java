@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.UUID;
 
 /** Reads all nodes' logs of missed keys, and deletes what every node has passed. Blocks. */
-record LogReader(RunParts run, RepairAssignment shares) {
+record LogReader(RunParts run, RepairAssignment assignments) {
 
   private static final int MAX_ROUND_KEYS = 10_000;
   private static final long MAX_ROUND_BYTES = 8 << 20;
@@ -49,7 +49,7 @@ record LogReader(RunParts run, RepairAssignment shares) {
     long bytes = 0;
     long read = 0;
     for (Participant owner : owners) {
-      long position = shares.cursor(owner);
+      long position = assignments.cursor(owner);
       while (position < owner.listed()) {
         if (keys.size() >= maxKeys || bytes >= MAX_ROUND_BYTES) {
           return new Batch(keys, ends, false, read - keys.size());
@@ -94,7 +94,7 @@ record LogReader(RunParts run, RepairAssignment shares) {
   /** The open nodes of {@code roster} agree on the division. */
   void dropPassed(Roster roster) {
     for (Participant owner : roster.all()) {
-      long position = shares.passedByAll(roster, owner);
+      long position = assignments.passedByAll(roster, owner);
       if (position > owner.repaired()) {
         run.tables().participants().setRepaired(run.copy(), owner.incarnation(), position);
         run.tables().missedKeys().deletePassed(owner.incarnation(), owner.repaired(), position);

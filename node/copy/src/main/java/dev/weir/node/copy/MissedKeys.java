@@ -95,7 +95,7 @@ final class MissedKeys implements MirrorPlan.MissedWrites {
   private void onGap(String reason, Optional<RangeSet> touched) {
     gaps.updateAndGet(before ->
         new Gaps(
-            before.count() + 1, reason, before.ranges().flatMap(some -> touched.map(some::and))));
+            before.count() + 1, reason, before.ranges().flatMap(some -> touched.map(some::union))));
   }
 
   Gaps gaps() {

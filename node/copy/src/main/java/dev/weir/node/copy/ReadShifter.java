@@ -48,13 +48,13 @@ final class ReadShifter {
     int wanted = record.readPercent();
     Optional<String> held = wanted == 0 ? Optional.empty() : whyHeld(record);
     int percent = held.isPresent() ? 0 : wanted;
-    turn(percent);
+    shiftReads(percent);
     return new Share(percent, held);
   }
 
-  private void turn(int percent) {
-    run.host().mirror().turn(percent);
-    run.metrics().turnedPercent = percent;
+  private void shiftReads(int percent) {
+    run.host().mirror().shiftReads(percent);
+    run.metrics().shiftedPercent = percent;
   }
 
   private Optional<String> whyHeld(CopyRecord record) {
@@ -74,6 +74,6 @@ final class ReadShifter {
   /** Turns the reads back for good. */
   synchronized void close() {
     closed = true;
-    turn(0);
+    shiftReads(0);
   }
 }

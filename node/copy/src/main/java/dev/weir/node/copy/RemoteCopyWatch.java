@@ -89,7 +89,7 @@ final class RemoteCopyWatch implements CopyPart, MirrorPlan.MissedWrites {
     // Read before the tables, so that these cover every counted write.
     var counts = new Participant.Counts(0, writes.get(), 0, 0, 0, 0, 0, 0);
     RangeSet ranges =
-        written.stream().map(copy.plan()::rangesOf).reduce(RangeSet.NONE, RangeSet::and);
+        written.stream().map(copy.plan()::rangesOf).reduce(RangeSet.NONE, RangeSet::union);
     var report =
         new Participant.Report(
             host.region(),

@@ -74,15 +74,15 @@ final class RepairAssignment {
 
   /** Returns the position in a log that all nodes have passed. They agree in {@code roster}. */
   long passedByAll(Roster roster, Participant log) {
-    return shares(roster).mapToLong(share -> share.cursor(log)).min().orElseThrow();
+    return assignments(roster).mapToLong(assignment -> assignment.cursor(log)).min().orElseThrow();
   }
 
   /** Returns the time up to which all nodes have repaired; 0 if unknown. */
   long upToMillisOfAll(Roster roster) {
-    return shares(roster).mapToLong(Share::upToMillis).min().orElseThrow();
+    return assignments(roster).mapToLong(Share::upToMillis).min().orElseThrow();
   }
 
-  private Stream<Share> shares(Roster roster) {
+  private Stream<Share> assignments(Roster roster) {
     return roster.open().stream()
         .map(node -> node.incarnation().equals(self) ? own : node.share().orElseThrow());
   }

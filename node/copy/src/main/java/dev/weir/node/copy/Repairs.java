@@ -61,7 +61,7 @@ final class Repairs {
 
   private final RunParts run;
   private final CopyHost host;
-  private final RepairAssignment shares;
+  private final RepairAssignment assignments;
   private final LogReader logs;
 
   /** Each repair reads the source, which also serves the application. */
@@ -79,8 +79,8 @@ final class Repairs {
   Repairs(RunParts run) {
     this.run = run;
     this.host = run.host();
-    this.shares = new RepairAssignment(run.incarnation());
-    this.logs = new LogReader(run, shares);
+    this.assignments = new RepairAssignment(run.incarnation());
+    this.logs = new LogReader(run, assignments);
   }
 
   /** Every key that any node missed before this time is repaired; 0 if unknown. */
@@ -88,8 +88,8 @@ final class Repairs {
     return repairedUpToMillis;
   }
 
-  Participant.Share share() {
-    return shares.announced();
+  Participant.Share assignment() {
+    return assignments.announced();
   }
 
   /** Describes a repair that has failed, until no such key is left. */
@@ -103,7 +103,7 @@ final class Repairs {
     run.missed().flush();
     long began = host.millis();
     Roster roster = run.roster();
-    Optional<TokenRange> tokens = shares.follow(roster);
+    Optional<TokenRange> tokens = assignments.follow(roster);
     if (tokens.isEmpty() || run.lease().record().proof().history().stage() == Pass.Stage.WAITING) {
       return IDLE;
     }
@@ -115,13 +115,13 @@ final class Repairs {
     // Keys that only wait stay where they are, unless they keep a cursor from other keys.
     if (batch.keys().isEmpty() || hasTried || !(isHeld || isFailing || batch.isAllOwn())) {
       run.missed().append(round.left());
-      shares.advance(roster, batch.ends());
+      assignments.advance(roster, batch.ends());
     }
     if (batch.complete()) {
       publish(round.left(), began);
     }
     logs.dropPassed(roster);
-    repairedUpToMillis = Math.max(repairedUpToMillis, shares.upToMillisOfAll(roster));
+    repairedUpToMillis = Math.max(repairedUpToMillis, assignments.upToMillisOfAll(roster));
     if (isHeld || isStalled) {
       return HELD;
     }
@@ -142,7 +142,7 @@ final class Repairs {
       isFailing = false;
       return false;
     }
-    Optional<Survey> before = surveyOfHistory();
+    Optional<Survey> before = surveyOfBackfill();
     var tries = new Tries(round, guard);
     tries.run(key -> before.filter(it -> it.isBusy(run.keys().range(key))).isEmpty());
     guard.run();
@@ -159,7 +159,7 @@ final class Repairs {
   }
 
   /** Empty once every range was tried. A later retry of a range is a gap of its own. */
-  private Optional<Survey> surveyOfHistory() {
+  private Optional<Survey> surveyOfBackfill() {
     return run.lease().record().proof().history().ended()
         ? Optional.empty()
         : Optional.of(survey());
@@ -171,7 +171,7 @@ final class Repairs {
   }
 
   private void publish(List<MissedKey> left, long beganMillis) {
-    shares.setUpTo(
+    assignments.setUpTo(
         left.stream()
             .filter(key -> !key.isRecheck())
             .mapToLong(MissedKey::sinceMillis)

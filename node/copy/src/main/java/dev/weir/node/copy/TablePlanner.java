@@ -166,12 +166,12 @@ final class TablePlanner {
               + " rows that are not yet on disk, and ScyllaDB's may count one shard only");
     }
     if (spec.to().isPresent() && !shape.has(Column.Kind.COUNTER)) {
-      judgeTtls(shape, sample);
-      judgeWriteTimes(sample);
+      checkTtls(shape, sample);
+      checkWriteTimes(sample);
     }
   }
 
-  private void judgeTtls(TableShape shape, TableSample sample) {
+  private void checkTtls(TableShape shape, TableSample sample) {
     if (rules.rowTtl().isEmpty() && (sample.doubtfulRows > 0 || shape.defaultTtl() > 0)) {
       refuse(
           ("%s%,d of %,d sampled rows have no lasting cell, and no read tells when the key of such"
@@ -195,7 +195,7 @@ final class TablePlanner {
     }
   }
 
-  private void judgeWriteTimes(TableSample sample) {
+  private void checkWriteTimes(TableSample sample) {
     if (sample.writeMicros.getMin() < OLDEST_MICROS) {
       note(
           "the write time %d is not a recent time in microseconds; a repair's deletion may hide later writes of that kind"

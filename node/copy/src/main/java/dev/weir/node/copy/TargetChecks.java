@@ -107,7 +107,7 @@ final class TargetChecks {
   }
 
   /** Returns a write whose condition never holds; empty if the table allows none. */
-  static Optional<String> futileCondition(TableShape table) {
+  static Optional<String> futileLwt(TableShape table) {
     if (table.primaryKey().stream().anyMatch(column -> anyValue(column.type()).isEmpty())) {
       return Optional.empty();
     }

@@ -39,18 +39,18 @@ final class WeakWrites {
   /**
    * Follows the record, and returns the present one.
    *
-   * @param holdsHistoryBack whether the history waits for this node, so that no repair can run
+   * @param delaysBackfill whether the history waits for this node, so that no repair can run
    * @param announce records that the copy has such writes
    */
   CopyRecord follow(
       CopyRecord found,
-      boolean holdsHistoryBack,
+      boolean delaysBackfill,
       long nowMillis,
       UnaryOperator<CopyRecord> announce) {
     // Set before the read of seen, so that each write is refused or announced.
-    admitted = holdsHistoryBack || isKnownToAll(found, nowMillis);
+    admitted = delaysBackfill || isKnownToAll(found, nowMillis);
     CopyRecord record = seen && found.weakSinceMillis().isEmpty() ? announce.apply(found) : found;
-    admitted = holdsHistoryBack || isKnownToAll(record, nowMillis);
+    admitted = delaysBackfill || isKnownToAll(record, nowMillis);
     return record;
   }
 

@@ -17,8 +17,9 @@ class RepairAssignmentTest {
   private final RepairAssignment a = new RepairAssignment(id("a"));
   private final RepairAssignment b = new RepairAssignment(id("b"));
 
-  private static Participant node(String name, RepairAssignment shares) {
-    var report = new Report("eu", 0, 0, 0, 0, Optional.of(shares.announced()), Optional.empty());
+  private static Participant node(String name, RepairAssignment assignments) {
+    var report =
+        new Report("eu", 0, 0, 0, 0, Optional.of(assignments.announced()), Optional.empty());
     return Nodes.node(name, IDLE, Optional.of(report), 100);
   }
 

@@ -11,8 +11,8 @@ class WeakWritesTest {
 
   private final WeakWrites weak = new WeakWrites();
 
-  private CopyRecord poll(CopyRecord record, boolean holdsHistoryBack, long now) {
-    return weak.follow(record, holdsHistoryBack, now, found -> found.withWeakWrites(now));
+  private CopyRecord poll(CopyRecord record, boolean delaysBackfill, long now) {
+    return weak.follow(record, delaysBackfill, now, found -> found.withWeakWrites(now));
   }
 
   @Test

@@ -63,7 +63,7 @@ public final class CoalescingStep {
 
   public CoalescingStep(
       CqlConfig config, CqlMetrics metrics, Optional<SlowdownEstimate> slowdown, Ticker ticker) {
-    this.setting = config.share();
+    this.setting = config.coalescing();
     this.writes = new LastWrites(ticker);
     this.metrics = metrics;
     this.slowdown = slowdown;
@@ -73,8 +73,8 @@ public final class CoalescingStep {
   }
 
   /** Call this on the request's loop. */
-  public void share(Request request) {
-    metrics.shareable.increment();
+  public void coalesce(Request request) {
+    metrics.coalescable.increment();
     Waiter waiter = new Waiter(request);
     if (isMeasured(request)) {
       waiter.measure();
@@ -83,8 +83,8 @@ public final class CoalescingStep {
     }
   }
 
-  /** Like {@link #share}, for a peer's read. */
-  public void shareForwarded(Request request) {
+  /** Like {@link #coalescing}, for a peer's read. */
+  public void coalesceForwarded(Request request) {
     if (isMeasured(request)) {
       request.next().handle(request.read(), request.respond());
     } else {
@@ -96,7 +96,7 @@ public final class CoalescingStep {
   }
 
   private boolean isMeasured(Request request) {
-    return DriverRequest.of(request.read()).ruling().share().orElse(setting)
+    return DriverRequest.of(request.read()).matchedRules().coalescing().orElse(setting)
         == CoalescingMode.MEASURE;
   }
 
@@ -129,7 +129,7 @@ public final class CoalescingStep {
     Waiter(Request request) {
       this.request = request;
       this.arrivals = slowdown.map(some -> some.arrive(request.key()));
-      this.maxAgeNanos = DriverRequest.of(request.read()).ruling().maxAgeNanos();
+      this.maxAgeNanos = DriverRequest.of(request.read()).matchedRules().maxAgeNanos();
       this.earliestStartNanos =
           maxAgeNanos == 0
               ? OptionalLong.empty()
@@ -196,10 +196,10 @@ public final class CoalescingStep {
           request.loop(),
           () -> {
             led = true;
-            var shared =
+            var coalesced =
                 new CoalescedQuery(DriverRequest.of(request.read()), flight, ticker.nanos());
             query(
-                request.read().leading(shared),
+                request.read().leading(coalesced),
                 answer -> {
                   long endNanos = ticker.nanos();
                   if (earliestStartNanos.isPresent() && answer.opcode() == Opcode.RESULT) {
@@ -207,33 +207,33 @@ public final class CoalescingStep {
                   }
                   List<Waiter> served =
                       coalescer.complete(flight, answer.opcode() == Opcode.RESULT);
-                  shared.end(answer.errorCode(), served.size(), endNanos);
-                  fanOut(served, shared, answer);
+                  coalesced.end(answer.errorCode(), served.size(), endNanos);
+                  fanOut(served, coalesced, answer);
                 });
           });
     }
 
     /** Wakes each other event loop once. */
-    private void fanOut(List<Waiter> waiters, CoalescedQuery shared, Frame answer) {
+    private void fanOut(List<Waiter> waiters, CoalescedQuery coalesced, Frame answer) {
       Map<EventLoop, List<Waiter>> elsewhere = new HashMap<>();
       for (Waiter waiter : waiters) {
         if (waiter.request.loop().inEventLoop()) {
-          waiter.deliver(shared, answer);
+          waiter.deliver(coalesced, answer);
         } else {
           elsewhere.computeIfAbsent(waiter.request.loop(), _ -> new ArrayList<>()).add(waiter);
         }
       }
       elsewhere.forEach((loop, some) ->
-          loop.execute(() -> some.forEach(waiter -> waiter.deliver(shared, answer))));
+          loop.execute(() -> some.forEach(waiter -> waiter.deliver(coalesced, answer))));
     }
 
-    private void deliver(CoalescedQuery shared, Frame answer) {
-      if (!led || shared.hasJoinedAtOwner()) {
+    private void deliver(CoalescedQuery coalesced, Frame answer) {
+      if (!led || coalesced.hasJoinedAtOwner()) {
         boolean late =
-            earliestStartNanos.isPresent() && shared.startedBefore(request.read().progress());
+            earliestStartNanos.isPresent() && coalesced.startedBefore(request.read().progress());
         countJoined(late ? Source.REUSED : Source.SHARED);
       }
-      shared.serve(request.read().progress(), led);
+      coalesced.serve(request.read().progress(), led);
       request
           .respond()
           .accept(led || request.counts() != null ? answer : ForwardFrames.joined(answer));

@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 public record CqlConfig(
     NodeAddress listen,
     Optional<NodeAddress> advertise,
-    CoalescingMode share,
+    CoalescingMode coalescing,
     Protect protect,
     Failover failover,
     Set<String> tables,
@@ -70,7 +70,7 @@ public record CqlConfig(
           .help(
               "The address that drivers connect to. If empty, cql.listen, with the host of"
                   + " advertise in place of a wildcard.");
-  private static final ConfigKey<CoalescingMode> SHARE =
+  private static final ConfigKey<CoalescingMode> COALESCING =
       KEYS.oneOf("cql.share", CoalescingMode.ON)
           .help(
               "Whether identical reads share a query. With measure, every read goes to the"
@@ -153,7 +153,7 @@ public record CqlConfig(
         new CqlConfig(
             listen.orElse(new NodeAddress("localhost", 0)),
             settings.get(ADVERTISE),
-            settings.get(SHARE),
+            settings.get(COALESCING),
             settings.get(PROTECT),
             settings.get(FAILOVER),
             settings.get(TABLES),
@@ -173,8 +173,8 @@ public record CqlConfig(
     return Math.min((long) mebibytes * MEBIBYTE, Runtime.getRuntime().maxMemory() / HEAP_PARTS);
   }
 
-  public boolean shares(String table) {
-    return share != CoalescingMode.OFF && (tables.isEmpty() || tables.contains(table));
+  public boolean coalesces(String table) {
+    return coalescing != CoalescingMode.OFF && (tables.isEmpty() || tables.contains(table));
   }
 
   private static Set<String> parseTables(String text) {

@@ -52,7 +52,7 @@ public final class DriverRequest extends StatementProgress implements AnsweredRe
   private boolean queued;
 
   private @Nullable WeirException failure;
-  private MatchedRules ruling = MatchedRules.NONE;
+  private MatchedRules matchedRules = MatchedRules.NONE;
   private Source source = Source.OWN_QUERY;
 
   public DriverRequest(
@@ -79,12 +79,12 @@ public final class DriverRequest extends StatementProgress implements AnsweredRe
     return (DriverRequest) request.progress().leader();
   }
 
-  public MatchedRules ruling() {
-    return ruling;
+  public MatchedRules matchedRules() {
+    return matchedRules;
   }
 
-  public void onJudged(MatchedRules found) {
-    ruling = found;
+  public void onMatched(MatchedRules found) {
+    matchedRules = found;
     if (leftAtPeer.isEmpty() && found.timeoutNanos() > 0) {
       timeoutNanos = found.timeoutNanos();
     } else if (leftAtPeer.isEmpty() && !found.limits().isEmpty()) {
@@ -123,7 +123,7 @@ public final class DriverRequest extends StatementProgress implements AnsweredRe
     if (inspected != null && operation != CqlOperation.OTHER && !redirected && !fromNode()) {
       statistics.countCall(
           inspected,
-          new StatementStatistics.Outcome(answer, nanos(), source, session.caller(), ruling));
+          new StatementStatistics.Outcome(answer, nanos(), source, session.caller(), matchedRules));
     }
   }
 

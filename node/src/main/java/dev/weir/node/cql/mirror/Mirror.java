@@ -49,7 +49,7 @@ public final class Mirror {
   private final Cache<PreparedStatements.Entry, Optional<List<RowAccess>>> parsed =
       Caffeine.newBuilder().executor(Runnable::run).weakKeys().maximumSize(MAX_PARSED).build();
   private volatile Optional<Active> active = Optional.empty();
-  private volatile int turnedPercent;
+  private volatile int shiftedPercent;
 
   /** Creates a mirror that does nothing until it is started. */
   public Mirror(PreparedStatements prepared, EventLoops loops, Ticker ticker) {
@@ -73,7 +73,7 @@ public final class Mirror {
 
   /** Ends mirroring, and turns the reads back. Queued writes are reported as missed. */
   public void stop() {
-    turnedPercent = 0;
+    shiftedPercent = 0;
     replace(Optional.empty());
   }
 
@@ -84,8 +84,8 @@ public final class Mirror {
   }
 
   /** Lets the target answer the reads of this share of the partitions, 0 to 100. */
-  public void turn(int percent) {
-    turnedPercent = percent;
+  public void shiftReads(int percent) {
+    shiftedPercent = percent;
   }
 
   /**
@@ -142,8 +142,8 @@ public final class Mirror {
     return active;
   }
 
-  public int turnedPercent() {
-    return turnedPercent;
+  public int shiftedPercent() {
+    return shiftedPercent;
   }
 
   /** Returns what a statement names; empty if its text is unknown or not understood. */

@@ -47,8 +47,8 @@ public final class ShiftedReads {
 
   /** Answers a turned read from the target, and passes any other request to the source. */
   public void read(CqlRequest request, CqlHandler source, Consumer<Frame> respond) {
-    if (mirror.turnedPercent() == 0
-        || !request.isShareable()
+    if (mirror.shiftedPercent() == 0
+        || !request.isCoalescable()
         || request.parameters().orElseThrow().hasPagingState()) {
       source.handle(request, respond);
       return;
@@ -85,7 +85,7 @@ public final class ShiftedReads {
             new StatementKeys(access, table, read.parts().getFirst().values()).partitions())
         .filter(keys -> keys.size() == 1)
         .map(keys -> StatementKeys.hashOf(keys.getFirst()))
-        .filter(hash -> Math.floorMod(hash, PERCENT) < mirror.turnedPercent())
+        .filter(hash -> Math.floorMod(hash, PERCENT) < mirror.shiftedPercent())
         .filter(hash -> !mirror.unfinished.holdsBack(UnfinishedWrites.slotOf(hash)))
         .flatMap(_ -> active.target());
   }

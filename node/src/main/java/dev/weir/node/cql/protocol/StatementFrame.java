@@ -111,7 +111,7 @@ public final class StatementFrame {
    * False for SERIAL reads, the database's tracing, custom payloads other than a trace, and
    * parameters that this class does not know.
    */
-  public boolean allowsSharing() {
+  public boolean allowsCoalescing() {
     return frame.isPlain()
         && consistency != ConsistencyLevel.SERIAL
         && consistency != ConsistencyLevel.LOCAL_SERIAL

@@ -96,7 +96,7 @@ public final class Partitions {
       Optional<Partition> first = request.partition().or(() -> of(request));
       return new Found(
           first.map(List::of).orElse(List.of()),
-          first.isPresent() && request.statement().shape().parts().isEmpty());
+          first.isPresent() && request.statement().fingerprint().parts().isEmpty());
     }
     List<Part> parts = statementsOf(request).map(RequestStatements::parts).orElse(List.of());
     List<Partition> known = new ArrayList<>();

@@ -11,16 +11,16 @@ import java.util.concurrent.atomic.LongAdder;
 public final class ActiveRule {
 
   final LongAdder matched = new LongAdder();
-  final RuleLimiter places;
+  final RuleLimiter limiter;
   volatile Rule rule;
 
   private final String id;
   private final LongAdder refused = new LongAdder();
 
-  ActiveRule(Rule rule, RuleLimiter places) {
+  ActiveRule(Rule rule, RuleLimiter limiter) {
     this.rule = rule;
     this.id = rule.id();
-    this.places = places;
+    this.limiter = limiter;
   }
 
   public String id() {
@@ -39,8 +39,8 @@ public final class ActiveRule {
   }
 
   /** Only a limit uses them. */
-  public RuleLimiter places() {
-    return places;
+  public RuleLimiter limiter() {
+    return limiter;
   }
 
   RuleCounts counts(Optional<String> problem) {

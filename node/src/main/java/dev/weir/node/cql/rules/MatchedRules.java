@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * @param rules sorted by id, without dry runs
  * @param limits the smallest first, so that a statement that waits there holds no place of a wider
  *     one
- * @param share empty if the settings decide
+ * @param coalescing empty if the settings decide
  * @param maxAgeNanos 0 without that rule
  * @param timeoutNanos 0 without that rule
  * @param basis set only with limits, because only they make a statement wait
@@ -22,7 +22,7 @@ public record MatchedRules(
     List<ActiveRule> rules,
     Optional<ActiveRule> block,
     List<ActiveRule> limits,
-    Optional<CoalescingMode> share,
+    Optional<CoalescingMode> coalescing,
     long maxAgeNanos,
     long timeoutNanos,
     Basis basis) {
@@ -46,7 +46,7 @@ public record MatchedRules(
     }
     ActiveRule block = null;
     List<ActiveRule> limits = new ArrayList<>(0);
-    CoalescingMode share = null;
+    CoalescingMode coalescing = null;
     long ageNanos = 0;
     long timeoutNanos = 0;
     for (ActiveRule each : rules) {
@@ -54,7 +54,7 @@ public record MatchedRules(
         case Action.Block _ -> block = each;
         case Action.Limit _ -> limits.add(each);
         case Action.Sharing(CoalescingMode asked) ->
-            share = share == null || asked.compareTo(share) < 0 ? asked : share;
+            coalescing = coalescing == null || asked.compareTo(coalescing) < 0 ? asked : coalescing;
         case Action.MaxAge(Duration age) ->
             ageNanos = ageNanos == 0 ? age.toNanos() : Math.min(ageNanos, age.toNanos());
         case Action.Timeout(Duration time) ->
@@ -63,35 +63,35 @@ public record MatchedRules(
       }
     }
     limits.sort(Comparator.comparingInt(each -> ((Action.Limit) each.rule.action()).statements()));
-    if (share == null && ageNanos > 0) {
-      share = CoalescingMode.ON;
+    if (coalescing == null && ageNanos > 0) {
+      coalescing = CoalescingMode.ON;
     }
     return new MatchedRules(
         rules,
         Optional.ofNullable(block),
         limits,
-        Optional.ofNullable(share),
-        share == CoalescingMode.ON ? ageNanos : 0,
+        Optional.ofNullable(coalescing),
+        coalescing == CoalescingMode.ON ? ageNanos : 0,
         timeoutNanos,
         Basis.NONE);
   }
 
   MatchedRules withBasis(Basis given) {
-    return new MatchedRules(rules, block, limits, share, maxAgeNanos, timeoutNanos, given);
+    return new MatchedRules(rules, block, limits, coalescing, maxAgeNanos, timeoutNanos, given);
   }
 
   /** For another node's read, whose own bound on the age would add to this one. */
   public MatchedRules withoutMaxAge() {
     return maxAgeNanos == 0
         ? this
-        : new MatchedRules(rules, block, limits, share, 0, timeoutNanos, basis);
+        : new MatchedRules(rules, block, limits, coalescing, 0, timeoutNanos, basis);
   }
 
   /** For a statement that has passed the same rules at a node of this region. */
-  public MatchedRules onlySharing() {
-    return share.isEmpty()
+  public MatchedRules onlyCoalescing() {
+    return coalescing.isEmpty()
         ? NONE
-        : new MatchedRules(List.of(), Optional.empty(), List.of(), share, 0, 0, Basis.NONE);
+        : new MatchedRules(List.of(), Optional.empty(), List.of(), coalescing, 0, 0, Basis.NONE);
   }
 
   /** The rules that two reads must have in common to share a query. */

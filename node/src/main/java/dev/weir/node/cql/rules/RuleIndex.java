@@ -81,24 +81,24 @@ final class RuleIndex {
         .anyMatch(each -> !each.getValue().equals(Partitions.describeKey(each.getKey(), ring)));
   }
 
-  boolean needsPartitions(Fingerprint shape) {
-    return shape.tables().size() == 1
-        ? tablesWithPartitions.contains(shape.tables().get(0))
-        : !Collections.disjoint(tablesWithPartitions, shape.tables());
+  boolean needsPartitions(Fingerprint fingerprint) {
+    return fingerprint.tables().size() == 1
+        ? tablesWithPartitions.contains(fingerprint.tables().get(0))
+        : !Collections.disjoint(tablesWithPartitions, fingerprint.tables());
   }
 
   /** Returns the rules that fit, each once. Indexed loops, because each request passes here. */
-  List<Entry> find(Fingerprint shape, List<Partition> partitions, List<String> callerNames) {
+  List<Entry> find(Fingerprint fingerprint, List<Partition> partitions, List<String> callerNames) {
     List<Entry> found = new ArrayList<>(0);
-    collect(byStatement.get(shape.id()), shape, callerNames, found);
-    for (int i = 0; i < shape.parts().size(); i++) {
-      collect(byStatement.get(shape.parts().get(i).id()), shape, callerNames, found);
+    collect(byStatement.get(fingerprint.id()), fingerprint, callerNames, found);
+    for (int i = 0; i < fingerprint.parts().size(); i++) {
+      collect(byStatement.get(fingerprint.parts().get(i).id()), fingerprint, callerNames, found);
     }
-    for (int i = 0; i < shape.tables().size(); i++) {
-      collect(byTable.get(shape.tables().get(i)), shape, callerNames, found);
+    for (int i = 0; i < fingerprint.tables().size(); i++) {
+      collect(byTable.get(fingerprint.tables().get(i)), fingerprint, callerNames, found);
     }
     for (int i = 0; i < callerNames.size(); i++) {
-      collect(byCaller.get(callerNames.get(i)), shape, callerNames, found);
+      collect(byCaller.get(callerNames.get(i)), fingerprint, callerNames, found);
     }
     for (int i = 0; i < partitions.size(); i++) {
       Partition partition = partitions.get(i);
@@ -107,7 +107,7 @@ final class RuleIndex {
         String table = partition.keyspace() + "." + partition.table();
         collect(
             filed.stream().filter(each -> each.target().table().equals(table)).toList(),
-            shape,
+            fingerprint,
             callerNames,
             found);
       }
@@ -116,21 +116,24 @@ final class RuleIndex {
   }
 
   private static void collect(
-      @Nullable List<Entry> filed, Fingerprint shape, List<String> callerNames, List<Entry> found) {
+      @Nullable List<Entry> filed,
+      Fingerprint fingerprint,
+      List<String> callerNames,
+      List<Entry> found) {
     for (int i = 0; filed != null && i < filed.size(); i++) {
-      if (fits(filed.get(i).target(), shape, callerNames) && !found.contains(filed.get(i))) {
+      if (fits(filed.get(i).target(), fingerprint, callerNames) && !found.contains(filed.get(i))) {
         found.add(filed.get(i));
       }
     }
   }
 
   /** A target's table is never a system table. */
-  private static boolean fits(Target target, Fingerprint shape, List<String> callerNames) {
+  private static boolean fits(Target target, Fingerprint fingerprint, List<String> callerNames) {
     return (target.table().isEmpty()
-            ? !shape.isOnSystemTables()
-            : shape.tables().contains(target.table()))
+            ? !fingerprint.isOnSystemTables()
+            : fingerprint.tables().contains(target.table()))
         && (target.caller().isEmpty() || callerNames.contains(target.caller()))
         && (target.statement().isEmpty()
-            || shape.has(HexFormat.fromHexDigitsToLong(target.statement())));
+            || fingerprint.has(HexFormat.fromHexDigitsToLong(target.statement())));
   }
 }

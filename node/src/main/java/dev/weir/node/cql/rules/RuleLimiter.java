@@ -14,7 +14,7 @@ public final class RuleLimiter {
   @FunctionalInterface
   public interface Waiter {
     /** After {@code true}, the statement calls {@link #release} exactly once. */
-    void onTurn(boolean placed);
+    void onTurn(boolean permitted);
   }
 
   private record Waiting(Waiter waiter, long untilNanos) {
@@ -65,10 +65,10 @@ public final class RuleLimiter {
   }
 
   /** Call this regularly, because it also refuses the statements that have waited too long. */
-  void resize(int places) {
+  void resize(int permits) {
     List<Waiting> late;
     synchronized (this) {
-      size = places;
+      size = permits;
       long now = ticker.nanos();
       late = queue.stream().filter(each -> each.isLate(now)).toList();
       queue.removeIf(each -> each.isLate(now));

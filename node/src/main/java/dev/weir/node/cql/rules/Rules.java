@@ -66,7 +66,7 @@ public final class Rules {
     index = new RuleIndex(active.values(), ring, index.version() + 1);
     reusing = ages;
     // After the index, so that the released statements find the limits that replace these.
-    removed.forEach(each -> each.places.resize(Integer.MAX_VALUE));
+    removed.forEach(each -> each.limiter.resize(Integer.MAX_VALUE));
   }
 
   /**
@@ -89,7 +89,7 @@ public final class Rules {
   private void resize() {
     for (ActiveRule each : limits) {
       if (each.rule.action() instanceof Action.Limit(int most)) {
-        each.places.resize(Math.max(1, most / endpoints + (rank < most % endpoints ? 1 : 0)));
+        each.limiter.resize(Math.max(1, most / endpoints + (rank < most % endpoints ? 1 : 0)));
       }
     }
   }
@@ -103,9 +103,9 @@ public final class Rules {
     return reusing;
   }
 
-  /** Whether {@link #judge} looks at this statement's partitions. */
-  public boolean needsPartitions(Fingerprint shape) {
-    return index.needsPartitions(shape);
+  /** Whether {@link #matchRules} looks at this statement's partitions. */
+  public boolean needsPartitions(Fingerprint fingerprint) {
+    return index.needsPartitions(fingerprint);
   }
 
   /**
@@ -113,37 +113,41 @@ public final class Rules {
    *
    * @param counted false if another node of this region has counted the request
    */
-  public MatchedRules judge(
-      Fingerprint shape, List<Partition> partitions, List<String> callerNames, boolean counted) {
+  public MatchedRules matchRules(
+      Fingerprint fingerprint,
+      List<Partition> partitions,
+      List<String> callerNames,
+      boolean counted) {
     RuleIndex current = index;
-    List<RuleIndex.Entry> found = current.find(shape, partitions, callerNames);
+    List<RuleIndex.Entry> found = current.find(fingerprint, partitions, callerNames);
     for (int i = 0; counted && i < found.size(); i++) {
       found.get(i).active().matched.increment();
     }
-    MatchedRules ruling =
+    MatchedRules matchedRules =
         switch (found.size()) {
           case 0 -> MatchedRules.NONE;
           case 1 -> found.getFirst().alone();
           default -> MatchedRules.of(found.stream().map(RuleIndex.Entry::active));
         };
-    return ruling.limits().isEmpty()
-        ? ruling
-        : ruling.withBasis(new MatchedRules.Basis(current.version(), callerNames));
+    return matchedRules.limits().isEmpty()
+        ? matchedRules
+        : matchedRules.withBasis(new MatchedRules.Basis(current.version(), callerNames));
   }
 
   /** Whether the rules have changed since a ruling with limits. */
-  public boolean isOutdated(MatchedRules ruling) {
-    return !ruling.limits().isEmpty() && ruling.basis().version() != index.version();
+  public boolean isOutdated(MatchedRules matchedRules) {
+    return !matchedRules.limits().isEmpty() && matchedRules.basis().version() != index.version();
   }
 
   /** Replaces an {@link #isOutdated outdated} ruling. Only the request's new rules count it. */
-  public MatchedRules judgeAgain(
-      MatchedRules earlier, Fingerprint shape, List<Partition> partitions) {
-    MatchedRules ruling = judge(shape, partitions, earlier.basis().callerNames(), false);
-    ruling.rules().stream()
+  public MatchedRules matchRulesAgain(
+      MatchedRules earlier, Fingerprint fingerprint, List<Partition> partitions) {
+    MatchedRules matchedRules =
+        matchRules(fingerprint, partitions, earlier.basis().callerNames(), false);
+    matchedRules.rules().stream()
         .filter(each -> !earlier.rules().contains(each))
         .forEach(each -> each.matched.increment());
-    return ruling;
+    return matchedRules;
   }
 
   /**

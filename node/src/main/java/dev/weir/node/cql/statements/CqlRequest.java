@@ -66,10 +66,10 @@ public record CqlRequest(
   public static CqlRequest other(
       Frame frame,
       RequestKind kind,
-      Fingerprint shape,
+      Fingerprint fingerprint,
       String keyspace,
       StatementProgress progress) {
-    var statement = new Statement("", kind, "", false, false, shape, 0);
+    var statement = new Statement("", kind, "", false, false, fingerprint, 0);
     return new CqlRequest(frame, statement, keyspace, Optional.empty(), Optional.empty(), progress);
   }
 
@@ -78,8 +78,8 @@ public record CqlRequest(
   }
 
   /** Whether it is a read whose answer depends only on its bytes, its scope and replicated data. */
-  public boolean isShareable() {
-    return statement.shareable() && parameters.orElseThrow().allowsSharing();
+  public boolean isCoalescable() {
+    return statement.coalescable() && parameters.orElseThrow().allowsCoalescing();
   }
 
   /** Returns the same request in a rewritten frame. */
@@ -116,7 +116,7 @@ public record CqlRequest(
   /** Whether it reads or writes the users' tables. */
   public boolean isOnData() {
     return kind() == RequestKind.WRITE
-        || statement.shareable()
+        || statement.coalescable()
         || (kind() == RequestKind.READ
             && frame.hasStatements()
             && !Statement.isSystemTable(statement.table()));
@@ -137,7 +137,7 @@ public record CqlRequest(
     if (!VERBS.contains(verb)) {
       return Optional.empty();
     }
-    String table = String.join("", statement.shape().tables());
+    String table = String.join("", statement.fingerprint().tables());
     return Optional.of(
         verb.toUpperCase(Locale.ROOT) + (TABLE.matcher(table).matches() ? " " + table : ""));
   }

@@ -53,7 +53,7 @@ public final class PreparedStatements {
       List<ColumnSpec> columns,
       boolean alterable,
       Optional<Alteration> alteration) {
-    public boolean hasShapeOf(Prepared answer) {
+    public boolean hasColumnsOf(Prepared answer) {
       return variables.equals(answer.variablesMetadata.columnSpecs)
           && columns.equals(answer.resultMetadata.columnSpecs);
     }
@@ -118,7 +118,7 @@ public final class PreparedStatements {
       Optional<Alteration> alteration =
           find(id)
               .flatMap(known ->
-                  known.hasShapeOf(answer) ? known.alteration() : Optional.of(new Alteration()));
+                  known.hasColumnsOf(answer) ? known.alteration() : Optional.of(new Alteration()));
       var entry =
           new Entry(
               statement,
@@ -186,7 +186,7 @@ public final class PreparedStatements {
   private static int weightOf(Entry entry) {
     return ENTRY_BYTES
         + entry.text().length()
-        + entry.statement().shape().text().length()
+        + entry.statement().fingerprint().text().length()
         + COLUMN_BYTES * (entry.variables().size() + entry.columns().size());
   }
 }

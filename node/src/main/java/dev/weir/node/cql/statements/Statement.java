@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  *
  * @param text empty if it is longer than {@value #MAX_TEXT} characters
  * @param table {@code keyspace.table} of a SELECT; otherwise empty
- * @param shareable whether it is a SELECT whose answer depends only on replicated data
+ * @param coalescable whether it is a SELECT whose answer depends only on replicated data
  * @param wildcard whether it is a {@code SELECT *}, whose columns change with the table's
  * @param hash of a shareable read's table and the start of its text; otherwise 0
  */
@@ -18,9 +18,9 @@ public record Statement(
     String text,
     RequestKind kind,
     String table,
-    boolean shareable,
+    boolean coalescable,
     boolean wildcard,
-    Fingerprint shape,
+    Fingerprint fingerprint,
     long hash) {
   static final int MAX_TEXT = 65_536;
 
@@ -72,28 +72,28 @@ public record Statement(
     RequestKind kind = kindOf(String.join("", CqlTokenizer.tokens(text, 1)));
     boolean onRows = kind == RequestKind.READ || kind == RequestKind.WRITE;
     List<String> tokens = onRows ? CqlTokenizer.tokens(text, MAX_TEXT) : List.of();
-    Fingerprint shape =
+    Fingerprint fingerprint =
         onRows
             ? FingerprintParser.parse(tokens, keyspace, tokens.size() < MAX_TEXT)
             : Fingerprint.NONE;
     if (text.length() > MAX_TEXT) {
-      return new Statement("", kind, "", false, kind == RequestKind.READ, shape, 0);
+      return new Statement("", kind, "", false, kind == RequestKind.READ, fingerprint, 0);
     }
     if (kind != RequestKind.READ) {
-      return new Statement(text, kind, "", false, false, shape, 0);
+      return new Statement(text, kind, "", false, false, fingerprint, 0);
     }
     int from = tokens.indexOf("from");
     String table = from < 0 ? "" : sourceOf(tokens.subList(from + 1, tokens.size()), keyspace);
 
-    boolean shareable = !table.isEmpty() && !isSystemTable(table) && isPure(tokens);
+    boolean coalescable = !table.isEmpty() && !isSystemTable(table) && isPure(tokens);
     return new Statement(
         text,
         kind,
         table,
-        shareable,
+        coalescable,
         from > 0 && tokens.get(from - 1).equals("*"),
-        shape,
-        shareable ? hashOf(table, text) : 0);
+        fingerprint,
+        coalescable ? hashOf(table, text) : 0);
   }
 
   /** ScyllaDB's {@code MUTATION_FRAGMENTS(t)} shows one node's storage, as a system table does. */

@@ -31,7 +31,7 @@ public final class CqlMetrics {
           .help("Frames from drivers, including handshakes and heartbeats.");
   public static final Metric READS =
       METRICS.counter("weir.cql.reads").help("SELECT statements, except those on system tables.");
-  private static final Metric SHAREABLE =
+  private static final Metric COALESCABLE =
       METRICS.counter("weir.cql.reads.shareable").help("Reads that were allowed to share a query.");
   public static final Metric JOINED =
       METRICS
@@ -85,7 +85,7 @@ public final class CqlMetrics {
 
   public final Counter requests;
   public final Counter reads;
-  public final Counter shareable;
+  public final Counter coalescable;
   public final Counter joined;
   public final Counter reused;
   public final Counter fallbacks;
@@ -96,12 +96,12 @@ public final class CqlMetrics {
 
   public CqlMetrics(
       MeterRegistry registry,
-      CoalescingMode share,
+      CoalescingMode coalescing,
       DoubleSupplier connections,
       DoubleSupplier bufferedBytes) {
     requests = REQUESTS.counter(registry);
     reads = READS.counter(registry);
-    shareable = SHAREABLE.counter(registry);
+    coalescable = COALESCABLE.counter(registry);
     joined = JOINED.counter(registry);
     reused = REUSED.counter(registry);
     fallbacks = FALLBACKS.counter(registry);
@@ -109,7 +109,7 @@ public final class CqlMetrics {
     reconnects = RECONNECTS.counter(registry);
     evictions = EVICTIONS.counter(registry);
     refused = REFUSED.counters(registry, Refusal.class);
-    MEASURING.observe(registry, () -> share == CoalescingMode.MEASURE ? 1 : 0);
+    MEASURING.observe(registry, () -> coalescing == CoalescingMode.MEASURE ? 1 : 0);
     CONNECTIONS.observe(registry, connections);
     BUFFERED.observe(registry, bufferedBytes);
   }

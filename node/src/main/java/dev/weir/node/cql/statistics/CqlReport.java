@@ -5,31 +5,31 @@ import java.util.List;
 /**
  * What one node's endpoint has seen since its start.
  *
- * @param share the value of {@code cql.share}; with {@code off}, only {@code reads} is counted
- * @param shareable the reads that were allowed to share
+ * @param coalescing the value of {@code cql.share}; with {@code off}, only {@code reads} is counted
+ * @param coalescable the reads that were allowed to share
  * @param joined the reads that needed no query of their own; an estimate with {@code measure}
  * @param partitions the most-read partitions first
  */
 public record CqlReport(
-    String share,
+    String coalescing,
     long seconds,
     long reads,
-    long shareable,
+    long coalescable,
     long joined,
     List<Partition> partitions) {
   /**
    * A partition's shareable reads.
    *
    * @param key the partition key, or the statement's shape if the key is not among its variables
-   * @param sharedByRule whether its latest saving was real although {@code cql.share} is not {@code
-   *     on}
+   * @param coalescedByRule whether its latest saving was real although {@code cql.share} is not
+   *     {@code on}
    */
   public record Partition(
       String table,
       String key,
       long reads,
       long joined,
-      boolean sharedByRule,
+      boolean coalescedByRule,
       List<Caller> callers) {}
 
   /** A driver's IP address, with its application's name if it sent one. */

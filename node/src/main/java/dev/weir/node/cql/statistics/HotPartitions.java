@@ -92,7 +92,7 @@ public final class HotPartitions {
         one.key(),
         one.reads() + other.reads(),
         one.joined() + other.joined(),
-        one.sharedByRule() || other.sharedByRule(),
+        one.coalescedByRule() || other.coalescedByRule(),
         busiest(
             Stream.concat(one.callers().stream(), other.callers().stream())
                 .collect(
@@ -114,14 +114,14 @@ public final class HotPartitions {
     private final Count joined = new Count();
 
     private final PartitionKey partition;
-    private boolean sharedByRule;
+    private boolean coalescedByRule;
 
     private Counts(PartitionKey partition) {
       this.partition = partition;
     }
 
     public synchronized void countJoined(boolean byRule) {
-      sharedByRule = byRule;
+      coalescedByRule = byRule;
       joined.total++;
     }
 
@@ -148,7 +148,7 @@ public final class HotPartitions {
           key.describe(),
           window ? reads.window : reads.total,
           window ? joined.window : joined.total,
-          sharedByRule,
+          coalescedByRule,
           busiest(window ? callers.window() : callers.total()));
     }
   }

@@ -32,7 +32,7 @@ public final class StatementStatistics {
 
   /** How a driver's request has ended. */
   public record Outcome(
-      Frame answer, long nanos, Source source, String caller, MatchedRules ruling) {}
+      Frame answer, long nanos, Source source, String caller, MatchedRules matchedRules) {}
 
   private record Slice(long startNanos, Map<Long, StripedStats> statements, StatementStats others) {
     Slice(long startNanos) {
@@ -66,16 +66,16 @@ public final class StatementStatistics {
   }
 
   public void countCall(CqlRequest request, Outcome outcome) {
-    tallyOf(request).countCall(request, outcome);
+    statsOf(request).countCall(request, outcome);
   }
 
   public void countQuery(CqlRequest request, Optional<Frame> answer, long nanos) {
-    tallyOf(request).countQuery(request, answer, nanos);
+    statsOf(request).countQuery(request, answer, nanos);
   }
 
-  private StatementStats tallyOf(CqlRequest request) {
+  private StatementStats statsOf(CqlRequest request) {
     Slice slice = current;
-    Long id = request.statement().shape().id();
+    Long id = request.statement().fingerprint().id();
     StripedStats known = slice.statements().get(id);
     return (known == null ? add(id, slice) : known).own();
   }
@@ -108,12 +108,12 @@ public final class StatementStatistics {
       slice.others().addTo(sum.others());
       slice
           .statements()
-          .forEach((id, tally) ->
-              tally.addTo(sum.statements().computeIfAbsent(id, _ -> new StripedStats()).own()));
+          .forEach((id, stats) ->
+              stats.addTo(sum.statements().computeIfAbsent(id, _ -> new StripedStats()).own()));
     }
     sum.trim(limit, limit);
     List<StatementCounts> listed = new ArrayList<>();
-    sum.statements().forEach((id, tally) -> listed.add(tally.own().report(Fingerprint.format(id))));
+    sum.statements().forEach((id, stats) -> listed.add(stats.own().report(Fingerprint.format(id))));
     listed.sort(Comparator.comparingLong(StatementCounts::databaseNanos).reversed());
     if (sum.others().weight() > 0) {
       listed.add(sum.others().report(""));

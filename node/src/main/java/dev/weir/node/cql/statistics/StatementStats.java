@@ -51,12 +51,12 @@ final class StatementStats {
     reused += source == Source.REUSED ? 1 : 0;
     wouldCoalesce += source == Source.MEASURED ? 1 : 0;
     callers.count(outcome.caller(), 1);
-    if (!latestRules.equals(outcome.ruling().rules())) {
-      latestRules = outcome.ruling().rules();
+    if (!latestRules.equals(outcome.matchedRules().rules())) {
+      latestRules = outcome.matchedRules().rules();
       latestRules.forEach(rule -> addRule(rule.id()));
     }
-    if (outcome.ruling().maxAgeNanos() > maxAgeNanos && request.isShareable()) {
-      maxAgeNanos = outcome.ruling().maxAgeNanos();
+    if (outcome.matchedRules().maxAgeNanos() > maxAgeNanos && request.isCoalescable()) {
+      maxAgeNanos = outcome.matchedRules().maxAgeNanos();
     }
   }
 
@@ -71,8 +71,8 @@ final class StatementStats {
     if (text.isEmpty()
         && (request.prepared().isPresent()
             || (answer != null && ErrorFrames.provesParsed(answer)))) {
-      text = request.statement().shape().text();
-      tables = request.statement().shape().tables();
+      text = request.statement().fingerprint().text();
+      tables = request.statement().fingerprint().tables();
     }
   }
 

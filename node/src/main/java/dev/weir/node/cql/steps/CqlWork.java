@@ -99,7 +99,7 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
   private volatile LongPredicate hot = _ -> false;
 
   /** Takes the outcome at the local database; null while the statement is not there. */
-  private @Nullable Callback<Frame> homeReply;
+  private @Nullable Callback<Frame> localCallback;
 
   public CqlWork(
       Origin origin, CqlRequest request, ForwardFrames.Caller caller, boolean forwarded) {
@@ -141,7 +141,7 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
   }
 
   /** Returns what the local database gets; null if failover has withdrawn the statement. */
-  @Nullable CqlRequest takeForHome() {
+  @Nullable CqlRequest takeForLocal() {
     return request;
   }
 
@@ -151,13 +151,13 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
       reply.accept(null, REDIRECT);
       return;
     }
-    CqlRequest sent = takeForHome();
+    CqlRequest sent = takeForLocal();
     if (sent == null) {
       reply.accept(null, new WeirException(ErrorCode.NOT_CONNECTED, "the statement has moved"));
       return;
     }
     onSending();
-    homeReply = reply;
+    localCallback = reply;
     try {
       next.send(
           sent,
@@ -184,8 +184,8 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
 
   /** A call that has thrown may still answer. */
   private boolean tryEnd(Callback<Frame> reply) {
-    boolean first = reply.equals(homeReply);
-    homeReply = first ? null : homeReply;
+    boolean first = reply.equals(localCallback);
+    localCallback = first ? null : localCallback;
     return first;
   }
 
@@ -239,13 +239,13 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
   }
 
   @Override
-  public boolean mayHop() {
+  public boolean mayForward() {
     return request.partition().isPresent() && fitsHop();
   }
 
   /** Whether another Weir node could take its login and its size. */
   final boolean fitsHop() {
-    return origin.upstream().mayHop()
+    return origin.upstream().mayForward()
         && bytes() + ForwardFrames.MAX_ADDED_BYTES <= origin.context().config().requestBytes();
   }
 
@@ -283,7 +283,7 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
         () -> {
           origin
               .upstream()
-              .hop(
+              .forward(
                   origin.context().peers(),
                   peer,
                   origin.clock().stampIfLate(request),
@@ -374,7 +374,7 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
   /** A statement's id has 48 bits, which leaves 16 for the consistency level. */
   @Override
   public long fingerprint() {
-    return request.statement().shape().id() << Short.SIZE | level;
+    return request.statement().fingerprint().id() << Short.SIZE | level;
   }
 
   @Override

@@ -35,7 +35,7 @@ public record EndpointContext(
     Supplier<CqlTopology> topology,
     PreparedStatements prepared,
     Mirror mirror,
-    CoalescingStep sharedReads,
+    CoalescingStep coalescing,
     HotPartitions hotPartitions,
     StatementStatistics statistics,
     Rules rules,

@@ -51,7 +51,7 @@ public final class Preparation {
         .findFirst();
   }
 
-  public Fingerprint shapeOf(RequestStatements batch, String keyspace) {
+  public Fingerprint fingerprintOf(RequestStatements batch, String keyspace) {
     return Fingerprint.ofBatch(
         batch.parts().stream()
             .map(part ->
@@ -59,7 +59,7 @@ public final class Preparation {
                     .flatMap(prepared::find)
                     .map(PreparedStatements.Entry::statement)
                     .orElseGet(() -> Statement.of(part.text(), keyspace))
-                    .shape())
+                    .fingerprint())
             .toList());
   }
 

@@ -36,7 +36,7 @@ public final class RegionalStatement extends CqlWork implements RegionalWork<Fra
   private final long createdNanos;
 
   /** What the local database gets next; null once that is sent or withdrawn. */
-  private final AtomicReference<@Nullable CqlRequest> forHome;
+  private final AtomicReference<@Nullable CqlRequest> forLocal;
 
   private RegionalStatement(
       Origin origin,
@@ -50,7 +50,7 @@ public final class RegionalStatement extends CqlWork implements RegionalWork<Fra
     this.effects = effects;
     this.reach = reach;
     this.createdNanos = origin.context().ticker().nanos();
-    this.forHome = new AtomicReference<>(request);
+    this.forLocal = new AtomicReference<>(request);
   }
 
   /** Returns null for a statement that stays in this region, whatever happens. */
@@ -86,13 +86,13 @@ public final class RegionalStatement extends CqlWork implements RegionalWork<Fra
     int level = request.consistency();
     if (level == ConsistencyLevel.LOCAL_SERIAL
         || (conditional && request.serialConsistency() == ConsistencyLevel.LOCAL_SERIAL)) {
-      return Optional.of(Reach.CONDITION).filter(_ -> mode.movesLocalLevels());
+      return Optional.of(Reach.LWT).filter(_ -> mode.movesLocalLevels());
     }
     if (isLocal(level)) {
       return Optional.of(
           level == ConsistencyLevel.LOCAL_ONE && kind == RequestKind.READ
               ? Reach.LOCAL_REPLICA
-              : Reach.STANCE);
+              : Reach.ROUTING_MODE);
     }
     boolean one = level == ConsistencyLevel.ONE || level == ConsistencyLevel.ANY;
     return Optional.of(one && !conditional ? Reach.ANY_REPLICA : Reach.ANY_COORDINATOR);
@@ -138,35 +138,35 @@ public final class RegionalStatement extends CqlWork implements RegionalWork<Fra
   }
 
   @Override
-  public void aimAtHome(boolean spanning) {
-    forHome.set(spanning ? spanning() : request);
+  public void aimAtLocal(boolean eachQuorum) {
+    forLocal.set(eachQuorum ? eachQuorum() : request);
   }
 
   @Override
-  public boolean withdrawFromHome() {
-    return takeForHome() != null;
+  public boolean withdrawFromLocal() {
+    return takeForLocal() != null;
   }
 
   @Override
-  public @Nullable CqlRequest takeForHome() {
-    return forHome.getAndSet(null);
+  public @Nullable CqlRequest takeForLocal() {
+    return forLocal.getAndSet(null);
   }
 
   /** ScyllaDB refuses reads at EACH_QUORUM. */
-  private CqlRequest spanning() {
+  private CqlRequest eachQuorum() {
     var statements = new RequestStatements(request.frame());
     int level =
         !isWrite() && regions.isScylla() ? ConsistencyLevel.ALL : ConsistencyLevel.EACH_QUORUM;
     // A lock must be in both regions before its conditions move again.
     boolean lock =
-        reach == Reach.CONDITION && isWrite() && statements.consistency() != ConsistencyLevel.ALL;
+        reach == Reach.LWT && isWrite() && statements.consistency() != ConsistencyLevel.ALL;
     return lock || isLocal(statements.consistency())
         ? request.withFrame(statements.withConsistency(level))
         : request;
   }
 
   @Override
-  public void sendTo(Region region, boolean spanning, Callback<Frame> reply) {
+  public void sendTo(Region region, boolean eachQuorum, Callback<Frame> reply) {
     var answer = new CompletableFuture<Outcome<Frame>>();
     var _ =
         answer.thenAccept(outcome -> {
@@ -181,7 +181,7 @@ public final class RegionalStatement extends CqlWork implements RegionalWork<Fra
         () -> {
           onSending();
           request.progress().onSentToRegion(region, origin.context().ticker().nanos());
-          origin.upstream().sendTo(region, spanning ? spanning() : request, caller, answer);
+          origin.upstream().sendTo(region, eachQuorum ? eachQuorum() : request, caller, answer);
         });
   }
 

@@ -43,31 +43,34 @@ public final class RuleSteps {
   }
 
   /** Finds the request's rules, and refuses it if one blocks it. */
-  public void judge(CqlRequest arrived, String caller, CqlHandler next, Consumer<Frame> respond) {
+  public void matchRules(
+      CqlRequest arrived, String caller, CqlHandler next, Consumer<Frame> respond) {
     Rules rules = context.rules();
     if (rules.isEmpty() || !arrived.isOnData()) {
-      DriverRequest.of(arrived).onJudged(MatchedRules.NONE);
+      DriverRequest.of(arrived).onMatched(MatchedRules.NONE);
       next.handle(arrived, respond);
       return;
     }
-    Fingerprint shape = arrived.statement().shape();
+    Fingerprint fingerprint = arrived.statement().fingerprint();
     List<Partition> partitions = List.of();
     CqlRequest request = arrived;
-    if (rules.needsPartitions(shape)) {
+    if (rules.needsPartitions(fingerprint)) {
       request = context.pools().partitions().locate(arrived);
       partitions = context.pools().partitions().allOf(request).known();
     }
-    boolean judgedBefore = session.isPeer() && !session.isRegional();
-    MatchedRules ruling = rules.judge(shape, partitions, namesOf(caller), !judgedBefore);
+    boolean matchedBefore = session.isPeer() && !session.isRegional();
+    MatchedRules matchedRules =
+        rules.matchRules(fingerprint, partitions, namesOf(caller), !matchedBefore);
     if (session.isPeer()) {
-      ruling = judgedBefore ? ruling.onlySharing() : ruling.withoutMaxAge();
+      matchedRules = matchedBefore ? matchedRules.onlyCoalescing() : matchedRules.withoutMaxAge();
     }
-    DriverRequest.of(request).onJudged(ruling);
-    if (ruling.block().isEmpty()) {
+    DriverRequest.of(request).onMatched(matchedRules);
+    if (matchedRules.block().isEmpty()) {
       next.handle(request, respond);
     } else {
       context.metrics().refused(CqlMetrics.Refusal.RULE);
-      respond.accept(ErrorFrames.blocked(request.frame(), ruling.block().orElseThrow().refuse()));
+      respond.accept(
+          ErrorFrames.blocked(request.frame(), matchedRules.block().orElseThrow().refuse()));
     }
   }
 
@@ -97,9 +100,10 @@ public final class RuleSteps {
           if (context.rules().isReusing()) {
             Partitions.Found found = context.pools().partitions().allOf(request);
             context
-                .sharedReads()
+                .coalescing()
                 .onWritten(
-                    request.statement().shape(), found.complete() ? found.known() : List.of());
+                    request.statement().fingerprint(),
+                    found.complete() ? found.known() : List.of());
           }
           respond.accept(answer);
         });
@@ -107,7 +111,7 @@ public final class RuleSteps {
 
   /** Holds a place of each limit while the statement runs. */
   public void limit(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
-    if (DriverRequest.of(request).ruling().limits().isEmpty()) {
+    if (DriverRequest.of(request).matchedRules().limits().isEmpty()) {
       next.handle(request, respond);
     } else {
       new LimitedStatement(request, next, respond).advance();
@@ -120,7 +124,7 @@ public final class RuleSteps {
     private final CqlHandler next;
     private final Consumer<Frame> respond;
     private final List<ActiveRule> held = new ArrayList<>(1);
-    private MatchedRules ruling;
+    private MatchedRules matchedRules;
     private boolean waited;
     private boolean answered;
 
@@ -128,17 +132,17 @@ public final class RuleSteps {
       this.request = request;
       this.next = next;
       this.respond = respond;
-      this.ruling = DriverRequest.of(request).ruling();
+      this.matchedRules = DriverRequest.of(request).matchedRules();
     }
 
     void advance() {
       try {
         // Also before its own wait, because a read may have waited behind an identical one.
-        if (context.rules().isOutdated(ruling)) {
-          judgeAgain();
+        if (context.rules().isOutdated(matchedRules)) {
+          matchRulesAgain();
         }
-        if (ruling.block().isPresent()) {
-          block(ruling.block().orElseThrow());
+        if (matchedRules.block().isPresent()) {
+          block(matchedRules.block().orElseThrow());
         } else {
           runOrWait();
         }
@@ -151,13 +155,16 @@ public final class RuleSteps {
       }
     }
 
-    private void judgeAgain() {
+    private void matchRulesAgain() {
       List<Partition> partitions = context.pools().partitions().allOf(request).known();
-      ruling = context.rules().judgeAgain(ruling, request.statement().shape(), partitions);
+      matchedRules =
+          context
+              .rules()
+              .matchRulesAgain(matchedRules, request.statement().fingerprint(), partitions);
       // Statements that took their places in different orders could wait for each other.
-      List<ActiveRule> limits = ruling.limits();
+      List<ActiveRule> limits = matchedRules.limits();
       while (held.size() > limits.size() || !held.equals(limits.subList(0, held.size()))) {
-        held.removeLast().places().release();
+        held.removeLast().limiter().release();
       }
     }
 
@@ -168,22 +175,24 @@ public final class RuleSteps {
           && query.firstReads() > 1) {
         refuse(
             ErrorFrames.limited(
-                request.frame(), DriverRequest.of(request).ruling().limits().getFirst().refuse()));
+                request.frame(),
+                DriverRequest.of(request).matchedRules().limits().getFirst().refuse()));
       } else {
         refuse(ErrorFrames.blocked(request.frame(), rule.refuse()));
       }
     }
 
     private void runOrWait() {
-      while (held.size() < ruling.limits().size()) {
-        ActiveRule rule = ruling.limits().get(held.size());
-        if (!rule.places().tryTake()) {
+      while (held.size() < matchedRules.limits().size()) {
+        ActiveRule rule = matchedRules.limits().get(held.size());
+        if (!rule.limiter().tryTake()) {
           waited = true;
           request.progress().onQueued();
           // A limited statement is mostly a slow one, so half of its time is kept for the database.
           long untilNanos =
               request.progress().arrivedNanos() + request.progress().timeoutNanos() / 2;
-          rule.places().await(placed -> loop.execute(() -> onTurn(rule, placed)), untilNanos);
+          rule.limiter()
+              .await(permitted -> loop.execute(() -> onTurn(rule, permitted)), untilNanos);
           return;
         }
         held.add(rule);
@@ -194,11 +203,11 @@ public final class RuleSteps {
       next.handle(request, this::answer);
     }
 
-    private void onTurn(ActiveRule rule, boolean placed) {
-      if (placed) {
+    private void onTurn(ActiveRule rule, boolean permitted) {
+      if (permitted) {
         held.add(rule);
       }
-      if (placed && !request.progress().isGone()) {
+      if (permitted && !request.progress().isGone()) {
         advance();
       } else {
         refuse(ErrorFrames.limited(request.frame(), rule.refuse()));
@@ -214,7 +223,7 @@ public final class RuleSteps {
     private void answer(Frame answer) {
       if (!answered) {
         answered = true;
-        held.reversed().forEach(rule -> rule.places().release());
+        held.reversed().forEach(rule -> rule.limiter().release());
         respond.accept(answer);
       }
     }

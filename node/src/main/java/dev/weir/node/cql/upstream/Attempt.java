@@ -44,7 +44,7 @@ final class Attempt {
 
   private long startedNanos;
   private boolean running = true;
-  private boolean judged;
+  private boolean recorded;
 
   Attempt(
       LoginPool pool,
@@ -114,9 +114,9 @@ final class Attempt {
   }
 
   /** Tells the node's breaker. Only the first verdict counts. */
-  void judge(BiConsumer<Coordinator, Boolean> verdict) {
-    if (!judged) {
-      judged = true;
+  void recordOutcome(BiConsumer<Coordinator, Boolean> verdict) {
+    if (!recorded) {
+      recorded = true;
       verdict.accept(node(), probe);
     }
   }
@@ -170,7 +170,7 @@ final class Attempt {
   private boolean isUnchanged(ByteBuffer id, PreparedStatements.Entry entry, Prepared answer) {
     boolean ambiguous = PreparedStatements.hasAmbiguousId(entry.text(), entry.keyspace(), answer);
     node().ids.record(id, ambiguous ? id : ByteBuffer.wrap(answer.preparedQueryId));
-    if (entry.hasShapeOf(answer) || pool.pools.limits().dispensable()) {
+    if (entry.hasColumnsOf(answer) || pool.pools.limits().failFast()) {
       return true;
     }
     pool.pools.prepared().add(id, entry.text(), entry.keyspace(), answer);

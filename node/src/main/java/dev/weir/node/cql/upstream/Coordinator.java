@@ -29,7 +29,7 @@ final class Coordinator {
   private static final Duration FIRST_REST = Duration.ofSeconds(1);
   private static final Duration MAX_REST = Duration.ofSeconds(4);
 
-  private static final Duration HOME_PATIENCE = Duration.ofSeconds(10);
+  private static final Duration CONTROL_NODE_PATIENCE = Duration.ofSeconds(10);
 
   /** A node that is taken back gets an eighth of its requests, and twice as many each second. */
   private static final int RAMP_STEPS = 3;
@@ -84,7 +84,7 @@ final class Coordinator {
     if (!answers || (node.up() && !latest.up())) {
       leave("it is down");
     }
-    if (!isLeft()) {
+    if (!isEjected()) {
       closedNanos = ticker.nanos();
     }
     node = latest;
@@ -103,28 +103,29 @@ final class Coordinator {
     return answers && node.up();
   }
 
-  boolean isLeft() {
+  boolean isEjected() {
     return !breaker.isClosed();
   }
 
   boolean isHealthy() {
-    return isReachable() && !isLeft();
+    return isReachable() && !isEjected();
   }
 
   /** A change of the home node makes drivers reload the schema, so a short rest causes none. */
-  boolean mayBeHome() {
-    return isReachable() && (!isLeft() || ticker.nanos() - closedNanos < HOME_PATIENCE.toNanos());
+  boolean mayBeControlNode() {
+    return isReachable()
+        && (!isEjected() || ticker.nanos() - closedNanos < CONTROL_NODE_PATIENCE.toNanos());
   }
 
   /** Whether a node that is being taken back should go without this request. */
-  boolean isSpared(RandomGenerator random) {
+  boolean isBypassed(RandomGenerator random) {
     int steps = stepsLeft.get();
     return steps > 0 && random.nextInt(1 << steps) > 0;
   }
 
   /** A write probes only where no read comes by, because no other node can take it over. */
   boolean tryProbe(boolean read) {
-    if (!isLeft() || !node.up()) {
+    if (!isEjected() || !node.up()) {
       return false;
     }
     if (read) {
@@ -138,15 +139,15 @@ final class Coordinator {
       stepsLeft.set(RAMP_STEPS);
       log.info("taking {} back", this);
     }
-    if (probe || !isLeft()) {
+    if (probe || !isEjected()) {
       breaker.onSuccess();
     }
   }
 
   void onFailure(boolean probe) {
-    if (probe || !isLeft()) {
+    if (probe || !isEjected()) {
       breaker.onFailure();
-      if (!probe && isLeft()) {
+      if (!probe && isEjected()) {
         log.warn("leaving {}: its requests fail", this);
       }
     }
@@ -177,7 +178,7 @@ final class Coordinator {
   }
 
   private void leave(String reason) {
-    if (!isLeft()) {
+    if (!isEjected()) {
       log.warn("leaving {}: {}", this, reason);
       breaker.open();
     }
@@ -207,7 +208,7 @@ final class Coordinator {
 
   /** Whether a request shows that a node that was left as slow has not recovered. */
   boolean isStillSlow(long nanos) {
-    return isLeft() && nanos > slowNanos;
+    return isEjected() && nanos > slowNanos;
   }
 
   /** Returns true once after each second without a timed request. */

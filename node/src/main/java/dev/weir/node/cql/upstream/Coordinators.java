@@ -24,8 +24,8 @@ final class Coordinators {
   // What speaks against a node. Each outweighs all below it.
   private static final int UNREACHABLE = 16;
   private static final int TRIED = 8;
-  private static final int LEFT = 4;
-  private static final int SPARED = 2;
+  private static final int EJECTED = 4;
+  private static final int BYPASSED = 2;
   private static final int OTHER_RACK = 1;
 
   private final Database database;
@@ -200,11 +200,11 @@ final class Coordinators {
   private static int faults(Coordinator node, List<Coordinator> tried) {
     return (node.isReachable() ? 0 : UNREACHABLE)
         + (tried.contains(node) ? TRIED : 0)
-        + (node.isLeft() ? LEFT : 0);
+        + (node.isEjected() ? EJECTED : 0);
   }
 
   private int drawbacks(Coordinator node, RandomGenerator random) {
-    return (node.isSpared(random) ? SPARED : 0)
+    return (node.isBypassed(random) ? BYPASSED : 0)
         + (node.node().rack().equals(database.rack().orElse(null)) ? 0 : OTHER_RACK);
   }
 

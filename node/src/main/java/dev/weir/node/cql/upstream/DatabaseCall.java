@@ -132,16 +132,16 @@ public final class DatabaseCall extends DatabasePools.Running {
       giveUp(false, NONE_ANSWERS);
       return;
     }
-    for (Coordinator node : request.home() ? List.<Coordinator>of() : candidates) {
+    for (Coordinator node : request.forControlNode() ? List.<Coordinator>of() : candidates) {
       if (node.tryProbe(request.kind().isRepeatable())) {
         sendOrFail(node, true, "");
         return;
       }
     }
-    Coordinator home = request.home() ? pool.home() : null;
-    Coordinator node = home == null ? choose() : home;
-    if (pools.limits().dispensable()
-        && pools.coordinators().all().stream().allMatch(Coordinator::isLeft)) {
+    Coordinator controlNode = request.forControlNode() ? pool.controlNode() : null;
+    Coordinator node = controlNode == null ? choose() : controlNode;
+    if (pools.limits().failFast()
+        && pools.coordinators().all().stream().allMatch(Coordinator::isEjected)) {
       refuse("all database nodes are failing");
     } else {
       sendOrFail(node, false, "none is known");
@@ -160,12 +160,12 @@ public final class DatabaseCall extends DatabasePools.Running {
    * The failover stage moves the statements that may move, and the others wait.
    */
   private boolean isHopeless() {
-    return request.home()
+    return request.forControlNode()
         && request.kind().isRepeatable()
         && pools.isReplaceable()
         && pools.isCutOff()
         && !pinned
-        && !pool.isSealed();
+        && !pool.isDedicated();
   }
 
   private void open(Consumer<Outcome<Frame>> respond) {
@@ -177,7 +177,7 @@ public final class DatabaseCall extends DatabasePools.Running {
   /** Counts the request against its node, because another database had to answer it. */
   public void blame() {
     if (!state.hasEnded()) {
-      attempts.getFirst().judge(Coordinator::onFailure);
+      attempts.getFirst().recordOutcome(Coordinator::onFailure);
     } else if (answered != null) {
       answered.node().onFailure(false);
     }
@@ -199,7 +199,7 @@ public final class DatabaseCall extends DatabasePools.Running {
   }
 
   /** Whether the call has ended because no database node gives its login a connection. */
-  boolean isStranded() {
+  boolean hasNoConnection() {
     return state == State.NO_CONNECTION;
   }
 
@@ -249,8 +249,8 @@ public final class DatabaseCall extends DatabasePools.Running {
   }
 
   private void giveUp(boolean atLimit, String lastFailure) {
-    state = state.then(pool.isSealed() || !atLimit ? State.NO_CONNECTION : State.ENDED);
-    if (pool.isSealed()) {
+    state = state.then(pool.isDedicated() || !atLimit ? State.NO_CONNECTION : State.ENDED);
+    if (pool.isDedicated()) {
       refuse("the database connection is lost, and this kind of login cannot be repeated");
     } else if (atLimit) {
       refuse("other logins use all database connections (cql.database-connections)");
@@ -270,7 +270,7 @@ public final class DatabaseCall extends DatabasePools.Running {
     if (request.partition().isPresent()) {
       return pools.coordinators().shardOf(request.partition().orElseThrow(), node, sharding);
     }
-    return request.home() && !request.kind().isExclusive()
+    return request.forControlNode() && !request.kind().isExclusive()
         ? local.lane() % sharding.shards()
         : local.random().nextInt(sharding.shards());
   }
@@ -309,8 +309,8 @@ public final class DatabaseCall extends DatabasePools.Running {
     boolean mayRepeat = nodeError && mayRepeatAfter(code);
     if (request.kind() == RequestKind.WRITE
         && !mayRepeat
-        && (pools.limits().dispensable() || (nodeError && isOnlySuspect(attempt.node())))) {
-      attempt.judge(Coordinator::onFailure);
+        && (pools.limits().failFast() || (nodeError && isOnlySuspect(attempt.node())))) {
+      attempt.recordOutcome(Coordinator::onFailure);
     }
     if (!mayRepeat) {
       finish(outcome);
@@ -337,26 +337,27 @@ public final class DatabaseCall extends DatabasePools.Running {
     int level = new RequestStatements(request.frame()).consistency();
     return level != ConsistencyLevel.ALL
         && level != ConsistencyLevel.EACH_QUORUM
-        && (node.isLeft() || pools.coordinators().all().stream().allMatch(Coordinator::isHealthy));
+        && (node.isEjected()
+            || pools.coordinators().all().stream().allMatch(Coordinator::isHealthy));
   }
 
   private void onServed(Attempt attempt) {
     for (int i = 0; !attempts.get(i).equals(attempt); i++) {
-      attempts.get(i).judge(Coordinator::onFailure);
+      attempts.get(i).recordOutcome(Coordinator::onFailure);
     }
     long tookNanos = attempt.ageNanos();
     boolean stillSlow = request.isTimed() && attempt.node().isStillSlow(tookNanos);
-    attempt.judge(stillSlow ? Coordinator::onFailure : Coordinator::onSuccess);
+    attempt.recordOutcome(stillSlow ? Coordinator::onFailure : Coordinator::onSuccess);
     if (request.isTimed()) {
       attempt.node().time(tookNanos, candidates);
-    } else if (request.home()) {
-      pool.offerHome(attempt.node());
+    } else if (request.forControlNode()) {
+      pool.offerControlNode(attempt.node());
     }
   }
 
   private void onLost(Attempt attempt, Outcome.MayHaveRun<Frame> loss) {
     if (!request.kind().isRepeatable()) {
-      attempt.judge(Coordinator::onFailure);
+      attempt.recordOutcome(Coordinator::onFailure);
       failure = loss;
       if (!(mayRunTwice() && tryRepeat(another(), true))) {
         finish(loss);
@@ -375,11 +376,12 @@ public final class DatabaseCall extends DatabasePools.Running {
 
   /** A copy repairs the writes that its target fails. */
   private boolean isRepeatableWrite() {
-    return !pools.limits().dispensable() && pools.isIdempotent(request);
+    return !pools.limits().failFast() && pools.isIdempotent(request);
   }
 
   private void onUnsent(Attempt attempt, String reason) {
-    attempt.judge(attempt.node().isReachable() ? Coordinator::onNoVerdict : Coordinator::onFailure);
+    attempt.recordOutcome(
+        attempt.node().isReachable() ? Coordinator::onNoVerdict : Coordinator::onFailure);
 
     if (pinned || !request.mayBeSent()) {
       refuse(pinned ? reason : NOT_TAKEN);
@@ -445,7 +447,7 @@ public final class DatabaseCall extends DatabasePools.Running {
   private boolean isOverdue() {
     long ageNanos = pools.nanos() - startedNanos;
     boolean pastTimeout = ageNanos > pools.limits().timeoutNanos(request.kind());
-    if (pastTimeout && (pools.limits().dispensable() || request.sender().isGone())) {
+    if (pastTimeout && (pools.limits().failFast() || request.sender().isGone())) {
       return true;
     }
     return (pastTimeout || ageNanos > CLAUSE_MARGIN.toNanos())
@@ -470,14 +472,15 @@ public final class DatabaseCall extends DatabasePools.Running {
   private void onLate(Attempt late) {
     boolean failing = !late.node().isHealthy();
     Coordinator other =
-        (failing || (request.isTimed() && request.sender().mayHedge())) && !pool.isSealed()
+        (failing || (request.isTimed() && request.sender().mayHedge())) && !pool.isDedicated()
             ? another()
             : null;
     if (other == null || (late.node().isReachable() && !candidates.contains(other))) {
       return;
     }
     if (failing && (other.isHealthy() || !late.node().isReachable()) && late.withdraw()) {
-      late.judge(late.node().isReachable() ? Coordinator::onNoVerdict : Coordinator::onFailure);
+      late.recordOutcome(
+          late.node().isReachable() ? Coordinator::onNoVerdict : Coordinator::onFailure);
       sendOrFail(other, false, "");
     } else if (request.kind().isRepeatable()) {
       tryRepeat(other, failing);
@@ -490,7 +493,7 @@ public final class DatabaseCall extends DatabasePools.Running {
       return;
     }
     if (request.kind() == RequestKind.WRITE) {
-      latest.judge(Coordinator::onFailure);
+      latest.recordOutcome(Coordinator::onFailure);
     }
     // The endpoint sends the timeout that the database has failed to send.
     Frame timeout = ErrorFrames.timeout(request.frame(), request.kind(), terms());
@@ -506,7 +509,7 @@ public final class DatabaseCall extends DatabasePools.Running {
     local.calls().remove(this);
     for (Attempt attempt : attempts) {
       attempt.stop();
-      attempt.judge(Coordinator::onNoVerdict);
+      attempt.recordOutcome(Coordinator::onNoVerdict);
     }
     callback.accept(outcome);
   }

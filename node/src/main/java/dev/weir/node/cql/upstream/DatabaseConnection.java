@@ -168,7 +168,7 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
   Exchange ask(Frame frame, Consumer<Frame> callback) {
     var exchange =
         new Exchange(
-            UpstreamRequest.atHome(frame, RequestKind.SESSION, ""),
+            UpstreamRequest.toControlNode(frame, RequestKind.SESSION, ""),
             loop,
             outcome -> {
               if (outcome instanceof Outcome.Answered<Frame>(Frame answer)) {

@@ -59,10 +59,10 @@ public final class DatabasePools implements AutoCloseable {
    * The limits of the connections.
    *
    * @param answerBytes the limit for one answer, and for all large answers that are arriving
-   * @param dispensable true for a copy's target, whose requests should fail instead of waiting
+   * @param failFast true for a copy's target, whose requests should fail instead of waiting
    */
   public record Limits(
-      Duration requestTimeout, int answerBytes, int connections, boolean dispensable) {
+      Duration requestTimeout, int answerBytes, int connections, boolean failFast) {
 
     /** Above the database's own timeout for TRUNCATE. */
     private static final Duration ADMIN_TIMEOUT = Duration.ofMinutes(2);
@@ -193,7 +193,7 @@ public final class DatabasePools implements AutoCloseable {
   /** Follows the list of nodes. A replaced database gets no request that would show its return. */
   private void refresh() {
     coordinators.refresh();
-    if (replaceable && coordinators.all().stream().noneMatch(Coordinator::mayBeHome)) {
+    if (replaceable && coordinators.all().stream().noneMatch(Coordinator::mayBeControlNode)) {
       coordinators.all().stream()
           .filter(node -> node.node().up() && !probed.contains(node))
           .forEach(this::probe);
@@ -201,15 +201,15 @@ public final class DatabasePools implements AutoCloseable {
   }
 
   private void probe(Coordinator node) {
-    boolean takesBack = node.tryProbe(true);
-    if (takesBack || !node.isReachable()) {
+    boolean readmits = node.tryProbe(true);
+    if (readmits || !node.isReachable()) {
       probed.add(node);
       LoginPool alone = privatePool(new Login(Version.V4, List.of(), false));
       Frame options = MessageCodec.encode(Version.V4, Options.INSTANCE);
-      new DatabaseCall(alone, UpstreamRequest.atHome(options, RequestKind.READ, ""))
+      new DatabaseCall(alone, UpstreamRequest.toControlNode(options, RequestKind.READ, ""))
           .startAt(
               node,
-              takesBack,
+              readmits,
               _ -> {
                 probed.remove(node);
                 alone.close();
@@ -263,7 +263,7 @@ public final class DatabasePools implements AutoCloseable {
     synchronized (this) {
       boolean lingers =
           pool.login.hasCredentials()
-              && !pool.isSealed()
+              && !pool.isDedicated()
               && nanos() - pool.leftNanos < LINGER.toNanos();
       if (pool.users > 0 || lingers) {
         return;
@@ -327,7 +327,7 @@ public final class DatabasePools implements AutoCloseable {
     }
     pools.values().forEach(this::closeIfUnused);
     pools.values().forEach(LoginPool::sweep);
-    if (isFull() && !limits.dispensable() && nanos() - nextWarningNanos >= 0) {
+    if (isFull() && !limits.failFast() && nanos() - nextWarningNanos >= 0) {
       nextWarningNanos = nanos() + WARNING_INTERVAL.toNanos();
       log.warn(
           "all {} pooled connections are open, so statements can miss their shard or replica: raise"
@@ -360,7 +360,7 @@ public final class DatabasePools implements AutoCloseable {
   }
 
   /** The number of local database nodes that are down or left. */
-  public long nodesLeft() {
+  public long nodesEjected() {
     return coordinators.all().stream().filter(node -> !node.isHealthy()).count();
   }
 

@@ -136,7 +136,7 @@ final class DriverLogin {
       }
     } else {
       pool = pools.privatePool(login);
-      pool.seal(connection);
+      pool.dedicate(connection);
     }
     keep(alone, connection);
   }

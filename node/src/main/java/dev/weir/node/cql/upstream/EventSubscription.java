@@ -51,14 +51,14 @@ final class EventSubscription {
   void register(Frame register, Consumer<Outcome<Frame>> callback) {
     registering = true;
     sender.accept(
-        UpstreamRequest.atHome(register, RequestKind.SESSION, ""),
+        UpstreamRequest.toControlNode(register, RequestKind.SESSION, ""),
         (call, outcome) -> {
           registering = false;
           if (outcome instanceof Outcome.Answered<Frame>(Frame answer)
               && answer.opcode() == Opcode.READY
               && !closed) {
             unsubscribe();
-            registeredAt = login.pool().home();
+            registeredAt = login.pool().controlNode();
             source = call.connection().orElseThrow();
             source.subscribers.add(subscriber);
           }
@@ -72,7 +72,7 @@ final class EventSubscription {
     if (before == null || registering) {
       return;
     }
-    Coordinator controlNode = login.pool().home();
+    Coordinator controlNode = login.pool().controlNode();
     boolean misplaced =
         before.link() == Link.REGION
             ? before.isFrozen() || !pools.isCutOff()

@@ -87,14 +87,14 @@ final class Forward extends DatabasePools.Running {
   /** All nodes prefer the same endpoint for a partition, where their reads can share a query. */
   static void toRegion(
       LoginPool pool, UpstreamRequest request, CompletableFuture<Outcome<Frame>> answer) {
-    var hop = new Forward(pool, pool.pools.coordinators().all(), request, answer);
+    var forward = new Forward(pool, pool.pools.coordinators().all(), request, answer);
     Collections.rotate(
-        hop.untried,
+        forward.untried,
         request
             .partition()
             .map(partition -> Long.hashCode(partition.token()))
-            .orElseGet(hop.local.random()::nextInt));
-    hop.moveOn();
+            .orElseGet(forward.local.random()::nextInt));
+    forward.moveOn();
   }
 
   /** Opens connections until it finds a ready one. Failing that, {@code mayWait} accepts any. */
@@ -119,7 +119,7 @@ final class Forward extends DatabasePools.Running {
   private void moveOn() {
     if (attempt != null) {
       attempt.stop();
-      attempt.judge(Coordinator::onNoVerdict);
+      attempt.recordOutcome(Coordinator::onNoVerdict);
     }
     boolean mayTry =
         refusals < MAX_REFUSALS
@@ -160,7 +160,7 @@ final class Forward extends DatabasePools.Running {
       refusals++;
       moveOn();
     } else {
-      ended.judge(Coordinator::onSuccess);
+      ended.recordOutcome(Coordinator::onSuccess);
       local.calls().remove(this);
       answer.complete(outcome);
     }

@@ -84,12 +84,12 @@ public final class LoginPool {
   private final Map<Group, List<PooledConnection>> groups = new ConcurrentHashMap<>();
 
   private OptionalLong rejectedNanos = OptionalLong.empty();
-  private volatile boolean sealed;
+  private volatile boolean dedicated;
   private volatile boolean closed;
 
   private final Map<Preparing, CompletableFuture<Outcome<Frame>>> preparing =
       new ConcurrentHashMap<>();
-  private volatile @Nullable Coordinator home;
+  private volatile @Nullable Coordinator controlNode;
 
   LoginPool(DatabasePools pools, String key, Login login) {
     this.pools = pools;
@@ -98,14 +98,16 @@ public final class LoginPool {
   }
 
   /** The node for schema changes and for reading them; null if the next request picks one. */
-  @Nullable Coordinator home() {
-    Coordinator node = home;
-    return node != null && node.mayBeHome() && pools.coordinators().contains(node) ? node : null;
+  @Nullable Coordinator controlNode() {
+    Coordinator node = controlNode;
+    return node != null && node.mayBeControlNode() && pools.coordinators().contains(node)
+        ? node
+        : null;
   }
 
-  void offerHome(Coordinator node) {
-    if (home() == null) {
-      home = node;
+  void offerControlNode(Coordinator node) {
+    if (controlNode() == null) {
+      controlNode = node;
     }
   }
 
@@ -127,7 +129,7 @@ public final class LoginPool {
         group,
         lane,
         loop,
-        pools.link() == Link.PEER || (pools.link() == Link.REGION && !request.home()));
+        pools.link() == Link.PEER || (pools.link() == Link.REGION && !request.forControlNode()));
   }
 
   /**
@@ -189,7 +191,7 @@ public final class LoginPool {
       for (PooledConnection each : offered) {
         boolean fits =
             purpose == Purpose.SPARE
-                || (!sealed
+                || (!dedicated
                     && !group.keyspace().isEmpty()
                     && each.keyspace().equals(group.keyspace()));
         if (fits && suits(each, group) && wanted.test(each)) {
@@ -227,12 +229,13 @@ public final class LoginPool {
   }
 
   private boolean mayLogIn() {
-    boolean resting =
+    boolean coolingDown =
         rejectedNanos.isPresent()
             && pools.nanos() - rejectedNanos.getAsLong() < AFTER_REJECTION.toNanos();
     return !closed
-        && !sealed
-        && !(resting && (pools.leadToPeers() || connections().anyMatch(PooledConnection::isReady)));
+        && !dedicated
+        && !(coolingDown
+            && (pools.leadToPeers() || connections().anyMatch(PooledConnection::isReady)));
   }
 
   /** Returns any open connection to an accepted node, even if it has to change its keyspace. */
@@ -270,7 +273,7 @@ public final class LoginPool {
    */
   synchronized boolean adopt(PooledConnection connection) {
     rejectedNanos = OptionalLong.empty();
-    offerHome(connection.node);
+    offerControlNode(connection.node);
     var group = new Group(connection.node, "", Purpose.SPARE);
     boolean wanted =
         !closed
@@ -285,13 +288,13 @@ public final class LoginPool {
   }
 
   /** Makes this the pool of a login that cannot be replayed, with its one connection. */
-  synchronized void seal(PooledConnection only) {
-    sealed = true;
+  synchronized void dedicate(PooledConnection only) {
+    dedicated = true;
     add(new Group(only.node, "", Purpose.CONTROL), only);
   }
 
-  boolean isSealed() {
-    return sealed;
+  boolean isDedicated() {
+    return dedicated;
   }
 
   /** Gives a connection up without closing it. */
@@ -309,7 +312,8 @@ public final class LoginPool {
       return running;
     }
     Frame prepare = MessageCodec.encode(login.version(), new Prepare(entry.text()));
-    new DatabaseCall(this, UpstreamRequest.atHome(prepare, RequestKind.READ, entry.keyspace()))
+    new DatabaseCall(
+            this, UpstreamRequest.toControlNode(prepare, RequestKind.READ, entry.keyspace()))
         .startAt(
             node,
             false,

@@ -71,7 +71,7 @@ public final class OtherRegions implements AutoCloseable {
   }
 
   private final Contacts contacts;
-  private final BooleanSupplier standsIn;
+  private final BooleanSupplier canFailOver;
   private final Database database;
   private final DatabasePools local;
   private final EventLoop loop;
@@ -92,18 +92,18 @@ public final class OtherRegions implements AutoCloseable {
   /**
    * Opens no connection yet. Close the {@code local} pools first.
    *
-   * @param standsIn whether drivers may use another region while the local database is lost
+   * @param canFailOver whether drivers may use another region while the local database is lost
    * @param loop runs Weir's own statements
    */
   public OtherRegions(
       Contacts contacts,
-      BooleanSupplier standsIn,
+      BooleanSupplier canFailOver,
       Database database,
       DatabasePools local,
       Optional<Function<InetSocketAddress, SSLEngine>> tls,
       EventLoop loop) {
     this.contacts = contacts;
-    this.standsIn = standsIn;
+    this.canFailOver = canFailOver;
     this.database = database;
     this.local = local;
     this.loop = loop;
@@ -125,7 +125,7 @@ public final class OtherRegions implements AutoCloseable {
         endpoints.put(region, latest);
       }
     }
-    List<PeerPools> usable = standIns();
+    List<PeerPools> usable = failoverRegions();
     local.setReplaceable(!usable.isEmpty() && !isSilent(usable.getFirst()));
     if (usable.isEmpty() || !local.isCutOff()) {
       keyspaces = Map.of();
@@ -226,11 +226,11 @@ public final class OtherRegions implements AutoCloseable {
   }
 
   /** The regions that may serve a driver's session, in failover order. Silent ones come last. */
-  List<PeerPools> standIns() {
+  List<PeerPools> failoverRegions() {
     List<PeerPools> answering = new ArrayList<>();
     List<PeerPools> silent = new ArrayList<>();
     pools.forEach((region, way) -> {
-      if (standsIn.getAsBoolean() && isElsewhere(endpointsOf(region))) {
+      if (canFailOver.getAsBoolean() && isElsewhere(endpointsOf(region))) {
         (isSilent(way) ? silent : answering).add(way);
       }
     });

@@ -77,7 +77,7 @@ public final class Upstream {
     CLOSED;
 
     State after(DatabaseCall call) {
-      if (this != SERVING || !call.isStranded()) {
+      if (this != SERVING || !call.hasNoConnection()) {
         return this;
       }
       return call.rejection().isPresent() ? REJECTED : NO_CONNECTION;
@@ -116,7 +116,7 @@ public final class Upstream {
   private void logIn(Frame step, Consumer<Outcome<Frame>> callback) {
     DatabaseCall.Ending respond = (_, outcome) -> callback.accept(outcome);
     if (login.hasPool()) {
-      callAnywhere(UpstreamRequest.atHome(step, RequestKind.SESSION, ""), respond);
+      callAnywhere(UpstreamRequest.toControlNode(step, RequestKind.SESSION, ""), respond);
       return;
     }
     Frame challenge = login.answerFromMemory(step).orElse(null);
@@ -144,7 +144,7 @@ public final class Upstream {
             statement.partition(),
             !statement.isOnData(),
             senderOf(statement, () -> false));
-    if (request.home() && request.kind().isRepeatable()) {
+    if (request.forControlNode() && request.kind().isRepeatable()) {
       callAnywhere(request, (_, outcome) -> callback.accept(outcome));
       return;
     }
@@ -154,10 +154,10 @@ public final class Upstream {
         (call, outcome) -> {
           call.laterAttemptNanos().ifPresent(statement.progress()::onLaterAttempt);
           boolean mayUseOtherRegion =
-              call.isStranded()
+              call.hasNoConnection()
                   && call.rejection().isEmpty()
-                  && mayHop()
-                  && !regions.standIns().isEmpty();
+                  && mayForward()
+                  && !regions.failoverRegions().isEmpty();
           if (!mayUseOtherRegion) {
             updateState(call);
           } else if (!owner.isPeer()) {
@@ -169,11 +169,11 @@ public final class Upstream {
   }
 
   /** Whether the login can be replayed at a peer. */
-  public boolean mayHop() {
-    return !login.pool().isSealed();
+  public boolean mayForward() {
+    return !login.pool().isDedicated();
   }
 
-  /** Whether {@link #hop} would find a connection now. */
+  /** Whether {@link #forward} would find a connection now. */
   public boolean isReady(
       PeerPools peers, NodeId peer, CqlRequest request, ForwardFrames.Caller caller) {
     return state != State.CLOSED
@@ -190,7 +190,7 @@ public final class Upstream {
   }
 
   /** Lets another node of this region serve a request. */
-  public void hop(
+  public void forward(
       PeerPools peers,
       NodeId peer,
       CqlRequest request,
@@ -217,7 +217,7 @@ public final class Upstream {
       CompletableFuture<Outcome<Frame>> answer) {
     regions
         .poolsOf(region)
-        .filter(_ -> mayHop())
+        .filter(_ -> mayForward())
         .ifPresentOrElse(
             peers ->
                 Forward.toRegion(poolFor(peers, answer), wrap(request, caller, answer), answer),
@@ -276,7 +276,7 @@ public final class Upstream {
   public CompletableFuture<Frame> read(Frame frame, String keyspace) {
     var answer = new CompletableFuture<Frame>();
     callAnywhere(
-        UpstreamRequest.atHome(frame, RequestKind.READ, keyspace),
+        UpstreamRequest.toControlNode(frame, RequestKind.READ, keyspace),
         answering(frame, answer::complete));
     return answer;
   }
@@ -307,7 +307,7 @@ public final class Upstream {
    */
   private void askSupported(Frame options, Consumer<Frame> callback) {
     var remote =
-        UpstreamRequest.atHome(
+        UpstreamRequest.toControlNode(
             MessageCodec.encode(Version.V4, Options.INSTANCE), RequestKind.READ, "");
     login.askSupported(
         options,
@@ -322,7 +322,9 @@ public final class Upstream {
 
   /** Leaves {@link State#SERVING} unless the login has a connection in some region, or gets one. */
   private void checkConnected(String keyspace) {
-    if (!checking && state != State.CLOSED && standIns().stream().noneMatch(login::isConnectedTo)) {
+    if (!checking
+        && state != State.CLOSED
+        && failoverRegions().stream().noneMatch(login::isConnectedTo)) {
       checking = true;
       var _ =
           read(MessageCodec.encode(login.version(), Options.INSTANCE), keyspace)
@@ -353,8 +355,10 @@ public final class Upstream {
     });
   }
 
-  private List<PeerPools> standIns() {
-    return owner.isPeer() || (login.hasPool() && !mayHop()) ? List.of() : regions.standIns();
+  private List<PeerPools> failoverRegions() {
+    return owner.isPeer() || (login.hasPool() && !mayForward())
+        ? List.of()
+        : regions.failoverRegions();
   }
 
   /** Returns the ending of a local call, which tries the other regions if the call has not run. */
@@ -363,7 +367,7 @@ public final class Upstream {
     return (local, outcome) -> {
       boolean leaves = outcome.isDueTo(Cause.UNREACHED) && local.rejection().isEmpty();
       tryRegions(
-          leaves ? standIns() : List.of(),
+          leaves ? failoverRegions() : List.of(),
           remote,
           ending,
           () -> {
@@ -430,7 +434,7 @@ public final class Upstream {
   }
 
   /** Whether {@link Owner#onNoDatabaseNode} has been called. */
-  public boolean isStranded() {
+  public boolean hasNoConnection() {
     return state == State.NO_CONNECTION || state == State.REJECTED;
   }
 

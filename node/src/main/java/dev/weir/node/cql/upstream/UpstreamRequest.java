@@ -15,14 +15,15 @@ import java.util.Optional;
  * A request on its way to the database.
  *
  * @param keyspace the one in which it has to run; may be empty
- * @param home whether it needs the database node that has seen the login's latest schema change
+ * @param forControlNode whether it needs the database node that has seen the login's latest schema
+ *     change
  */
 public record UpstreamRequest(
     Frame frame,
     RequestKind kind,
     String keyspace,
     Optional<Partition> partition,
-    boolean home,
+    boolean forControlNode,
     Sender sender) {
 
   /** Tells whether a request is still wanted. Any thread may call. */
@@ -42,17 +43,17 @@ public record UpstreamRequest(
   }
 
   /** Returns a request that concerns no user's data. */
-  static UpstreamRequest atHome(Frame frame, RequestKind kind, String keyspace) {
+  static UpstreamRequest toControlNode(Frame frame, RequestKind kind, String keyspace) {
     return new UpstreamRequest(frame, kind, keyspace, Optional.empty(), true, () -> false);
   }
 
   static UpstreamRequest use(int version, String keyspace) {
     var use = new Query("USE \"%s\"".formatted(keyspace.replace("\"", "\"\"")));
-    return atHome(MessageCodec.encode(version, use), RequestKind.SESSION, "");
+    return toControlNode(MessageCodec.encode(version, use), RequestKind.SESSION, "");
   }
 
   UpstreamRequest withFrame(Frame other) {
-    return new UpstreamRequest(other, kind, keyspace, partition, home, sender);
+    return new UpstreamRequest(other, kind, keyspace, partition, forControlNode, sender);
   }
 
   boolean isConditional() {

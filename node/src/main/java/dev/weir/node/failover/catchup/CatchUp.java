@@ -64,7 +64,7 @@ public final class CatchUp {
 
   /** Says why the journals do not name all that the local database lacks; empty if they do. */
   public static Optional<String> reasonForFullRepair(RegionLock.Status status) {
-    if (status.orders().lost() || status.claims().haveMovedConditions()) {
+    if (status.orders().lost() || status.claims().haveMovedLwt()) {
       return Optional.of("the region was declared lost");
     }
     return status.claims().unrepaired().stream()
@@ -76,7 +76,7 @@ public final class CatchUp {
   /** Chooses the first running node that reaches the database. */
   public static Optional<String> workerOf(Claims claims, Predicate<String> isPresent) {
     return claims.active().stream()
-        .filter(claim -> claim.isJournaled() && claim.stance() != RoutingMode.WAITING)
+        .filter(claim -> claim.isJournaled() && claim.routingMode() != RoutingMode.WAITING)
         .map(Claim::node)
         .filter(isPresent)
         .min(Comparator.naturalOrder());

@@ -6,7 +6,7 @@ package dev.weir.node.failover.decision;
  * @param holder a random number of the process
  * @param version rises with each write, and is its timestamp. Its high bits are flags, which an
  *     older node takes for part of the number
- * @param absence the latest version up to which the process may have served at the refuge, or 0
+ * @param outage the latest version up to which the process may have served at the refuge, or 0
  * @param moved the same for conditions that committed only there
  * @param repaired the latest absence that has been repaired, or 0
  */
@@ -14,9 +14,9 @@ public record Claim(
     long holder,
     String node,
     long version,
-    RoutingMode stance,
-    LwtRegion conditions,
-    long absence,
+    RoutingMode routingMode,
+    LwtRegion lwtRegion,
+    long outage,
     long moved,
     long repaired) {
 
@@ -40,20 +40,20 @@ public record Claim(
         RETIRED | version,
         RoutingMode.WAITING,
         LwtRegion.NOWHERE,
-        absence,
+        outage,
         moved,
         repaired);
   }
 
   /** Returns this row with the one cell that other processes write. */
-  public Claim withRepaired(long repairedAbsence) {
-    return new Claim(holder, node, version, stance, conditions, absence, moved, repairedAbsence);
+  public Claim withRepaired(long repairedOutage) {
+    return new Claim(holder, node, version, routingMode, lwtRegion, outage, moved, repairedOutage);
   }
 
   /** The right to run lightweight transactions never expires. */
   Claim expired() {
     return new Claim(
-        holder, node, version, RoutingMode.WAITING, conditions, absence, moved, repaired);
+        holder, node, version, RoutingMode.WAITING, lwtRegion, outage, moved, repaired);
   }
 
   public boolean isLeased() {
@@ -69,7 +69,7 @@ public record Claim(
     return version >= RETIRED;
   }
 
-  boolean isBehind() {
-    return absence > repaired;
+  boolean needsRepair() {
+    return outage > repaired;
   }
 }

@@ -17,8 +17,8 @@ public record Claims(List<Claim> all) {
   }
 
   /** Whether the local database may lack writes that the region acknowledged. */
-  public boolean isBehind() {
-    return all.stream().anyMatch(Claim::isBehind);
+  public boolean needsRepair() {
+    return all.stream().anyMatch(Claim::needsRepair);
   }
 
   /**
@@ -26,12 +26,12 @@ public record Claims(List<Claim> all) {
    * repair that starts then misses its later writes.
    */
   public OptionalInt outage() {
-    if (!isBehind() || has(RoutingMode.AWAY)) {
+    if (!needsRepair() || has(RoutingMode.AWAY)) {
       return OptionalInt.empty();
     }
     long sum = 0;
     for (Claim claim : unrepaired()) {
-      long mixed = (claim.holder() + claim.absence()) * MIXER;
+      long mixed = (claim.holder() + claim.outage()) * MIXER;
       sum += (mixed ^ (mixed >>> Integer.SIZE)) * MIXER;
     }
     return OptionalInt.of(FIRST_NUMBER + Math.floorMod(sum, 9 * FIRST_NUMBER));
@@ -43,7 +43,7 @@ public record Claims(List<Claim> all) {
   }
 
   public List<Claim> unrepaired() {
-    return all.stream().filter(Claim::isBehind).toList();
+    return all.stream().filter(Claim::needsRepair).toList();
   }
 
   Optional<Claim> activeOf(long holder) {
@@ -54,8 +54,8 @@ public record Claims(List<Claim> all) {
     return new Claims(all.stream().filter(claim -> claim.holder() != holder).toList());
   }
 
-  boolean allowHome() {
-    return !has(RoutingMode.AWAY) && !isBehind();
+  boolean allowLocal() {
+    return !has(RoutingMode.AWAY) && !needsRepair();
   }
 
   /** A BOTH claim shows that the database serves, so the region need not fall further behind. */
@@ -63,17 +63,17 @@ public record Claims(List<Claim> all) {
     return !has(RoutingMode.HOME) && (!has(RoutingMode.BOTH) || has(RoutingMode.AWAY));
   }
 
-  boolean allowConditions(LwtRegion place) {
+  boolean allowLwt(LwtRegion place) {
     return all.stream()
-        .allMatch(claim -> claim.conditions() == place || claim.conditions() == LwtRegion.NOWHERE);
+        .allMatch(claim -> claim.lwtRegion() == place || claim.lwtRegion() == LwtRegion.NOWHERE);
   }
 
   /** Whether only the refuge may know some conditional writes. */
-  public boolean haveMovedConditions() {
+  public boolean haveMovedLwt() {
     return all.stream().anyMatch(claim -> claim.moved() > claim.repaired());
   }
 
-  private boolean has(RoutingMode stance) {
-    return all.stream().anyMatch(claim -> claim.stance() == stance);
+  private boolean has(RoutingMode routingMode) {
+    return all.stream().anyMatch(claim -> claim.routingMode() == routingMode);
   }
 }

@@ -14,12 +14,12 @@ public final class CqlClaimTable implements ClaimTable {
   private static final String COLUMNS = "holder, node, version, stance, conditions, absence, moved";
   private static final String ROW = " WHERE region = ? AND holder = ?";
 
-  private final RemoteDatabase refuge;
+  private final RemoteDatabase failoverRegion;
   private final String table;
   private final String region;
 
-  public CqlClaimTable(RemoteDatabase refuge, String keyspace, Region region) {
-    this.refuge = refuge;
+  public CqlClaimTable(RemoteDatabase failoverRegion, String keyspace, Region region) {
+    this.failoverRegion = failoverRegion;
     this.table = "\"" + keyspace + "\".region_claims";
     this.region = region.name();
   }
@@ -27,7 +27,7 @@ public final class CqlClaimTable implements ClaimTable {
   /** Fails on a claim that only a newer version can read, because it may exclude this node's. */
   @Override
   public CompletionStage<Claims> read() {
-    return refuge
+    return failoverRegion
         .query(
             "SELECT " + COLUMNS + ", repaired FROM " + table + " WHERE region = ?",
             List.of(Cells.of(region)))
@@ -41,7 +41,7 @@ public final class CqlClaimTable implements ClaimTable {
 
   @Override
   public CompletionStage<?> write(Claim claim) {
-    return refuge.query(
+    return failoverRegion.query(
         "INSERT INTO %s (region, %s) VALUES (?, ?, ?, ?, ?, ?, ?, ?) USING TIMESTAMP ?"
             .formatted(table, COLUMNS),
         List.of(
@@ -49,9 +49,9 @@ public final class CqlClaimTable implements ClaimTable {
             Cells.of(claim.holder()),
             Cells.of(claim.node()),
             Cells.of(claim.version()),
-            Cells.of(claim.stance().name().toLowerCase(Locale.ROOT)),
-            Cells.of(claim.conditions().name().toLowerCase(Locale.ROOT)),
-            Cells.of(claim.absence()),
+            Cells.of(claim.routingMode().name().toLowerCase(Locale.ROOT)),
+            Cells.of(claim.lwtRegion().name().toLowerCase(Locale.ROOT)),
+            Cells.of(claim.outage()),
             Cells.of(claim.moved()),
             Cells.of(claim.version())));
   }
@@ -59,13 +59,13 @@ public final class CqlClaimTable implements ClaimTable {
   @Override
   public CompletionStage<?> markRepaired(List<Claim> claims) {
     String update = "UPDATE " + table + " USING TIMESTAMP ? SET repaired = ?" + ROW + "; ";
-    return refuge.query(
+    return failoverRegion.query(
         "BEGIN UNLOGGED BATCH " + update.repeat(claims.size()) + "APPLY BATCH",
         claims.stream()
             .flatMap(claim ->
                 Stream.of(
-                    Cells.of(claim.absence()),
-                    Cells.of(claim.absence()),
+                    Cells.of(claim.outage()),
+                    Cells.of(claim.outage()),
                     Cells.of(region),
                     Cells.of(claim.holder())))
             .toList());
@@ -73,7 +73,7 @@ public final class CqlClaimTable implements ClaimTable {
 
   @Override
   public CompletionStage<?> delete(long holder) {
-    return refuge.query(
+    return failoverRegion.query(
         "DELETE FROM " + table + " USING TIMESTAMP ?" + ROW,
         List.of(Cells.of(Claim.DELETED), Cells.of(region), Cells.of(holder)));
   }

@@ -54,7 +54,7 @@ public record CqlJournalTable(RemoteDatabase database, String keyspace, Region r
     return database.query(
         "DELETE FROM %s USING TIMESTAMP ? %s".formatted(table(), BUCKET),
         List.of(
-            Cells.of(claim.absence()),
+            Cells.of(claim.outage()),
             Cells.of(region.name()),
             Cells.of(claim.holder()),
             Cells.ofInt(bucket)));

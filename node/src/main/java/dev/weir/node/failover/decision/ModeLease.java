@@ -20,44 +20,44 @@ public final class ModeLease {
     CompletionStage<?> record(List<JournalEntry> entries);
   }
 
-  private final RoutingMode stance;
-  private final LwtRegion conditions;
-  private final boolean behind;
+  private final RoutingMode routingMode;
+  private final LwtRegion lwtRegion;
+  private final boolean needsRepair;
   private final BooleanSupplier lease;
   private final Journal journal;
   private final AtomicInteger statements = new AtomicInteger();
   private volatile boolean written;
   private volatile boolean revoked;
 
-  public ModeLease(RoutingMode stance, LwtRegion conditions, boolean behind) {
-    this(stance, conditions, behind, () -> true, Journal.NONE);
+  public ModeLease(RoutingMode routingMode, LwtRegion lwtRegion, boolean needsRepair) {
+    this(routingMode, lwtRegion, needsRepair, () -> true, Journal.NONE);
   }
 
   public ModeLease(
-      RoutingMode stance,
-      LwtRegion conditions,
-      boolean behind,
+      RoutingMode routingMode,
+      LwtRegion lwtRegion,
+      boolean needsRepair,
       BooleanSupplier lease,
       Journal journal) {
     this.lease = lease;
     this.journal = journal;
-    this.stance = stance;
-    this.conditions = conditions;
-    this.behind = behind;
+    this.routingMode = routingMode;
+    this.lwtRegion = lwtRegion;
+    this.needsRepair = needsRepair;
   }
 
-  public RoutingMode stance() {
-    return stance;
+  public RoutingMode routingMode() {
+    return routingMode;
   }
 
   /** Unless the stance names the same place, a condition must commit in every region. */
-  public LwtRegion conditions() {
-    return conditions;
+  public LwtRegion lwtRegion() {
+    return lwtRegion;
   }
 
   /** Whether the local database may lack writes that the region acknowledged. */
-  public boolean isBehind() {
-    return behind;
+  public boolean needsRepair() {
+    return needsRepair;
   }
 
   /** Whether an answer must be discarded. Ask after it has arrived, and before {@link #leave}. */
@@ -104,7 +104,7 @@ public final class ModeLease {
 
   /** Whether a node with these rights may pass the term's answers on. */
   boolean isCoveredBy(Rights rights) {
-    return (stance == rights.stance() || !stance.needsLock() || hasLapsed())
-        && (conditions == rights.conditions() || conditions == LwtRegion.NOWHERE);
+    return (routingMode == rights.routingMode() || !routingMode.needsLock() || hasLapsed())
+        && (lwtRegion == rights.lwtRegion() || lwtRegion == LwtRegion.NOWHERE);
   }
 }

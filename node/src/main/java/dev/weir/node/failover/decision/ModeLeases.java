@@ -16,7 +16,7 @@ final class ModeLeases {
   /** The longest wait for an ended term's statements. */
   private static final long DRAIN_NANOS = Duration.ofSeconds(5).toNanos();
 
-  private record Ended(ModeLease term, long atNanos) {}
+  private record Ended(ModeLease modeLease, long atNanos) {}
 
   private final List<Ended> ended = new ArrayList<>();
   private volatile ModeLease current;
@@ -31,17 +31,17 @@ final class ModeLeases {
 
   ModeLease enter(boolean writes) {
     while (true) {
-      ModeLease term = current;
-      term.enter(writes);
-      if (term.equals(current)) {
-        return term;
+      ModeLease modeLease = current;
+      modeLease.enter(writes);
+      if (modeLease.equals(current)) {
+        return modeLease;
       }
-      term.leave();
+      modeLease.leave();
     }
   }
 
   void begin(ModeLease next, long nowNanos) {
-    ended.removeIf(each -> each.term().isEmpty());
+    ended.removeIf(each -> each.modeLease().isEmpty());
     ended.add(new Ended(current, nowNanos));
     current = next;
   }
@@ -50,25 +50,25 @@ final class ModeLeases {
   boolean drainTo(Rights kept, boolean atOnce, long nowNanos) {
     boolean drained = true;
     for (Ended each : ended) {
-      ModeLease term = each.term();
-      if (term.isEmpty() || term.isCoveredBy(kept)) {
+      ModeLease modeLease = each.modeLease();
+      if (modeLease.isEmpty() || modeLease.isCoveredBy(kept)) {
         continue;
       }
       if (atOnce || nowNanos - each.atNanos() >= DRAIN_NANOS) {
-        term.revoke();
+        modeLease.revoke();
       } else {
         drained = false;
       }
     }
-    ended.removeIf(each -> each.term().isRevoked());
+    ended.removeIf(each -> each.modeLease().isRevoked());
     return drained;
   }
 
   /** Revokes the ended terms of this stance. */
-  void revoke(RoutingMode stance) {
+  void revoke(RoutingMode routingMode) {
     ended.stream()
-        .map(Ended::term)
-        .filter(term -> term.stance() == stance)
+        .map(Ended::modeLease)
+        .filter(modeLease -> modeLease.routingMode() == routingMode)
         .forEach(ModeLease::revoke);
   }
 }

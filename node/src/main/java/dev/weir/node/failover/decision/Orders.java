@@ -5,15 +5,16 @@ import dev.weir.topology.Region;
 import java.time.Instant;
 
 /** The operators' overrides that bear on a region's decision. */
-public record Orders(boolean evacuated, boolean lost, boolean refugeLost) {
+public record Orders(boolean evacuated, boolean lost, boolean failoverRegionLost) {
 
   public static final Orders NONE = new Orders(false, false, false);
 
   /** Returns the orders in force at {@code now}. */
-  public static Orders of(OverrideSet overrides, Region home, Region refuge, Instant now) {
+  public static Orders of(
+      OverrideSet overrides, Region localRegion, Region failoverRegion, Instant now) {
     return new Orders(
-        overrides.of(home).filter(override -> override.awayShare(now) > 0).isPresent(),
-        overrides.of(home).filter(override -> override.isLost(now)).isPresent(),
-        overrides.of(refuge).filter(override -> override.isLost(now)).isPresent());
+        overrides.of(localRegion).filter(override -> override.awayFraction(now) > 0).isPresent(),
+        overrides.of(localRegion).filter(override -> override.isLost(now)).isPresent(),
+        overrides.of(failoverRegion).filter(override -> override.isLost(now)).isPresent());
   }
 }

@@ -18,7 +18,7 @@ public interface RegionDecision {
    * @param down whether the local database has failed for {@code failover.region-delay}
    * @param healthy whether the local database is fully back
    */
-  void tick(boolean down, boolean healthy, boolean refugeReachable);
+  void tick(boolean down, boolean healthy, boolean failoverRegionReachable);
 
   /** Whether a statement that cannot keep its guarantee runs anyway, and gets the fallback mark. */
   default boolean allowsFallbacks() {
@@ -34,21 +34,21 @@ public interface RegionDecision {
   boolean isIdle();
 
   /** Returns the decision of a node whose {@code LOCAL_*} statements never leave. */
-  static RegionDecision atHome() {
-    ModeLease home = new ModeLease(RoutingMode.HOME, LwtRegion.HOME, false);
+  static RegionDecision atLocal() {
+    ModeLease localRegion = new ModeLease(RoutingMode.HOME, LwtRegion.HOME, false);
     return new RegionDecision() {
       @Override
       public ModeLease enter(boolean writes) {
-        return home;
+        return localRegion;
       }
 
       @Override
       public ModeLease current() {
-        return home;
+        return localRegion;
       }
 
       @Override
-      public void tick(boolean down, boolean healthy, boolean refugeReachable) {}
+      public void tick(boolean down, boolean healthy, boolean failoverRegionReachable) {}
 
       @Override
       public boolean isIdle() {

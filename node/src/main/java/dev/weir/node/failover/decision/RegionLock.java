@@ -43,8 +43,8 @@ public final class RegionLock implements RegionDecision {
 
   private static final Duration POLL_WAITING = Duration.ofMillis(40);
   private static final Duration POLL_BLOCKED = Duration.ofMillis(150);
-  private static final Duration POLL_BEHIND = Duration.ofMillis(500);
-  private static final Duration POLL_AT_HOME = Duration.ofSeconds(5);
+  private static final Duration POLL_DURING_REPAIR = Duration.ofMillis(500);
+  private static final Duration POLL_WHILE_LOCAL = Duration.ofSeconds(5);
 
   private static final String UNREAD = "no answer yet";
 
@@ -54,7 +54,8 @@ public final class RegionLock implements RegionDecision {
    * @param claims as last read
    * @param problem why the last call of the table failed; empty if it succeeded
    */
-  public record Status(ModeLease term, Claims claims, Orders orders, Optional<String> problem) {}
+  public record Status(
+      ModeLease modeLease, Claims claims, Orders orders, Optional<String> problem) {}
 
   private record Tables(ClaimTable claims, JournalTable journal) {}
 
@@ -64,7 +65,7 @@ public final class RegionLock implements RegionDecision {
   private final Supplier<Orders> overrides;
   private final Ticker ticker;
   private final RandomGenerator random;
-  private final ModeLeases terms;
+  private final ModeLeases modeLeases;
 
   private Optional<Tables> tables = Optional.empty();
   private volatile Orders orders = Orders.NONE;
@@ -78,11 +79,11 @@ public final class RegionLock implements RegionDecision {
 
   private long holder;
   private long version;
-  private long absence;
+  private long outage;
   private long moved;
   private boolean journalExists;
   private ClaimLease lease;
-  private ClaimLease termLease = ClaimLease.ENDLESS;
+  private ClaimLease leaseOfMode = ClaimLease.ENDLESS;
 
   /** When the latest write started. */
   private long writtenNanos;
@@ -121,13 +122,13 @@ public final class RegionLock implements RegionDecision {
       RandomGenerator random) {
     this.leased = leased;
     this.lease = leased ? ClaimLease.lapsed(ticker) : ClaimLease.ENDLESS;
-    this.terms = new ModeLeases(leased ? RoutingMode.FALLBACK : RoutingMode.BOTH);
+    this.modeLeases = new ModeLeases(leased ? RoutingMode.FALLBACK : RoutingMode.BOTH);
     this.node = node.name();
     this.overrides = overrides;
     this.ticker = ticker;
     this.random = random;
     this.holder = random.nextLong();
-    this.calledNanos = ticker.nanos() - POLL_AT_HOME.toNanos();
+    this.calledNanos = ticker.nanos() - POLL_WHILE_LOCAL.toNanos();
   }
 
   /** Starts to take part, with the next tick. */
@@ -137,7 +138,7 @@ public final class RegionLock implements RegionDecision {
 
   @Override
   public ModeLease enter(boolean writes) {
-    return terms.enter(writes);
+    return modeLeases.enter(writes);
   }
 
   @Override
@@ -152,12 +153,12 @@ public final class RegionLock implements RegionDecision {
 
   @Override
   public ModeLease current() {
-    return terms.current();
+    return modeLeases.current();
   }
 
   @Override
-  public synchronized void tick(boolean down, boolean isHealthy, boolean refugeReachable) {
-    boolean leaves = down && refugeReachable;
+  public synchronized void tick(boolean down, boolean isHealthy, boolean failoverRegionReachable) {
+    boolean leaves = down && failoverRegionReachable;
     if (leaves && !leaving) {
       leavingSinceNanos = ticker.nanos();
       fresh = false;
@@ -183,15 +184,15 @@ public final class RegionLock implements RegionDecision {
       return;
     }
     if (!lease.isValid()) {
-      held = held.withoutStance();
+      held = held.withoutMode();
     }
     Rights wanted = wanted();
-    serveWith(orders.refugeLost() ? Rights.HOME : held.and(wanted));
+    serveWith(orders.failoverRegionLost() ? Rights.LOCAL : held.and(wanted));
     if (calling || tables.isEmpty()) {
       return;
     }
     boolean changes = !stored || !wanted.equals(claimed);
-    if (fresh && changes && terms.drainTo(wanted, isUrgent(), ticker.nanos())) {
+    if (fresh && changes && modeLeases.drainTo(wanted, isUrgent(), ticker.nanos())) {
       held = held.and(wanted);
       write(wanted);
     } else if (fresh && leased && ticker.nanos() - writtenNanos >= ClaimLease.RENEWAL.toNanos()) {
@@ -204,7 +205,7 @@ public final class RegionLock implements RegionDecision {
   }
 
   private void write(Rights rights) {
-    if (journalExists && absence == 0 && claimed.stance() != RoutingMode.AWAY) {
+    if (journalExists && outage == 0 && claimed.routingMode() != RoutingMode.AWAY) {
       version |= Claim.JOURNALED;
     }
     version |= leased ? Claim.LEASED : 0;
@@ -233,105 +234,110 @@ public final class RegionLock implements RegionDecision {
 
   /** Statements at a failed database may never end. */
   private boolean isUrgent() {
-    return leaving && held.stance() != RoutingMode.AWAY;
+    return leaving && held.routingMode() != RoutingMode.AWAY;
   }
 
   private Rights wanted() {
-    if (orders.refugeLost() || (held.equals(Rights.HOME) && !leaving)) {
-      return Rights.HOME;
+    if (orders.failoverRegionLost() || (held.equals(Rights.LOCAL) && !leaving)) {
+      return Rights.LOCAL;
     }
-    RoutingMode stance = wantedStance();
-    boolean away = stance == RoutingMode.AWAY && held.stance() == RoutingMode.AWAY;
-    LwtRegion conditions = wantedConditions(away);
+    RoutingMode routingMode = wantedMode();
+    boolean away = routingMode == RoutingMode.AWAY && held.routingMode() == RoutingMode.AWAY;
+    LwtRegion lwtRegion = wantedLwtRegion(away);
     // Only a holder marks the conditions as moved, or a stale claim would justify itself.
-    boolean atRefuge = conditions == LwtRegion.REFUGE && held.conditions() == LwtRegion.REFUGE;
-    return new Rights(stance, conditions, away && atRefuge);
+    boolean atFailoverRegion =
+        lwtRegion == LwtRegion.REFUGE && held.lwtRegion() == LwtRegion.REFUGE;
+    return new Rights(routingMode, lwtRegion, away && atFailoverRegion);
   }
 
-  private RoutingMode wantedStance() {
+  private RoutingMode wantedMode() {
     // Only the refuge can give HOME back, so the node keeps it until the refuge has answered.
-    if ((held.stance() == RoutingMode.HOME && !(leaving && fresh))
-        || (held.stance() == RoutingMode.AWAY && !healthy)) {
-      return held.stance();
+    if ((held.routingMode() == RoutingMode.HOME && !(leaving && fresh))
+        || (held.routingMode() == RoutingMode.AWAY && !healthy)) {
+      return held.routingMode();
     }
     if (leaving) {
       return claims.without(holder).allowAway() ? RoutingMode.AWAY : RoutingMode.WAITING;
     }
-    if (claims.allowHome()) {
+    if (claims.allowLocal()) {
       return RoutingMode.HOME;
     }
-    return healthy || claimed.stance() == RoutingMode.BOTH ? RoutingMode.BOTH : RoutingMode.WAITING;
+    return healthy || claimed.routingMode() == RoutingMode.BOTH
+        ? RoutingMode.BOTH
+        : RoutingMode.WAITING;
   }
 
-  private LwtRegion wantedConditions(boolean away) {
-    boolean toRefuge =
-        (away && orders.lost())
-            || (held.conditions() != LwtRegion.HOME && claims.haveMovedConditions());
-    LwtRegion place = toRefuge ? LwtRegion.REFUGE : LwtRegion.HOME;
-    return held.conditions() == place || claims.without(holder).allowConditions(place)
+  private LwtRegion wantedLwtRegion(boolean away) {
+    boolean toFailoverRegion =
+        (away && orders.lost()) || (held.lwtRegion() != LwtRegion.HOME && claims.haveMovedLwt());
+    LwtRegion place = toFailoverRegion ? LwtRegion.REFUGE : LwtRegion.HOME;
+    return held.lwtRegion() == place || claims.without(holder).allowLwt(place)
         ? place
         : LwtRegion.NOWHERE;
   }
 
   /** Begins a new term, unless the current one fits these rights. */
   private void serveWith(Rights rights) {
-    RoutingMode stance = stanceWith(rights);
+    RoutingMode routingMode = modeWith(rights);
     boolean unmarked =
-        stance == RoutingMode.AWAY && rights.conditions() == LwtRegion.REFUGE && !rights.moved();
-    LwtRegion conditions = unmarked ? LwtRegion.NOWHERE : rights.conditions();
-    boolean behind = stance != RoutingMode.HOME && claims.isBehind();
-    ModeLease old = terms.current();
-    if (old.stance() == stance
-        && old.conditions() == conditions
-        && old.isBehind() == behind
-        && leaseFor(stance).equals(termLease)) {
+        routingMode == RoutingMode.AWAY
+            && rights.lwtRegion() == LwtRegion.REFUGE
+            && !rights.moved();
+    LwtRegion lwtRegion = unmarked ? LwtRegion.NOWHERE : rights.lwtRegion();
+    boolean needsRepair = routingMode != RoutingMode.HOME && claims.needsRepair();
+    ModeLease old = modeLeases.current();
+    if (old.routingMode() == routingMode
+        && old.lwtRegion() == lwtRegion
+        && old.needsRepair() == needsRepair
+        && leaseFor(routingMode).equals(leaseOfMode)) {
       return;
     }
-    termLease = leaseFor(stance);
-    terms.begin(
-        new ModeLease(stance, conditions, behind, termLease::isValid, journalFor(stance)),
+    leaseOfMode = leaseFor(routingMode);
+    modeLeases.begin(
+        new ModeLease(
+            routingMode, lwtRegion, needsRepair, leaseOfMode::isValid, journalFor(routingMode)),
         ticker.nanos());
     // A database that was declared lost may return empty, so it needs a repair even without writes.
-    if (old.stance() == RoutingMode.AWAY
-        && (old.hadWrites() || orders.lost() || old.conditions() == LwtRegion.REFUGE)) {
-      absence = version + 1;
-      moved = old.conditions() == LwtRegion.REFUGE ? absence : moved;
+    if (old.routingMode() == RoutingMode.AWAY
+        && (old.hadWrites() || orders.lost() || old.lwtRegion() == LwtRegion.REFUGE)) {
+      outage = version + 1;
+      moved = old.lwtRegion() == LwtRegion.REFUGE ? outage : moved;
     }
-    if (stance == RoutingMode.AWAY) {
+    if (routingMode == RoutingMode.AWAY) {
       // Their statements wait for the lost database.
-      terms.revoke(RoutingMode.BOTH);
+      modeLeases.revoke(RoutingMode.BOTH);
     }
     if (!stopped) {
       log.info(
           "CQL stance {}, conditions {}{}",
-          Metric.labelValue(stance),
-          Metric.labelValue(conditions),
-          behind ? "; the region is behind" : "");
+          Metric.labelValue(routingMode),
+          Metric.labelValue(lwtRegion),
+          needsRepair ? "; the region is behind" : "");
     }
   }
 
-  private ClaimLease leaseFor(RoutingMode stance) {
-    return stance.needsLock() && !orders.refugeLost() ? lease : ClaimLease.ENDLESS;
+  private ClaimLease leaseFor(RoutingMode routingMode) {
+    return routingMode.needsLock() && !orders.failoverRegionLost() ? lease : ClaimLease.ENDLESS;
   }
 
-  private ModeLease.Journal journalFor(RoutingMode stance) {
-    return stance == RoutingMode.AWAY && (version & Claim.JOURNALED) != 0
+  private ModeLease.Journal journalFor(RoutingMode routingMode) {
+    return routingMode == RoutingMode.AWAY && (version & Claim.JOURNALED) != 0
         ? new JournalWriter(connected().journal(), holder, version)
         : ModeLease.Journal.NONE;
   }
 
-  private RoutingMode stanceWith(Rights rights) {
-    if (orders.refugeLost() || rights.stance() == RoutingMode.AWAY) {
-      return rights.stance();
+  private RoutingMode modeWith(Rights rights) {
+    if (orders.failoverRegionLost() || rights.routingMode() == RoutingMode.AWAY) {
+      return rights.routingMode();
     }
     if (!lease.isValid() && !orders.lost()) {
       return RoutingMode.FALLBACK;
     }
     // A node keeps HOME while it cannot reach the claims, so it has no switch to wait for.
-    if (isWaiting() && (rights.stance() != RoutingMode.HOME || problem.isEmpty())) {
+    if (isWaiting() && (rights.routingMode() != RoutingMode.HOME || problem.isEmpty())) {
       return RoutingMode.WAITING;
     }
-    return rights.stance() == RoutingMode.HOME && !orders.evacuated()
+    return rights.routingMode() == RoutingMode.HOME && !orders.evacuated()
         ? RoutingMode.HOME
         : RoutingMode.BOTH;
   }
@@ -352,17 +358,20 @@ public final class RegionLock implements RegionDecision {
   }
 
   private boolean isBlocked() {
-    return held.conditions() == LwtRegion.NOWHERE || (leaving && held.stance() != RoutingMode.AWAY);
+    return held.lwtRegion() == LwtRegion.NOWHERE
+        || (leaving && held.routingMode() != RoutingMode.AWAY);
   }
 
   private Duration pollInterval() {
     if (isBlocked()) {
-      return terms.current().stance() == RoutingMode.WAITING ? POLL_WAITING : POLL_BLOCKED;
+      return modeLeases.current().routingMode() == RoutingMode.WAITING
+          ? POLL_WAITING
+          : POLL_BLOCKED;
     }
     boolean losingLease = leased && problem.isPresent();
-    return held.equals(Rights.HOME) && !claims.isBehind() && !losingLease
-        ? POLL_AT_HOME
-        : POLL_BEHIND;
+    return held.equals(Rights.LOCAL) && !claims.needsRepair() && !losingLease
+        ? POLL_WHILE_LOCAL
+        : POLL_DURING_REPAIR;
   }
 
   /** An AWAY claim counts as an absence in advance, because its holder may crash. */
@@ -372,9 +381,9 @@ public final class RegionLock implements RegionDecision {
         holder,
         node,
         version,
-        claimed.stance(),
-        claimed.conditions(),
-        claimed.stance() == RoutingMode.AWAY ? version : absence,
+        claimed.routingMode(),
+        claimed.lwtRegion(),
+        claimed.routingMode() == RoutingMode.AWAY ? version : outage,
         claimed.moved() ? version : moved,
         0);
   }
@@ -393,8 +402,8 @@ public final class RegionLock implements RegionDecision {
       }
       held = granted();
     }
-    if (own.isPresent() && own.get().repaired() >= absence) {
-      absence = 0;
+    if (own.isPresent() && own.get().repaired() >= outage) {
+      outage = 0;
       moved = 0;
     }
     tidy(connected().claims());
@@ -404,38 +413,38 @@ public final class RegionLock implements RegionDecision {
   private void renewLease() {
     ClaimLease renewed = lease.renewed(writtenNanos);
     if (!renewed.equals(lease)) {
-      held = held.withoutStance();
+      held = held.withoutMode();
     }
     lease = renewed;
   }
 
   /** Keeps the rights that are held, because their terms may still be draining. */
   private Rights granted() {
-    if (orders.refugeLost()) {
-      boolean free = claims.allowHome() && claims.allowConditions(LwtRegion.HOME);
-      return free && claimed.equals(Rights.HOME) ? claimed : held;
+    if (orders.failoverRegionLost()) {
+      boolean free = claims.allowLocal() && claims.allowLwt(LwtRegion.HOME);
+      return free && claimed.equals(Rights.LOCAL) ? claimed : held;
     }
     Rights won = claimed.and(wanted());
     return new Rights(
-        won.stance() == RoutingMode.WAITING ? held.stance() : won.stance(),
-        won.conditions() == LwtRegion.NOWHERE ? held.conditions() : won.conditions(),
+        won.routingMode() == RoutingMode.WAITING ? held.routingMode() : won.routingMode(),
+        won.lwtRegion() == LwtRegion.NOWHERE ? held.lwtRegion() : won.lwtRegion(),
         won.moved() || held.moved());
   }
 
   /** Retires the claims of this node's earlier processes. The next read repeats a failed write. */
-  private void tidy(ClaimTable refuge) {
+  private void tidy(ClaimTable failoverRegion) {
     for (Claim claim : claims.without(holder).all()) {
-      if (claim.isRetired() && !claim.isBehind()) {
-        var _ = refuge.delete(claim.holder());
+      if (claim.isRetired() && !claim.needsRepair()) {
+        var _ = failoverRegion.delete(claim.holder());
       } else if (!claim.isRetired() && claim.node().equals(node)) {
-        var _ = refuge.write(claim.retired());
+        var _ = failoverRegion.write(claim.retired());
       }
     }
   }
 
   private void dropRights() {
     serveWith(Rights.NONE);
-    terms.drainTo(Rights.NONE, true, ticker.nanos());
+    modeLeases.drainTo(Rights.NONE, true, ticker.nanos());
     held = Rights.NONE;
     claimed = Rights.NONE;
     stored = false;
@@ -482,26 +491,26 @@ public final class RegionLock implements RegionDecision {
   }
 
   public synchronized Status status() {
-    return new Status(terms.current(), claims, orders, problem);
+    return new Status(modeLeases.current(), claims, orders, problem);
   }
 
   /**
    * Records that a repair or a catch-up has run since {@link Claims#outage} showed this number.
    * Completes with false if the region is behind for another outage.
    */
-  public CompletionStage<Boolean> markRepaired(int outage) {
-    ClaimTable refuge = connected().claims();
+  public CompletionStage<Boolean> markRepaired(int number) {
+    ClaimTable failoverRegion = connected().claims();
     long startNanos = ticker.nanos();
-    return refuge
+    return failoverRegion
         .read()
         .thenApply(read -> withExpiry(read, startNanos))
         .thenCompose(seen ->
-            seen.outage().equals(OptionalInt.of(outage))
-                ? refuge
+            seen.outage().equals(OptionalInt.of(number))
+                ? failoverRegion
                     .markRepaired(seen.unrepaired())
                     .thenRun(() -> deleteJournals(seen))
                     .thenApply(_ -> readAgain())
-                : CompletableFuture.completedFuture(!seen.isBehind()));
+                : CompletableFuture.completedFuture(!seen.needsRepair()));
   }
 
   private synchronized Claims withExpiry(Claims read, long startNanos) {
@@ -519,14 +528,14 @@ public final class RegionLock implements RegionDecision {
 
   /** Takes an operator's word that a node is dead. Completes with false if it has no claim. */
   public CompletionStage<Boolean> forget(String dead) {
-    ClaimTable refuge = connected().claims();
-    return refuge
+    ClaimTable failoverRegion = connected().claims();
+    return failoverRegion
         .read()
         .thenCompose(seen -> {
           CompletionStage<Boolean> done = CompletableFuture.completedFuture(false);
           for (Claim claim : seen.active()) {
             if (claim.node().equals(dead)) {
-              done = done.thenCombine(refuge.write(claim.retired()), (_, _) -> readAgain());
+              done = done.thenCombine(failoverRegion.write(claim.retired()), (_, _) -> readAgain());
             }
           }
           return done;

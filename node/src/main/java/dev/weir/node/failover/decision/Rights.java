@@ -6,21 +6,21 @@ package dev.weir.node.failover.decision;
  * @param moved whether conditions may commit at the refuge alone, which keeps them there until the
  *     repair
  */
-record Rights(RoutingMode stance, LwtRegion conditions, boolean moved) {
+record Rights(RoutingMode routingMode, LwtRegion lwtRegion, boolean moved) {
 
   static final Rights NONE = new Rights(RoutingMode.WAITING, LwtRegion.NOWHERE, false);
-  static final Rights HOME = new Rights(RoutingMode.HOME, LwtRegion.HOME, false);
+  static final Rights LOCAL = new Rights(RoutingMode.HOME, LwtRegion.HOME, false);
 
   /** Returns the rights that both have. */
   Rights and(Rights other) {
     return new Rights(
-        stance == other.stance ? stance : RoutingMode.WAITING,
-        conditions == other.conditions ? conditions : LwtRegion.NOWHERE,
+        routingMode == other.routingMode ? routingMode : RoutingMode.WAITING,
+        lwtRegion == other.lwtRegion ? lwtRegion : LwtRegion.NOWHERE,
         moved && other.moved);
   }
 
   /** Returns the rights that outlast a lease. */
-  Rights withoutStance() {
-    return new Rights(RoutingMode.WAITING, conditions, false);
+  Rights withoutMode() {
+    return new Rights(RoutingMode.WAITING, lwtRegion, false);
   }
 }

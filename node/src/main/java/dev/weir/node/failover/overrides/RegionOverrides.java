@@ -72,11 +72,11 @@ public final class RegionOverrides implements AutoCloseable {
   }
 
   /** Returns the percentage of client requests that the local region must send elsewhere. */
-  public int awayShare() {
+  public int awayFraction() {
     return known
         .get()
         .of(localRegion)
-        .map(override -> override.awayShare(wall.instant()))
+        .map(override -> override.awayFraction(wall.instant()))
         .orElse(0);
   }
 

@@ -16,19 +16,19 @@ public record MaxAgeRule(String table, String partition, boolean narrowed, Strin
   private static final int MAX_KEY_BYTES = 128;
 
   /** Returns the marks of a partition in the console's words; empty if no rule can cover it. */
-  public static String marks(List<MaxAgeRule> rules, ThrottledView held) {
+  public static String marks(List<MaxAgeRule> rules, ThrottledView throttled) {
     return rules.stream()
-        .flatMap(rule -> rule.mark(held).stream())
+        .flatMap(rule -> rule.mark(throttled).stream())
         .distinct()
         .collect(Collectors.joining(", "));
   }
 
-  private Optional<String> mark(ThrottledView held) {
-    if (!held.cql() || !(table.isEmpty() || table.equals(held.table()))) {
+  private Optional<String> mark(ThrottledView throttled) {
+    if (!throttled.cql() || !(table.isEmpty() || table.equals(throttled.table()))) {
       return Optional.empty();
     }
-    boolean fits = partition.isEmpty() || partition.equals(held.key());
-    return fits || !isComparable(held.key())
+    boolean fits = partition.isEmpty() || partition.equals(throttled.key());
+    return fits || !isComparable(throttled.key())
         ? Optional.of("max-age " + value + (fits && !narrowed ? "" : " may apply"))
         : Optional.empty();
   }

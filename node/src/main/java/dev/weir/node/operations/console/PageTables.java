@@ -121,7 +121,7 @@ final class PageTables {
 
   private static List<ChannelId> channels(DeploymentSnapshot all) {
     return Stream.of(
-            all.held().stream().flatMap(held -> held.channel().stream()),
+            all.held().stream().flatMap(throttled -> throttled.channel().stream()),
             all.hot().stream()
                 .filter(hot -> hot.kind() == HotKey.Kind.CHANNEL)
                 .map(hot -> new ChannelId(Long.parseLong(hot.key()))),

@@ -41,7 +41,7 @@ final class CqlRates {
     return new Window(
         rates,
         traffic.partitions().stream()
-            .map(growth -> hotKey(growth, measuring && !growth.sharedByRule(), seconds))
+            .map(growth -> hotKey(growth, measuring && !growth.coalescedByRule(), seconds))
             .toList());
   }
 

@@ -55,12 +55,12 @@ public interface LocalNode {
   List<Advice> findings();
 
   /** How it serves {@code LOCAL_*} statements; empty without {@code cql.failover: region}. */
-  Optional<String> stance();
+  Optional<String> routingMode();
 
   /** The progress of the catch-up, if this node runs one. */
   Optional<String> catchUp();
 
-  List<ThrottledView> held();
+  List<ThrottledView> throttleReports();
 
   /** Returns the steps of a copy that this node has recorded since the last call. */
   List<CopyEvent> takeCopyEvents();

@@ -25,7 +25,7 @@ record NodeHealth(DatabaseState database, String problem) {
       case HALF_OPEN -> new DatabaseState(Condition.DOWN, "answers again, and is being probed");
       case RETURNING ->
           new DatabaseState(
-              Condition.RECOVERING, "back for " + local.sharePercent() + " % of the channels");
+              Condition.RECOVERING, "back for " + local.trafficPercent() + " % of the channels");
     };
   }
 

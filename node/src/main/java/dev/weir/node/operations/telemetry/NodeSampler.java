@@ -109,7 +109,7 @@ final class NodeSampler {
             memory,
             Optional.of(NodeDetails.STORAGE_FORMAT),
             Optional.of(true),
-            node.stance(),
+            node.routingMode(),
             node.catchUp());
     Optional<CqlActivity> activity = unsentCql;
     unsentCql = Optional.empty();
@@ -122,7 +122,7 @@ final class NodeSampler {
         newSlow(),
         events,
         findings,
-        Optional.of(node.held()),
+        Optional.of(node.throttleReports()),
         activity);
   }
 

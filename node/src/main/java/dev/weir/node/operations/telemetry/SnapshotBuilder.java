@@ -216,7 +216,7 @@ final class SnapshotBuilder {
     return Optional.of(
         new ActiveOverride(
             override.isLost(now),
-            override.awayShare(now),
+            override.awayFraction(now),
             BoundedText.sentence(override.by()),
             override.expiresAt().map(Instant::toEpochMilli)));
   }

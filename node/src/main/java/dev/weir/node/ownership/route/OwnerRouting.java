@@ -140,7 +140,7 @@ public final class OwnerRouting implements RequestHandler, SharedStage {
       rest.accept(reply);
       return;
     }
-    if (owns(now, range) || work.isDryRun() || !routed.mayHop()) {
+    if (owns(now, range) || work.isDryRun() || !routed.mayForward()) {
       rest.accept(reply);
       return;
     }
@@ -159,13 +159,13 @@ public final class OwnerRouting implements RequestHandler, SharedStage {
     Callback<T> movable =
         (answer, failure) -> {
           if (failure != null && Outcome.of(failure).isDueTo(Outcome.Cause.REDIRECTED)) {
-            counted.await(() -> tryOwner(now, range, tripOf(routed, rest)));
+            counted.completeFrom(() -> tryOwner(now, range, tripOf(routed, rest)));
           } else {
             counted.accept(answer, failure);
           }
         };
     if (work.isWrite() ? hotKeys.isThrottled(work.key()) : hotKeys.start(work.key(), requests)) {
-      movable.await(() -> tryOwner(now, range, tripOf(routed, rest)));
+      movable.completeFrom(() -> tryOwner(now, range, tripOf(routed, rest)));
     } else {
       rest.accept(movable);
     }

@@ -10,7 +10,7 @@ import java.util.function.LongPredicate;
 public interface RoutedWork<T> extends Work<T> {
 
   /** Whether another node may serve it. */
-  boolean mayHop();
+  boolean mayForward();
 
   /** Whether it may be sent again after an unknown outcome. */
   boolean isRepeatable();

@@ -8,15 +8,16 @@ import dev.weir.messages.MessageId;
  *
  * <p>Only the number identifies a bucket: a change of width can end the newest bucket early.
  *
- * @param number below {@link #HOME}: days since 2015-01-01, divided by ten and rounded down. From
- *     {@link #HOME} on: that number plus the minutes from the start of format 2 to the bucket's
+ * @param number below {@link #INITIAL}: days since 2015-01-01, divided by ten and rounded down.
+ *     From {@link #INITIAL} on: that number plus the minutes from the start of format 2 to the
+ *     bucket's
  * @param first the lowest id
  * @param last the highest id
  */
 public record Bucket(int number, long first, long last) implements Comparable<Bucket> {
 
   /** The number of a channel's first bucket in format 2, which also holds its layout. */
-  public static final int HOME = 1_000_000;
+  public static final int INITIAL = 1_000_000;
 
   private static final long TEN_DAYS_MILLIS = 10L * 24 * 60 * 60 * 1_000;
   private static final int TIME_SHIFT = 22;
@@ -35,11 +36,11 @@ public record Bucket(int number, long first, long last) implements Comparable<Bu
 
   /** Whether the bucket belongs to format 1. */
   public boolean isFormat1() {
-    return number < HOME;
+    return number < INITIAL;
   }
 
-  public boolean isHome() {
-    return number == HOME;
+  public boolean isInitial() {
+    return number == INITIAL;
   }
 
   /** Whether this is a ten-day bucket that reaches into format 2, and so has fewer ids or none. */

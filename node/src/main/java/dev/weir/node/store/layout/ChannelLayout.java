@@ -57,28 +57,28 @@ public final class ChannelLayout {
     int next = changesUpTo(millis);
     long end = next < changes.size() ? changes.get(next).fromMillis() : Long.MAX_VALUE;
     if (next == 0) {
-      return Bucket.between(Bucket.HOME, format.fromMillis(), end);
+      return Bucket.between(Bucket.INITIAL, format.fromMillis(), end);
     }
     Change change = changes.get(next - 1);
     long width = scale.millis(change.width());
     long start = millis - (millis - change.fromMillis()) % width;
-    long number = Bucket.HOME + minute(start) - minute(format.fromMillis());
+    long number = Bucket.INITIAL + minute(start) - minute(format.fromMillis());
     return Bucket.between(
         (int) Math.min(number, Integer.MAX_VALUE), start, Math.min(end, start + width));
   }
 
   /** The bucket with a number from the index; empty if this layout has no such bucket. */
   public Optional<Bucket> bucket(int number) {
-    if (number >= Bucket.HOME && !format.isSwitched()) {
+    if (number >= Bucket.INITIAL && !format.isSwitched()) {
       return Optional.empty();
     }
     long first =
-        number < Bucket.HOME ? Bucket.tenDays(number).first() : Bucket.idAt(startMillis(number));
+        number < Bucket.INITIAL ? Bucket.tenDays(number).first() : Bucket.idAt(startMillis(number));
     return Optional.of(bucketOf(first)).filter(bucket -> bucket.number() == number);
   }
 
   private long startMillis(int number) {
-    long minute = number - Bucket.HOME + minute(format.fromMillis());
+    long minute = number - Bucket.INITIAL + minute(format.fromMillis());
     return Math.max(minute * scale.minuteMillis(), format.fromMillis());
   }
 

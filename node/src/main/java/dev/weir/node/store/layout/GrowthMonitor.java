@@ -67,7 +67,7 @@ final class GrowthMonitor {
       // A message larger than one sample is also counted under the next ids.
       Sample sample = new Sample(channel, id + i);
       background.run(
-          sample, call -> tables.addSample(channel, sample.id(), !bucket.isHome(), call));
+          sample, call -> tables.addSample(channel, sample.id(), !bucket.isInitial(), call));
     }
     Integer reviewed = reviewedBucket.getIfPresent(channel);
     if ((samples > 0 || reviewed == null || reviewed < bucket.number()) && policy.isLive(id)) {

@@ -103,7 +103,7 @@ final class WidthPolicy {
   /** The width with which to end the current bucket, if it will be full when a change can start. */
   private Optional<Width> ending(ChannelLayout layout, List<Long> samples, long now) {
     Bucket bucket = layout.bucketOf(Bucket.idAt(now));
-    Width current = bucket.isHome() ? WIDTHS.getLast() : layout.changes().getLast().width();
+    Width current = bucket.isInitial() ? WIDTHS.getLast() : layout.changes().getLast().width();
     if (samples.size() < RATE_SAMPLES
         || current == Width.HOUR
         || Bucket.millisOf(bucket.last()) <= now + scale.leadMillis()) {

@@ -24,7 +24,7 @@ class CqlConfigTest {
             read("cql:\n  listen: 127.0.0.1:9142\n  share: on\n  tables: []\n")
                 .cql()
                 .orElseThrow()
-                .shares("any.table"))
+                .coalesces("any.table"))
         .isTrue();
     assertThat(
             read("cql:\n  listen: 127.0.0.1:9142\n  tables: [a.b, C.\"D\"]\n")

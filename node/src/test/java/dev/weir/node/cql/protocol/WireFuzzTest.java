@@ -156,7 +156,8 @@ class WireFuzzTest {
     if (frame.opcode() != Opcode.BATCH) {
       var statement = new StatementFrame(frame);
       assertThat(statement.withMetadata().values()).isEqualTo(statement.values());
-      assertThat(statement.withMetadata().allowsSharing()).isEqualTo(statement.allowsSharing());
+      assertThat(statement.withMetadata().allowsCoalescing())
+          .isEqualTo(statement.allowsCoalescing());
       assertThat(statement.comparedBytes()).isNotEmpty();
     }
     return true;

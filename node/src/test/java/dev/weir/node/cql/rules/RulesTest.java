@@ -53,14 +53,14 @@ class RulesTest {
     return new Rule(target, action, false, "", Optional.empty());
   }
 
-  private MatchedRules judge() {
-    return rules.judge(
-        Statement.of("SELECT v FROM t", "ks").shape(), List.of(), List.of("shop"), true);
+  private MatchedRules matchRules() {
+    return rules.matchRules(
+        Statement.of("SELECT v FROM t", "ks").fingerprint(), List.of(), List.of("shop"), true);
   }
 
   private RuleLimiter limit(int statements) {
     rules.set(List.of(rule(TABLE, new Action.Limit(statements))));
-    return judge().limits().getFirst().places();
+    return matchRules().limits().getFirst().limiter();
   }
 
   private void pass(int millis) {
@@ -72,15 +72,15 @@ class RulesTest {
   void strictestRule_wins() {
     Rule second = rule(TABLE, new Action.MaxAge(Duration.ofSeconds(1)));
     rules.set(List.of(second, rule(CALLER, new Action.MaxAge(Duration.ofMillis(1)))));
-    assertThat(judge().maxAgeNanos()).isEqualTo(1_000_000);
+    assertThat(matchRules().maxAgeNanos()).isEqualTo(1_000_000);
 
     rules.set(
         List.of(
             second,
             rule(TABLE, new Action.Sharing(CoalescingMode.ON)),
             rule(CALLER, new Action.Sharing(CoalescingMode.OFF))));
-    assertThat(judge().share()).contains(CoalescingMode.OFF);
-    assertThat(judge().maxAgeNanos()).isZero();
+    assertThat(matchRules().coalescing()).contains(CoalescingMode.OFF);
+    assertThat(matchRules().maxAgeNanos()).isZero();
   }
 
   @Test
@@ -90,7 +90,7 @@ class RulesTest {
             rule(new Target("ks.u", "", "", "shop"), new Action.Block()),
             rule(new Target("ks.t", "", "", "mail"), new Action.Block())));
 
-    assertThat(judge()).isEqualTo(MatchedRules.NONE);
+    assertThat(matchRules()).isEqualTo(MatchedRules.NONE);
   }
 
   @Test
@@ -100,7 +100,7 @@ class RulesTest {
             new Rule(TABLE, new Action.Block(), true, "", Optional.of(Instant.ofEpochSecond(1)))));
     pass(999);
 
-    assertThat(judge()).isEqualTo(MatchedRules.NONE);
+    assertThat(matchRules()).isEqualTo(MatchedRules.NONE);
     assertThat(rules.report()).extracting(RuleCounts::matched).containsExactly(1L);
     pass(1);
     assertThat(rules.report()).isEmpty();
@@ -110,9 +110,10 @@ class RulesTest {
   @CsvSource({"7, 0, 3", "7, 1, 2", "7, 2, 2", "1, 2, 1"})
   void threeEndpoints_divideALimit(int limit, int rank, int expected) {
     rules.tick(rank, 3);
-    RuleLimiter places = limit(limit);
+    RuleLimiter limiter = limit(limit);
 
-    assertThat(Stream.generate(places::tryTake).limit(10).filter(taken -> taken)).hasSize(expected);
+    assertThat(Stream.generate(limiter::tryTake).limit(10).filter(taken -> taken))
+        .hasSize(expected);
   }
 
   @Test
@@ -127,11 +128,11 @@ class RulesTest {
 
   @Test
   void wait_endsAfterASecond() {
-    RuleLimiter places = limit(1);
-    places.await(turns::add, TICKER_START + nanos + 1_000_000_000);
-    places.await(turns::add, TICKER_START + nanos + 1_000_000_000);
+    RuleLimiter limiter = limit(1);
+    limiter.await(turns::add, TICKER_START + nanos + 1_000_000_000);
+    limiter.await(turns::add, TICKER_START + nanos + 1_000_000_000);
     pass(1_000);
-    places.await(turns::add, TICKER_START + nanos + 1_000_000_000);
+    limiter.await(turns::add, TICKER_START + nanos + 1_000_000_000);
     assertThat(turns).containsExactly(true);
 
     pass(1);
@@ -146,7 +147,7 @@ class RulesTest {
     rules.set(
         List.of(rule(TABLE, new Action.Limit(ofTable)), rule(CALLER, new Action.Limit(ofCaller))));
 
-    assertThat(judge().limits().getFirst().rule.action()).isEqualTo(new Action.Limit(1));
+    assertThat(matchRules().limits().getFirst().rule.action()).isEqualTo(new Action.Limit(1));
   }
 
   @ParameterizedTest
@@ -170,9 +171,9 @@ class RulesTest {
 
   @Test
   void fullQueue_refusesAtOnce() {
-    RuleLimiter places = limit(1);
+    RuleLimiter limiter = limit(1);
     for (int i = 0; i < RuleLimiter.MAX_WAITING + 2; i++) {
-      places.await(turns::add, TICKER_START + nanos + 1_000_000_000);
+      limiter.await(turns::add, TICKER_START + nanos + 1_000_000_000);
     }
 
     assertThat(turns).containsExactly(true, false);

@@ -10,8 +10,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class FingerprintTest {
 
-  private static Fingerprint shape(String text) {
-    return Statement.of(text, "ks").shape();
+  private static Fingerprint fingerprint(String text) {
+    return Statement.of(text, "ks").fingerprint();
   }
 
   @ParameterizedTest
@@ -47,7 +47,8 @@ class FingerprintTest {
         "1 -- secret\n"
       })
   void everyValue_becomesAQuestionMark(String value) {
-    assertThat(shape("select V from T where k=%s and c>=%1$s limit 5;".formatted(value)).text())
+    assertThat(
+            fingerprint("select V from T where k=%s and c>=%1$s limit 5;".formatted(value)).text())
         .isEqualTo("SELECT v FROM ks.t WHERE k = ? AND c >= ? LIMIT ?");
   }
 
@@ -64,12 +65,12 @@ class FingerprintTest {
           BEGIN BATCH DELETE FROM u WHERE k=1; DELETE FROM t WHERE k=2 DELETE FROM u WHERE k=3 APPLY BATCH | BATCH DELETE FROM ks.t WHERE k = ?; DELETE FROM ks.u WHERE k = ?
           """)
   void namesAndOperators_stay(String text, String expected) {
-    assertThat(shape(text).text()).isEqualTo(expected);
+    assertThat(fingerprint(text).text()).isEqualTo(expected);
   }
 
   @Test
   void id_neverChanges_becauseStoredRulesNameIt() {
-    assertThat(Fingerprint.format(shape("SELECT v FROM t WHERE k = 1").id()))
+    assertThat(Fingerprint.format(fingerprint("SELECT v FROM t WHERE k = 1").id()))
         .isEqualTo("be83325219d7");
   }
 
@@ -77,22 +78,24 @@ class FingerprintTest {
   void longStatements_keepTheirTable_andDifferBeyondTheShownText() {
     String start = "SELECT " + "column, ".repeat(10_000);
 
-    assertThat(shape(start + "a FROM t").tables()).containsExactly("ks.t");
-    assertThat(shape(start + "a FROM t").text()).hasSize(Fingerprint.MAX_TEXT);
-    assertThat(shape(start + "a FROM t").id()).isNotEqualTo(shape(start + "b FROM t").id());
+    assertThat(fingerprint(start + "a FROM t").tables()).containsExactly("ks.t");
+    assertThat(fingerprint(start + "a FROM t").text()).hasSize(Fingerprint.MAX_TEXT);
+    assertThat(fingerprint(start + "a FROM t").id())
+        .isNotEqualTo(fingerprint(start + "b FROM t").id());
   }
 
   @Test
   void batchBeyondTheTokenLimit_keepsItsId() {
     String delete = "DELETE FROM t WHERE k = deadbeef-cafe-babe-face-abcdefabcdef;";
-    Fingerprint cut = shape("BEGIN BATCH " + delete.repeat(5_000) + "APPLY BATCH");
+    Fingerprint cut = fingerprint("BEGIN BATCH " + delete.repeat(5_000) + "APPLY BATCH");
 
-    assertThat(cut.id()).isEqualTo(Fingerprint.ofBatch(List.of(shape(delete))).id());
+    assertThat(cut.id()).isEqualTo(Fingerprint.ofBatch(List.of(fingerprint(delete))).id());
     assertThat(cut.complete()).isFalse();
   }
 
   @Test
   void statementOnRoles_hasNoShape() {
-    assertThat(shape("CREATE ROLE secret WITH PASSWORD = 'secret'")).isEqualTo(Fingerprint.NONE);
+    assertThat(fingerprint("CREATE ROLE secret WITH PASSWORD = 'secret'"))
+        .isEqualTo(Fingerprint.NONE);
   }
 }

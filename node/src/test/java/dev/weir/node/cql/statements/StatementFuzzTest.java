@@ -117,7 +117,7 @@ class StatementFuzzTest {
 
   private boolean parse(String text) {
     Statement statement = Statement.of(text, "ks");
-    if (statement.shareable()) {
+    if (statement.coalescable()) {
       assertThat(statement.kind()).isEqualTo(RequestKind.READ);
       assertThat(CqlTokenizer.tokens(text, text.length())).doesNotContainSequence("now", "(");
     }

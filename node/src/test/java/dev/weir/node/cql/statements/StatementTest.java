@@ -40,10 +40,10 @@ class StatementTest {
         "; USE other | UNKNOWN | `` | false"
       })
   void text_tellsKindTableAndSharing(
-      String text, RequestKind kind, String table, boolean shareable) {
+      String text, RequestKind kind, String table, boolean coalescable) {
     assertThat(Statement.of(text, "chat"))
-        .extracting(Statement::kind, Statement::table, Statement::shareable)
-        .containsExactly(kind, table, shareable);
+        .extracting(Statement::kind, Statement::table, Statement::coalescable)
+        .containsExactly(kind, table, coalescable);
   }
 
   @Test
@@ -59,7 +59,7 @@ class StatementTest {
               .ints(random.nextInt(9), 0, parts.size())
               .mapToObj(parts::get)
               .collect(Collectors.joining());
-      if (Statement.of(text, "chat").shareable()) {
+      if (Statement.of(text, "chat").coalescable()) {
         assertThat(text).containsSubsequence("select", "from");
       }
     }

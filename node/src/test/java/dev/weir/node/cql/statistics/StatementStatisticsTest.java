@@ -26,9 +26,11 @@ class StatementStatisticsTest {
   private Frame answer = DONE;
 
   private void query(String column, long tookNanos) {
-    Fingerprint shape = Statement.of("SELECT " + column + " FROM t", "ks").shape();
+    Fingerprint fingerprint = Statement.of("SELECT " + column + " FROM t", "ks").fingerprint();
     statistics.countQuery(
-        CqlRequest.other(DONE, RequestKind.READ, shape, "", null), Optional.of(answer), tookNanos);
+        CqlRequest.other(DONE, RequestKind.READ, fingerprint, "", null),
+        Optional.of(answer),
+        tookNanos);
   }
 
   @Test

@@ -106,7 +106,7 @@ class CoordinatorsTest {
   }
 
   private void runSeconds(int ownMillis, int otherMillis) {
-    for (int second = 0; second < 5 && !node(1).isLeft(); second++) {
+    for (int second = 0; second < 5 && !node(1).isEjected(); second++) {
       choices(false)
           .forEach(i ->
               node(i)
@@ -126,13 +126,13 @@ class CoordinatorsTest {
       passSecond();
     }
 
-    assertThat(List.of(node(0), node(1))).noneMatch(Coordinator::isLeft);
+    assertThat(List.of(node(0), node(1))).noneMatch(Coordinator::isEjected);
   }
 
   @Test
   void slowNode_isLeftOnlyIfOthersAreFaster_andReturnsInSteps() {
     runSeconds(200, 150);
-    assertThat(node(1).isLeft()).isFalse();
+    assertThat(node(1).isEjected()).isFalse();
     runSeconds(200, 2);
     assertThat(choices(false)).doesNotContain(1);
     assertThat(Stream.of(200L, 5L).map(millis -> node(1).isStillSlow(millis * 1_000_000)))
@@ -142,8 +142,9 @@ class CoordinatorsTest {
     assertThat(List.of(node(1).tryProbe(true), node(1).tryProbe(true)))
         .containsExactly(true, false);
     node(1).onSuccess(true);
-    for (int share : List.of(100, 200, 400, 800)) {
-      assertThat(Collections.frequency(choices(false), 1)).isBetween(share - 40, share + 40);
+    for (int coalescing : List.of(100, 200, 400, 800)) {
+      assertThat(Collections.frequency(choices(false), 1))
+          .isBetween(coalescing - 40, coalescing + 40);
       passSecond();
     }
   }

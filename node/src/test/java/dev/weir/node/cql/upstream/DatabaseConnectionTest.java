@@ -57,7 +57,7 @@ class DatabaseConnectionTest {
       connection.tick(false, stuck);
       connection.tick(false, stuck);
       assertThat(connection.isClosed()).isFalse();
-      assertThat(node.isLeft()).as("left after three silent ticks").isEqualTo(ticksBefore > 0);
+      assertThat(node.isEjected()).as("left after three silent ticks").isEqualTo(ticksBefore > 0);
 
       connection.tick(false, stuck);
       assertThat(connection.isClosed()).isTrue();

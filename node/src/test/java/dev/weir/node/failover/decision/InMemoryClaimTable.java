@@ -35,7 +35,7 @@ public final class InMemoryClaimTable implements ClaimTable {
   @Override
   public CompletionStage<?> markRepaired(List<Claim> claims) {
     return call(
-        () -> claims.stream().map(each -> repaired.put(each.holder(), each.absence())).toList());
+        () -> claims.stream().map(each -> repaired.put(each.holder(), each.outage())).toList());
   }
 
   @Override

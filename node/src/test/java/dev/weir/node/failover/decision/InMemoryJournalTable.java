@@ -34,7 +34,7 @@ public final class InMemoryJournalTable implements JournalTable {
   @Override
   public CompletionStage<?> delete(Claim claim, int bucket) {
     return completedFuture(
-        bucket(claim.holder(), bucket).values().removeIf(version -> version <= claim.absence()));
+        bucket(claim.holder(), bucket).values().removeIf(version -> version <= claim.outage()));
   }
 
   public int size() {

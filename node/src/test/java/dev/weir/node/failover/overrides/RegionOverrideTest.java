@@ -34,13 +34,13 @@ class RegionOverrideTest {
     "7200, 0",
     "90000, 0"
   })
-  void share_growsStepByStep_untilItExpires(long since, int share) {
-    assertThat(override.awayShare(NOON.plusSeconds(since))).isEqualTo(share);
+  void share_growsStepByStep_untilItExpires(long since, int fraction) {
+    assertThat(override.awayFraction(NOON.plusSeconds(since))).isEqualTo(fraction);
   }
 
   @Test
   void zeroLengthSteps_jumpToTheLast() {
-    assertThat(evacuation(List.of(1, 60), Duration.ZERO).awayShare(NOON)).isEqualTo(60);
+    assertThat(evacuation(List.of(1, 60), Duration.ZERO).awayFraction(NOON)).isEqualTo(60);
   }
 
   @Test
@@ -50,7 +50,7 @@ class RegionOverrideTest {
             EU, 3, new RegionOverride.Lost(), 1, NOON, Optional.of(NOON.plusSeconds(10)), "me");
     assertThat(lost.isLost(NOON)).isTrue();
     assertThat(lost.isLost(NOON.plusSeconds(10))).isFalse();
-    assertThat(lost.awayShare(NOON)).isZero();
+    assertThat(lost.awayFraction(NOON)).isZero();
     assertThat(override.isLost(NOON)).isFalse();
   }
 

@@ -231,7 +231,8 @@ public final class Alerts {
               "WeirRegionBehind",
               TICKET,
               "A region has served CQL through its refuge, and has not caught up",
-              "max by (home_region) (%s) == 1".formatted(Selector.of(DecisionOperations.BEHIND)),
+              "max by (home_region) (%s) == 1"
+                  .formatted(Selector.of(DecisionOperations.NEEDS_REPAIR)),
               ofMinutes(5),
               new Response(
                   "{{ $labels.home_region }} depends on another region until it is repaired.",

@@ -139,7 +139,7 @@ final class FakeLocalNode implements LocalNode {
   }
 
   @Override
-  public Optional<String> stance() {
+  public Optional<String> routingMode() {
     return Optional.empty();
   }
 
@@ -164,7 +164,7 @@ final class FakeLocalNode implements LocalNode {
   }
 
   @Override
-  public List<ThrottledView> held() {
+  public List<ThrottledView> throttleReports() {
     return List.of();
   }
 

@@ -66,7 +66,7 @@ class BucketSizeTest {
   void smallChannel_staysInItsHome() {
     append(1, 250, ofHours(1), ofDays(3_650));
 
-    assertThat(bytes).containsOnlyKeys(Bucket.HOME);
+    assertThat(bytes).containsOnlyKeys(Bucket.INITIAL);
   }
 
   @Test
@@ -131,7 +131,7 @@ class BucketSizeTest {
 
     world.skewMillis = 0;
     node = world.node(world.us);
-    assertThat(layout().bucketOf(newest).isHome()).isTrue();
+    assertThat(layout().bucketOf(newest).isInitial()).isTrue();
   }
 
   @Test
@@ -143,6 +143,6 @@ class BucketSizeTest {
 
     world.cut = false;
     append(20, 2_500, ofSeconds(10), ofMinutes(80));
-    assertThat(layout().bucketOf(world.idNow()).isHome()).isFalse();
+    assertThat(layout().bucketOf(world.idNow()).isInitial()).isFalse();
   }
 }

@@ -79,9 +79,10 @@ class ChannelLayoutTest {
   @Test
   void numberOfAnotherLayout_hasNoBucket() {
     assertThat(layout().bucket(439)).isEmpty();
-    assertThat(layout().bucket(Bucket.HOME + 60)).isEmpty();
+    assertThat(layout().bucket(Bucket.INITIAL + 60)).isEmpty();
     assertThat(
-            new ChannelLayout(StorageFormat.ONE, List.of(), LayoutScale.REAL).bucket(Bucket.HOME))
+            new ChannelLayout(StorageFormat.ONE, List.of(), LayoutScale.REAL)
+                .bucket(Bucket.INITIAL))
         .isEmpty();
   }
 }

@@ -28,7 +28,7 @@ class LayoutsTest {
   }
 
   private boolean writesHome(Layouts node) {
-    return write(node, world.idNow()).join().isHome();
+    return write(node, world.idNow()).join().isInitial();
   }
 
   @Test
@@ -65,7 +65,7 @@ class LayoutsTest {
     world.eu.answers = new CompletableFuture<>();
     var waiting = Stream.generate(() -> write(eu, world.idNow())).limit(50).toList();
     world.eu.answers.complete(true);
-    assertThat(waiting).allMatch(bucket -> bucket.join().isHome());
+    assertThat(waiting).allMatch(bucket -> bucket.join().isInitial());
     assertThat(world.eu.reads).isEqualTo(2);
   }
 
@@ -94,8 +94,8 @@ class LayoutsTest {
     world.skewMillis = ofMinutes(5).toMillis();
     world.advance(ofMinutes(40));
     long first = Bucket.idAt(world.eu.log.keySet().iterator().next().fromMillis());
-    assertThat(write(us, first).join().isHome()).isFalse();
-    assertThat(write(us, first - 1).join().isHome()).isTrue();
+    assertThat(write(us, first).join().isInitial()).isFalse();
+    assertThat(write(us, first - 1).join().isInitial()).isTrue();
   }
 
   @Test
@@ -139,7 +139,7 @@ class LayoutsTest {
     assertThat(writesHome(eu)).isFalse();
     assertThat(WeirException.of(write(us, world.idNow()).exceptionNow()).code())
         .isEqualTo(ErrorCode.UNAVAILABLE);
-    assertThat(write(us, old).join().isHome()).isTrue();
+    assertThat(write(us, old).join().isInitial()).isTrue();
     assertThat(world.events).containsExactly(LayoutEvent.CHANGE_IN_DOUBT);
 
     world.cut = false;

@@ -229,8 +229,8 @@ final class CopyPrinter {
     if (view.unproven().isPresent()) {
       return Optional.of("weir copy compare");
     }
-    boolean canTurn = view.reads().percent() == 0 && !view.target().equals("weir");
-    return Optional.of(canTurn ? "weir copy turn --reads 1,25,100" : "weir copy finish");
+    boolean canShift = view.reads().percent() == 0 && !view.target().equals("weir");
+    return Optional.of(canShift ? "weir copy turn --reads 1,25,100" : "weir copy finish");
   }
 
   private void writes(CopyView.Writes writes) {

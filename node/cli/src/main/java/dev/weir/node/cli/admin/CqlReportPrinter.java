@@ -36,7 +36,7 @@ record CqlReportPrinter(CqlSummary summary, int limit) implements WatchOption.Sn
       if (!summary.modes().isEmpty()) {
         printNodes(output);
         printPartitions(output);
-        printHeld(output);
+        printThrottled(output);
         printTotals(output);
       }
       summary.explanation().forEach(line -> output.line(output.style().bold(line)));
@@ -91,7 +91,7 @@ record CqlReportPrinter(CqlSummary summary, int limit) implements WatchOption.Sn
     output.line("");
   }
 
-  void printHeld(Output output) {
+  void printThrottled(Output output) {
     if (!held().isEmpty()) {
       ThrottledTable.print(output, held(), Map.of(), List.of());
       output.line("");

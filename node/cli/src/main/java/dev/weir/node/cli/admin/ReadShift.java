@@ -42,12 +42,12 @@ final class ReadShift {
     for (int percent : steps) {
       CopyView before;
       try {
-        before = turn(percent);
+        before = shift(percent);
       } catch (WeirException e) {
         if (reached == 0 || e.code() != ErrorCode.COPY_REFUSED) {
           throw e;
         }
-        return turnBack(reached, String.valueOf(e.getMessage()));
+        return shiftBack(reached, String.valueOf(e.getMessage()));
       }
       CopyView after = percent == 0 ? before : watch(before, percent, every);
       Step step = new Step(percent, before.reads(), after.reads());
@@ -57,7 +57,7 @@ final class ReadShift {
       }
       Optional<String> failure = step.failure().or(step::failureAtEnd);
       if (failure.isPresent()) {
-        return percent == 0 ? fail(failure.get(), after) : turnBack(percent, failure.get());
+        return percent == 0 ? fail(failure.get(), after) : shiftBack(percent, failure.get());
       }
       printer.step(after, step.fromTarget(), step.fallbacks());
       reached = percent;
@@ -65,8 +65,8 @@ final class ReadShift {
     return ExitStatus.OK;
   }
 
-  private int turnBack(int from, String reason) {
-    CopyView view = turn(0);
+  private int shiftBack(int from, String reason) {
+    CopyView view = shift(0);
     String outcome = view.reads().effectivePercent() == 0 ? "turned" : "not every node has turned";
     return fail("%s back from %d %%: %s".formatted(outcome, from, reason), view);
   }
@@ -78,7 +78,7 @@ final class ReadShift {
   }
 
   /** Sets the share, and waits until the nodes follow. */
-  private CopyView turn(int percent) {
+  private CopyView shift(int percent) {
     long begun = ticker.nanos();
     return poller.until(
         admin.changeCopy("/copy/turn?reads=" + percent),
@@ -131,9 +131,9 @@ final class ReadShift {
       if (after.held().isPresent()) {
         return after.held();
       }
-      long turned = fromTarget() + fallbacks();
-      return fallbacks() >= MIN_FALLBACKS && fallbacks() * 100 > turned * MAX_FALLBACK_PERCENT
-          ? Optional.of("the target failed %,d of %,d reads".formatted(fallbacks(), turned))
+      long shifted = fromTarget() + fallbacks();
+      return fallbacks() >= MIN_FALLBACKS && fallbacks() * 100 > shifted * MAX_FALLBACK_PERCENT
+          ? Optional.of("the target failed %,d of %,d reads".formatted(fallbacks(), shifted))
           : Optional.empty();
     }
 

@@ -208,19 +208,19 @@ public final class RegionCommands extends CommandGroup {
 
     @Override
     public int run(CommandContext context) {
-      List<String> shares = steps.stream().map(String::valueOf).toList();
+      List<String> percents = steps.stream().map(String::valueOf).toList();
       String action =
           "evacuate?expires_s=%d&steps=%s&step_ms=%d%s"
               .formatted(
                   expires.toSeconds(),
-                  String.join(",", shares),
+                  String.join(",", percents),
                   step.toMillis(),
                   force ? "&force" : "");
       String confirmation =
           "evacuating %s in steps of %s %%, %s each; expires in %s"
               .formatted(
                   region,
-                  String.join(", ", shares),
+                  String.join(", ", percents),
                   Durations.format(step),
                   Durations.format(expires));
       return override(context, adminOptions, checked(region), action, confirmation);

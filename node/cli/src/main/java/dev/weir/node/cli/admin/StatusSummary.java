@@ -39,7 +39,7 @@ record StatusSummary(List<NodeView> members) {
               ? "database  healthy"
               : style.red("database  UNHEALTHY: " + problems()));
     }
-    printStances(output);
+    printRoutingModes(output);
     members.forEach(member ->
         member
             .decision()
@@ -100,7 +100,7 @@ record StatusSummary(List<NodeView> members) {
         .reduce(RuleSavings.NONE, RuleSavings::plus);
   }
 
-  private void printStances(Output output) {
+  private void printRoutingModes(Output output) {
     Map<String, List<NodeView>> byEffect = new TreeMap<>();
     for (NodeView member : members) {
       member

@@ -19,14 +19,15 @@ import java.util.Map;
  */
 record TrialPrinter(CqlTrial.Report report, String datacenter, int limit) {
   void print(Output output) {
-    CqlSummary summary = new CqlSummary(List.of(report.reads()), Map.of(), report.held());
+    CqlSummary summary =
+        new CqlSummary(List.of(report.reads()), Map.of(), report.throttleReports());
     CqlReportPrinter reads = new CqlReportPrinter(summary, limit);
     if (output.isJson()) {
       output.json(json(reads));
       return;
     }
     reads.printPartitions(output);
-    reads.printHeld(output);
+    reads.printThrottled(output);
     TrafficView traffic = report.traffic();
     output.line(
         "requests        %,d in %s%s"

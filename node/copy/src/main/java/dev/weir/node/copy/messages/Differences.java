@@ -66,7 +66,7 @@ final class Differences {
     more.forEach(key -> suspects.add(key.detached()));
     progress.onRows(0);
     if (suspects.size() >= MAX_SUSPECTS) {
-      judge();
+      classify();
     }
   }
 
@@ -79,7 +79,7 @@ final class Differences {
   /**
    * Looks at the open suspects. Only a hash of each message is kept, because messages are large.
    */
-  private void judge() {
+  private void classify() {
     Map<RowKey, Integer> first = new HashMap<>();
     Set<RowKey> changed = new LinkedHashSet<>();
     for (int round = 1; round <= LOOKS && !suspects.isEmpty(); round++) {
@@ -119,7 +119,7 @@ final class Differences {
 
   /** Judges what is left. Call this once both sides of the range are read. */
   void finish() {
-    judge();
+    classify();
     if (excessDeletions > 0 || 2 * orphanedMessages > copiedMessages) {
       deletions.forEach(finding -> report(finding.key(), finding.difference() + KEPT));
       differing += excessDeletions;

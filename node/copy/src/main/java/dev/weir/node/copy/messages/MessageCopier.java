@@ -143,7 +143,7 @@ final class MessageCopier implements TableCopier {
       KeyPrefix key, MissedWrite write, SourceRows rows, RangeProgress progress) {
     Runnable onRead = () -> progress.onRows(0);
     if (write.openCondition()) {
-      rows.settleCondition(key, onRead);
+      rows.settleLwt(key, onRead);
     }
     var finder = new SuspectFinder(rows, target, pacer, clock);
     var repair = new MessageRepair(rows, target, finder, onRead);

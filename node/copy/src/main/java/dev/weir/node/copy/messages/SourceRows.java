@@ -65,8 +65,8 @@ final class SourceRows {
     return new SourceRows(table, converter, reader, ConsistencyLevel.ALL);
   }
 
-  void settleCondition(KeyPrefix key, Runnable onRead) {
-    reader.settleCondition(key, onRead);
+  void settleLwt(KeyPrefix key, Runnable onRead) {
+    reader.settleLwt(key, onRead);
   }
 
   RowKeys keys() {

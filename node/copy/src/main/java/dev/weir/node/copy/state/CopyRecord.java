@@ -63,7 +63,7 @@ public record CopyRecord(
     return new CopyRecord(id, plan, state, next, readPercent, repairer, weakSinceMillis, finish);
   }
 
-  public CopyRecord turned(int percent) {
+  public CopyRecord shifted(int percent) {
     return new CopyRecord(id, plan, state, proof, percent, repairer, weakSinceMillis, finish);
   }
 

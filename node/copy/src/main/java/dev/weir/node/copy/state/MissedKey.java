@@ -32,7 +32,7 @@ public record MissedKey(
 
   private static final int BELOW_QUORUM = 1;
   private static final int UNSETTLED = 2;
-  private static final int OPEN_CONDITION = 4;
+  private static final int OPEN_LWT = 4;
   private static final int HAS_MARKER = 8;
 
   /** Returns a key that no repair has tried. */
@@ -106,7 +106,7 @@ public record MissedKey(
     int flags =
         (write.belowQuorum() ? BELOW_QUORUM : 0)
             | (write.unsettled() ? UNSETTLED : 0)
-            | (write.openCondition() ? OPEN_CONDITION : 0)
+            | (write.openCondition() ? OPEN_LWT : 0)
             | (write.marker().isPresent() ? HAS_MARKER : 0);
     Marker marker = write.marker().orElse(new Marker(0, 0));
     out.put((byte) flags).putLong(marker.writeMicros()).putLong(marker.expirySeconds());
@@ -146,7 +146,7 @@ public record MissedKey(
     return new MissedWrite(
         (flags & BELOW_QUORUM) != 0,
         (flags & UNSETTLED) != 0,
-        (flags & OPEN_CONDITION) != 0,
+        (flags & OPEN_LWT) != 0,
         in.getLong(),
         Optional.of(marker).filter(_ -> (flags & HAS_MARKER) != 0),
         in.getLong());

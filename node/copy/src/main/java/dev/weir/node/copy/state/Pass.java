@@ -14,7 +14,7 @@ public record Pass(
     int number, int round, int gaps, long beganMillis, Stage stage, Optional<RangeSet> redo) {
 
   static final int NOT_BEGUN = -1;
-  private static final int HISTORY = 1;
+  private static final int BACKFILL = 1;
 
   /** How far a pass is. */
   public enum Stage {
@@ -26,8 +26,8 @@ public record Pass(
     SUCCEEDED
   }
 
-  static Pass history(long nowMillis) {
-    return requested(HISTORY, nowMillis);
+  static Pass backfill(long nowMillis) {
+    return requested(BACKFILL, nowMillis);
   }
 
   static Pass requested(int round, long nowMillis) {
@@ -35,7 +35,7 @@ public record Pass(
   }
 
   public boolean copies() {
-    return number == HISTORY;
+    return number == BACKFILL;
   }
 
   /** Whether every range was tried. */

@@ -32,7 +32,7 @@ public record Proof(
 
   static Proof starting(long nowMillis) {
     return new Proof(
-        Pass.history(nowMillis), Optional.empty(), Optional.empty(), false, Optional.empty());
+        Pass.backfill(nowMillis), Optional.empty(), Optional.empty(), false, Optional.empty());
   }
 
   /** Returns the pass that was requested last. */
@@ -50,7 +50,7 @@ public record Proof(
    * @param ranges those that the gap can have touched; empty for all
    */
   public Proof withGap(String reason, Optional<RangeSet> ranges, long nowMillis) {
-    Optional<RangeSet> wider = voided.flatMap(some -> ranges.map(some::and));
+    Optional<RangeSet> wider = voided.flatMap(some -> ranges.map(some::union));
     boolean spoils =
         proven
             || !wider.equals(voided)

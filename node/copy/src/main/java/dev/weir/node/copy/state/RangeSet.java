@@ -30,7 +30,7 @@ public record RangeSet(List<Run> runs) {
     return joined(numbers.stream().mapToObj(number -> new Run(number, number + 1)).toList());
   }
 
-  public RangeSet and(RangeSet other) {
+  public RangeSet union(RangeSet other) {
     return joined(
         Stream.concat(runs.stream(), other.runs.stream())
             .sorted(Comparator.comparingInt(Run::from))

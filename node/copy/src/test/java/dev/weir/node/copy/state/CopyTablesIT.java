@@ -69,11 +69,11 @@ class CopyTablesIT {
             copy.id(),
             record -> {
               if (first.getAndSet(false)) {
-                tables.control().update(copy.id(), other -> other.turned(25));
+                tables.control().update(copy.id(), other -> other.shifted(25));
               }
               return record.in(CopyRecord.State.PAUSED);
             });
-    assertThat(tables.control().read()).contains(copy.turned(25).in(CopyRecord.State.PAUSED));
+    assertThat(tables.control().read()).contains(copy.shifted(25).in(CopyRecord.State.PAUSED));
   }
 
   @Test

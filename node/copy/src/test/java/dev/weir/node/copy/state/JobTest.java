@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class JobTest {
 
-  private static final Pass HISTORY = Pass.history(0).begun(0, Optional.empty(), 0);
+  private static final Pass BACKFILL = Pass.backfill(0).begun(0, Optional.empty(), 0);
   private static final Pass COMPARISON = Pass.requested(2, 0).begun(0, Optional.empty(), 0);
   private static final TokenRange WHOLE = new TokenRange(0, 100);
   private static final TokenRange BAD = new TokenRange(40, 50);
@@ -32,15 +32,15 @@ class JobTest {
 
   @Test
   void history_retriesOnlyWhatFailed_afterAGrowingPause() {
-    Job once = after(Job.untouched(0), HISTORY, FAILED);
-    assertThat(once.parts(HISTORY, WHOLE)).containsExactly(BAD);
-    assertThat(once.isDue(HISTORY, 1_999)).isFalse();
-    assertThat(once.isDue(HISTORY, 2_000)).isTrue();
-    assertThat(after(once, HISTORY, FAILED).isDue(HISTORY, 3_999)).isFalse();
+    Job once = after(Job.untouched(0), BACKFILL, FAILED);
+    assertThat(once.parts(BACKFILL, WHOLE)).containsExactly(BAD);
+    assertThat(once.isDue(BACKFILL, 1_999)).isFalse();
+    assertThat(once.isDue(BACKFILL, 2_000)).isTrue();
+    assertThat(after(once, BACKFILL, FAILED).isDue(BACKFILL, 3_999)).isFalse();
 
-    Job done = after(once, HISTORY, result(0, 0));
-    assertThat(done.isDue(HISTORY, Long.MAX_VALUE)).isFalse();
-    assertThat(Totals.of(List.of(done), HISTORY).rows()).isEqualTo(10);
+    Job done = after(once, BACKFILL, result(0, 0));
+    assertThat(done.isDue(BACKFILL, Long.MAX_VALUE)).isFalse();
+    assertThat(Totals.of(List.of(done), BACKFILL).rows()).isEqualTo(10);
   }
 
   @Test
@@ -87,7 +87,7 @@ class JobTest {
     for (int i = 0; i < 3 * RangeSet.MAX_RUNS; i++) {
       numbers.set(2 * i);
     }
-    RangeSet set = RangeSet.of(numbers).and(RangeSet.of(100_000, 100_001));
+    RangeSet set = RangeSet.of(numbers).union(RangeSet.of(100_000, 100_001));
 
     assertThat(set.runs()).hasSizeLessThanOrEqualTo(RangeSet.MAX_RUNS);
     assertThat(numbers.stream()).allMatch(set::contains);

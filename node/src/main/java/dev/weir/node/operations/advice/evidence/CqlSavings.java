@@ -21,15 +21,15 @@ public final class CqlSavings {
   /** Takes the endpoint's report at the end of a window, and judges the last windows. */
   public List<Advice> judge(Reporter reporter, CqlReport report) {
     Totals then = past.size() < WINDOWS ? past.element() : past.remove();
-    past.add(new Totals(report.seconds(), report.reads(), report.shareable(), report.joined()));
+    past.add(new Totals(report.seconds(), report.reads(), report.coalescable(), report.joined()));
     long reads = report.reads() - then.reads;
     long joined = report.joined() - then.joined;
-    if (report.share().equals("off")
+    if (report.coalescing().equals("off")
         || reads < MIN_READS
         || 100 * joined >= SAVED_PERCENT * reads) {
       return List.of();
     }
-    String saves = report.share().equals("measure") ? "would save" : "saves";
+    String saves = report.coalescing().equals("measure") ? "would save" : "saves";
     return List.of(
         Rule.CQL_NO_SAVINGS.advice(
             reporter.region().name(),
@@ -37,7 +37,7 @@ public final class CqlSavings {
                 .formatted(
                     reporter.node(),
                     saves,
-                    report.shareable() == then.shareable
+                    report.coalescable() == then.shareable
                         ? "none of its reads may share a query. Check cql.tables."
                         : "almost no identical reads overlap. If your peak looks the same at all"
                             + " nodes, you do not need the endpoint."),

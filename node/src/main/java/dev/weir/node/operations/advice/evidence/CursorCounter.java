@@ -130,7 +130,7 @@ public final class CursorCounter implements AnswerListener {
   private record Counted(ChannelId channel, Cursors cursors, long count) {}
 
   /** Ends the window, and returns its findings, the worst first. */
-  public List<Advice> judge(Reporter reporter) {
+  public List<Advice> evaluate(Reporter reporter) {
     Map<ChannelId, Cursors> ended = channels;
     channels = new ConcurrentHashMap<>();
     tailStartMillis = wall.millis() - TAIL.toMillis();

@@ -97,7 +97,7 @@ public final class RoutingSampler implements AnswerListener {
   }
 
   /** Ends the window, and returns its finding, if any. */
-  public List<Advice> judge(Reporter reporter) {
+  public List<Advice> evaluate(Reporter reporter) {
     List<Samples> found = take();
     if (found.isEmpty()) {
       return List.of();

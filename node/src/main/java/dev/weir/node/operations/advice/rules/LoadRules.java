@@ -42,8 +42,8 @@ final class LoadRules {
                 .filter(hot -> hot.kind() == HotKey.Kind.CHANNEL && hot.reads() >= HOT_READS)
                 .map(hot -> hotChannel(hot, snapshot)),
             snapshot.held().stream()
-                .filter(held -> held.lasts() && held.matters())
-                .map(held -> held(held, snapshot)),
+                .filter(throttled -> throttled.lasts() && throttled.matters())
+                .map(throttled -> throttled(throttled, snapshot)),
             noSavings(snapshot).stream())
         .flatMap(findings -> findings);
   }
@@ -85,40 +85,40 @@ final class LoadRules {
         .formatted(node.node(), details.rates().refused(), details.inFlight(), details.limit());
   }
 
-  private static Advice held(ThrottledView held, DeploymentSnapshot snapshot) {
-    String requests = held.writes() ? "writes" : "reads";
+  private static Advice throttled(ThrottledView throttled, DeploymentSnapshot snapshot) {
+    String requests = throttled.writes() ? "writes" : "reads";
     String effect =
-        held.measured()
+        throttled.measured()
             ? "Set cql.protect to on, so that they cannot delay other partitions."
             : "Weir holds them back to protect other partitions. Slow their callers down.";
     String counts =
-        held.measured()
+        throttled.measured()
             ? "%,d %s would have waited, and %,d other requests would have passed them."
-                .formatted(held.held(), requests, held.spared())
+                .formatted(throttled.held(), requests, throttled.spared())
             : "%,d %s were held for about %,d ms, and %,d refused. %,d other requests were spared that wait."
                 .formatted(
-                    held.held(),
+                    throttled.held(),
                     requests,
-                    held.meanWaitMicros() / 1_000,
-                    held.refused(),
-                    held.spared());
+                    throttled.meanWaitMicros() / 1_000,
+                    throttled.refused(),
+                    throttled.spared());
     String callers =
-        held.callers().stream()
+        throttled.callers().stream()
             .limit(HotKey.MAX_CALLERS)
             .map(caller -> "%s (%,d)".formatted(caller.name(), caller.held()))
             .collect(joining(", "));
     String evidence =
         callers.isEmpty() ? counts : "%s Busiest callers: %s.".formatted(counts, callers);
-    String marks = MaxAgeRule.marks(maxAgeRules(held.region(), snapshot), held);
+    String marks = MaxAgeRule.marks(maxAgeRules(throttled.region(), snapshot), throttled);
     return Rule.HELD_PARTITION.advice(
-        held.meansOverload() ? held.where() : held.subject(),
-        held.meansOverload()
+        throttled.meansOverload() ? throttled.where() : throttled.subject(),
+        throttled.meansOverload()
             ? "The %s of many partitions overload %s. Slow their callers down, or add capacity."
-                .formatted(requests, held.where())
+                .formatted(requests, throttled.where())
             : "The %s of %s congest %s. %s"
-                .formatted(requests, held.subject(), held.where(), effect),
+                .formatted(requests, throttled.subject(), throttled.where(), effect),
         marks.isEmpty() ? evidence : "%s Rules: %s.".formatted(evidence, marks),
-        Commands.in(held.region(), snapshot, "weir top"));
+        Commands.in(throttled.region(), snapshot, "weir top"));
   }
 
   private static List<MaxAgeRule> maxAgeRules(String region, DeploymentSnapshot snapshot) {

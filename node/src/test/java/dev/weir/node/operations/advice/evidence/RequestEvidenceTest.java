@@ -109,8 +109,8 @@ class RequestEvidenceTest {
     for (int round = 0; round < 10; round++) {
       scrape("bot", 42, 0, different);
     }
-    assertThat(cursors.judge(REPORTER)).hasSize(findings);
-    assertThat(cursors.judge(REPORTER)).isEmpty();
+    assertThat(cursors.evaluate(REPORTER)).hasSize(findings);
+    assertThat(cursors.evaluate(REPORTER)).isEmpty();
   }
 
   @ParameterizedTest
@@ -132,7 +132,7 @@ class RequestEvidenceTest {
           };
       read("bot", 42, slice, way);
     }
-    assertThat(cursors.judge(REPORTER)).hasSize(findings);
+    assertThat(cursors.evaluate(REPORTER)).hasSize(findings);
   }
 
   @Test
@@ -140,7 +140,7 @@ class RequestEvidenceTest {
     scrape("app", 41, 0, 300);
     scrape("app", 42, 0, 100);
     scrape("bot", 42, 100, 100_000);
-    List<Advice> findings = cursors.judge(REPORTER);
+    List<Advice> findings = cursors.evaluate(REPORTER);
     assertThat(findings).extracting(Advice::subject).containsExactly("42", "41");
     assertThat(findings.getFirst().evidence()).containsPattern("over 15,.* from bot .*, app ");
   }
@@ -151,9 +151,9 @@ class RequestEvidenceTest {
       scrape("app", channel, 0, 1);
     }
     scrape("bot", -1, 0, 300);
-    assertThat(cursors.judge(REPORTER)).isEmpty();
+    assertThat(cursors.evaluate(REPORTER)).isEmpty();
     scrape("bot", -1, 0, 300);
-    assertThat(cursors.judge(REPORTER)).hasSize(1);
+    assertThat(cursors.evaluate(REPORTER)).hasSize(1);
   }
 
   private void send(String caller, long firstChannel, int channels, int percent, Way way) {
@@ -174,8 +174,8 @@ class RequestEvidenceTest {
   })
   void bypassedOwners(long firstChannel, int channels, int percent, Way way, int findings) {
     send("shop", firstChannel, channels, percent, way);
-    assertThat(routing.judge(REPORTER)).hasSize(findings);
-    assertThat(routing.judge(REPORTER)).isEmpty();
+    assertThat(routing.evaluate(REPORTER)).hasSize(findings);
+    assertThat(routing.evaluate(REPORTER)).isEmpty();
   }
 
   @Test
@@ -184,7 +184,7 @@ class RequestEvidenceTest {
     for (int percent = 50; percent <= 90; percent += 10) {
       send("bad" + percent, 0, 50, percent, Way.SENT_ON);
     }
-    assertThat(routing.judge(REPORTER).getFirst().evidence())
+    assertThat(routing.evaluate(REPORTER).getFirst().evidence())
         .containsPattern("of bad90 at 10.0.0.5 .*, bad80 .*, bad70 .* and 2 more")
         .doesNotContain("good");
   }

@@ -85,7 +85,7 @@ public final class TableReader {
   }
 
   /** Ends an open conditional write in the key's partition: a serial read commits or drops it. */
-  public void settleCondition(KeyPrefix key, Runnable onRead) {
+  public void settleLwt(KeyPrefix key, Runnable onRead) {
     look(List.of(key), ConsistencyLevel.LOCAL_SERIAL, onRead);
   }
 

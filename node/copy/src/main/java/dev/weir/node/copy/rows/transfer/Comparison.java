@@ -76,13 +76,13 @@ final class Comparison {
   void suspect(RowDifference difference) {
     suspects.add(difference.row().key());
     if (suspects.size() == MAX_SUSPECTS) {
-      judge();
+      classify();
     }
   }
 
   /** Judges what is left. Call this once both sides of the range are read. */
   void finish(long targetRows) {
-    judge();
+    classify();
     boolean areMost = onlyInTarget > FEW_DELETIONS && 2 * onlyInTarget > targetRows;
     if (!areMost && onlyInTarget <= MAX_DELETIONS) {
       deletions.forEach(progress::onRepairNeeded);
@@ -102,7 +102,7 @@ final class Comparison {
         differing, examples.stream().limit(RangeResult.MAX_LISTED).toList(), changing);
   }
 
-  private void judge() {
+  private void classify() {
     Map<KeyPrefix, Lasting> earlier = new HashMap<>();
     for (int round = 1; !suspects.isEmpty(); round++) {
       if (round > 1) {

@@ -118,7 +118,7 @@ public final class CqlTableCopier implements TableCopier {
         quorums.at(
             isRecheck || write.belowQuorum() ? ALL : LOCAL_QUORUM, isRecheck ? ALL : LOCAL_QUORUM);
     if (write.openCondition()) {
-      sides.source().settleCondition(key, onRead);
+      sides.source().settleLwt(key, onRead);
     }
     var isEqual = new AtomicBoolean(true);
     Repair.Listener listener =

@@ -69,7 +69,7 @@ record RowDifference(
     List<Cell> inTarget = target == null ? List.of() : target.cells();
     long expiring = MICROSECONDS.toSeconds(either.readAt()) + graceSeconds;
     List<Mismatch> mismatches = new ArrayList<>();
-    compareByPlace(inSource, inTarget, expiring, mismatches);
+    compareByPosition(inSource, inTarget, expiring, mismatches);
     compareLists(inSource, inTarget, expiring, mismatches);
     boolean isBareKey =
         (source == null || target == null) && inSource.isEmpty() && inTarget.isEmpty();
@@ -154,7 +154,7 @@ record RowDifference(
     return apart < EXPIRY_TOLERANCE_SECONDS && source.hasBytesOf(target);
   }
 
-  private static void compareByPlace(
+  private static void compareByPosition(
       List<Cell> inSource, List<Cell> inTarget, long expiring, List<Mismatch> mismatches) {
     Map<Place, Cell> unmatched = new LinkedHashMap<>();
     for (Cell cell : inTarget) {
