@@ -131,7 +131,7 @@ resources:
 
 disruptionBudget:
   enabled: true
-  # A number, or a share such as 25%.
+  # A number, or a percentage such as 25%.
   maxUnavailable: 1
 
 # What the scheduler does if it cannot spread the pods evenly: ScheduleAnyway or DoNotSchedule.

@@ -155,7 +155,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.home_region }} depends on another region until it is repaired.'
-          runbook: docs/operations/runbooks.md#a-region-is-behind
+          runbook: docs/operations/runbooks.md#a-region-needs-repair
           command: 'weir advise'
 
       - alert: WeirCqlFailoverBlocked

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *     .withRegion("ap", "ap-1:7400")
  * }</pre>
  *
- * @param contacts nodes of the home region, in order of preference; 1 to {@value #MAX_CONTACTS}
+ * @param contacts nodes of the local region, in order of preference; 1 to {@value #MAX_CONTACTS}
  * @param elsewhere remote regions in failover order; at most {@value #MAX_ELSEWHERE}, none by
  *     default
  * @param name the client's name in the nodes' logs; at most 64 characters, "java" by default

@@ -16,9 +16,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
 
 /**
- * Acquires, renews and releases the client's worker lease. The client always asks for an eighth of
- * a number. A node that predates eighths grants a whole number, and any renewal may switch between
- * the two. Thread-safe.
+ * Acquires, renews and releases the client's lease of a worker number, the part of a message id
+ * that keeps it unique. The client always asks for an eighth of a number. A node that predates
+ * eighths grants a whole number, and any renewal may switch between the two. Thread-safe.
  */
 final class ClientLease {
 

@@ -12,17 +12,17 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Identical reads that share one request. The request carries the tokens of all waiters and the
- * latest of their deadlines. Event loop only.
+ * Identical reads that are coalesced into one request. The request carries the tokens of all
+ * waiters and the latest of their deadlines. Event loop only.
  */
 final class Flight {
 
   /**
-   * Identifies reads that can share a request.
+   * Identifies reads that can be coalesced.
    *
    * @param regions one bit for each region among the read's tokens. A remote token can delay or
    *     degrade an answer, which must not affect sessions without one
-   * @param suspect the read's tokens if one is dated in the future, or else none. In a union, such
+   * @param suspect the read's tokens if one has a future timestamp, or else none. In a union, such
    *     a token would hide another session's token, and nodes do not trust it
    * @param patience the time left of a read with tokens, rounded down by less than a third. A node
    *     may wait half the request's time for a remote region, and must degrade in time for all
@@ -32,7 +32,7 @@ final class Flight {
     /** Outlasts a node's longest wait for a remote region, which is 500 ms. */
     private static final long MAX_PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(750);
 
-    /** Creates a key. Tokens after {@code latestMicros} count as dated in the future. */
+    /** Creates a key. Tokens after {@code latestMicros} count as lying in the future. */
     static Key of(Query.Ask read, long latestMicros, long leftNanos) {
       Tokens tokens = read.tokens();
       Tokens suspect = isAnyAfter(tokens, latestMicros) ? tokens : Tokens.NONE;

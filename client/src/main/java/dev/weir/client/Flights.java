@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the identical reads of one client share a request. A read joins only a {@link Flight} that
- * is not sent yet, so it gets an answer that its own request could have got. Joining later would
- * break a guarantee, whatever the tokens say:
+ * Coalesces the identical reads of one client into one request. A read joins only a {@link Flight}
+ * that is not sent yet, so it gets an answer that its own request could have got. Joining later
+ * would break a guarantee, whatever the tokens say:
  *
  * <ol>
  *   <li>The client sends request R, and the node's query reads.
@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>The user reads without a token. The node would show M, but R's answer lacks it.
  * </ol>
  *
- * <p>A flight is sent at the end of the turn in which it began. While {@value #MAX_SENT} identical
- * requests are unanswered, it is held for the next answer, a millisecond at most.
+ * <p>A flight is sent at the end of the event loop's turn in which it began. While {@value
+ * #MAX_SENT} identical requests are unanswered, it waits for the next answer, a millisecond at
+ * most.
  *
  * <p>A waiter has no frame and no timer. Event loop only.
  */
@@ -78,8 +79,8 @@ final class Flights {
   }
 
   /**
-   * Whether the query may share a request. A traced or explained read reports on its own request,
-   * and so needs one.
+   * Whether the query may be coalesced. A traced or explained read reports on its own request, and
+   * so needs one.
    */
   static boolean mayShare(Query query, long leftNanos) {
     return query instanceof Query.Ask ask

@@ -19,12 +19,14 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps the ids of an eighth close to real time. Thread-safe.
+ * Delays requests for message ids, so that the ids' timestamps stay close to real time.
+ * Thread-safe.
  *
- * <p>An eighth has 128 ids per millisecond, and further ids take the following milliseconds. That
- * moves the clock of every reader of those messages. A burst may therefore run {@value
- * #MAX_LEAD_MILLIS} ms ahead, which holds as many ids as a millisecond of a whole number. Later
- * requests wait in order, and get 128 ids for each millisecond that passes.
+ * <p>A client leases an eighth of a worker number. An eighth has 128 ids per millisecond, and
+ * further ids take the following milliseconds. That moves the clock of every reader of those
+ * messages. A burst may therefore run {@value #MAX_LEAD_MILLIS} ms ahead, which holds as many ids
+ * as a millisecond of a whole number. Later requests wait in order, and get 128 ids for each
+ * millisecond that passes.
  */
 final class MessageIdPacer {
 

@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
  * Picks the node for a request within one region, in this order:
  *
  * <ol>
- *   <li>For a read of a hot channel, this client's node among those that share the channel.
+ *   <li>For a read of a hot channel, this client's node among those that serve the channel.
  *   <li>The channel's owner.
  *   <li>If the owner is failing, its standby, which then serves the request itself.
  *   <li>The first connected node, which forwards to the owner. Nodes that have failed this request

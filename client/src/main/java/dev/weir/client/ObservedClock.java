@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>A node's clock is ignored if it alone is far ahead, because the other nodes would reject the
  * client's writes. A message's timestamp is ignored if it is further ahead than nodes accept. One
- * wrongly dated import would otherwise shift all later writes of its readers.
+ * import with a wrong timestamp would otherwise shift all later writes of its readers.
  */
 final class ObservedClock {
 

@@ -9,20 +9,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 
 /**
- * Selects the region for a request: the home region while it is reachable, else the next in order.
+ * Selects the region for a request: the local region while it is reachable, else the next in order.
  *
- * <p>A request that finds no node at home goes to a remote region at once. Channels come back by
- * {@link GradualReturn}. All clients move the same channels first, so the readers of one channel
- * still share flights in one region.
+ * <p>A request that finds no local node goes to a remote region at once. Channels come back by
+ * {@link GradualReturn}. All clients move the same channels first, so the reads of one channel
+ * still coalesce in one region.
  *
- * <p>During an evacuation, the home region advises a share of channels to send away. The advice
- * holds for {@link #ADVICE_NANOS} after the last answer that carried it.
+ * <p>During an evacuation, the local region advises a percentage of channels to send away. The
+ * advice holds for {@link #ADVICE_NANOS} after the last answer that carried it.
  *
  * <p>Time is an argument. Not thread-safe.
  */
 final class RegionSelector {
 
-  /** Reachability of the home region. */
+  /** Reachability of the local region. */
   enum Reachability {
     /** A node accepts requests and is not stalled. */
     REACHED,
@@ -54,7 +54,7 @@ final class RegionSelector {
   private int away;
   private long adviceNanos;
 
-  /** {@code regions} includes the home region. */
+  /** {@code regions} includes the local region. */
   RegionSelector(int regions) {
     this.regions = regions;
   }
@@ -74,7 +74,7 @@ final class RegionSelector {
         now == Reachability.SOUGHT && reachability == Reachability.GONE ? Reachability.GONE : now;
   }
 
-  /** Records the percentage of channels that the home region advises to send away. */
+  /** Records the percentage of channels that the local region advises to send away. */
   void advise(int share, long nowNanos) {
     forgetOldAdvice(nowNanos);
     if (share < away) {
@@ -90,18 +90,19 @@ final class RegionSelector {
     return away > 0;
   }
 
-  /** The share of channels for the home region, in percent. */
+  /** The percentage of channels for the local region. */
   int share(long nowNanos) {
     forgetOldAdvice(nowNanos);
     return shareAt(nowNanos);
   }
 
   /**
-   * Selects among the regions that {@code fits} accepts. The home region is first for channels in
-   * its share, and last for others.
+   * Selects among the regions that {@code fits} accepts. The local region is first for channels
+   * within its percentage, and last for others.
    *
-   * @param channel empty for a request without a channel, which stays at home unless the share is 0
-   * @param elsewhere puts the home region last for any channel
+   * @param channel empty for a request without a channel, which stays local unless the percentage
+   *     is 0
+   * @param elsewhere puts the local region last for any channel
    */
   OptionalInt choose(
       Optional<ChannelId> channel, boolean elsewhere, IntPredicate fits, long nowNanos) {

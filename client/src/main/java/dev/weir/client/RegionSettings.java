@@ -31,7 +31,7 @@ record RegionSettings(
   /** More than twice the round-trip time between any two regions of the world. */
   private static final Duration MIN_REMOTE_SUSPECT_AFTER = Duration.ofSeconds(1);
 
-  /** An application's home region, then its remote regions. */
+  /** An application's local region, then its remote regions. */
   static List<RegionSettings> of(ClientConfig config) {
     Supplier<Payload> credentials = config.security().credentials();
     List<RegionSettings> all = new ArrayList<>();

@@ -26,8 +26,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * Owns each request from submission to completion: in-flight limit, deadline, and exactly one
- * outcome, even across failures of the event loop. Identical reads share {@link Flights}. The
- * {@link RequestRouter} decides where a request goes.
+ * outcome, even across failures of the event loop. Identical reads are coalesced by {@link
+ * Flights}. The {@link RequestRouter} decides where a request goes.
  *
  * <p>{@link WeirClient}, {@link Peers} and {@link RegionLink} each have one dispatcher, and call it
  * from any thread. Its callbacks for the router and the loop run on the event loop only.
@@ -69,7 +69,7 @@ final class RequestDispatcher implements EventLoop.Recovery {
   /**
    * Starts the event loop, and connects in the background.
    *
-   * @param regions the home region, then the remote regions in failover order
+   * @param regions the local region, then the remote regions in failover order
    * @param failFast whether a request without a healthy connection fails instead of waiting
    * @param frameListener sees every received frame, on the event loop
    */
@@ -142,8 +142,8 @@ final class RequestDispatcher implements EventLoop.Recovery {
   }
 
   /**
-   * Completes when a home node has answered HELLO, or a remote node has while the home region is
-   * unreachable. Fails if a home node rejects the client permanently.
+   * Completes when a local node has answered HELLO, or a remote node has while the local region is
+   * unreachable. Fails if a local node rejects the client permanently.
    */
   CompletableFuture<Void> connected() {
     return connected;
@@ -162,12 +162,12 @@ final class RequestDispatcher implements EventLoop.Recovery {
     return sharedReads.get();
   }
 
-  /** Applies a range table of the home region, unless a newer one is known. */
+  /** Applies a range table of the local region, unless a newer one is known. */
   void updateTable(RangeTable table) {
     loop.execute(() -> router.home().updateTable(table));
   }
 
-  /** Replaces the home region's contact points. */
+  /** Replaces the local region's contact points. */
   void updateContacts(List<NodeAddress> contacts) {
     loop.execute(() -> {
       replacedContacts = Optional.of(contacts);

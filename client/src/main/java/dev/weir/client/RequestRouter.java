@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  */
 final class RequestRouter {
 
-  /** How long a starting client waits for its home region before it accepts a remote one. */
+  /** How long a starting client waits for its local region before it accepts a remote one. */
   private static final Duration HEAD_START = Duration.ofSeconds(1);
 
   /** How often the region states are refreshed during an evacuation or a gradual return. */
@@ -123,7 +123,9 @@ final class RequestRouter {
     return region.select(request).filter(target -> !healthyOnly || target.connection().isHealthy());
   }
 
-  /** The last attempt prefers a remote region, because home nodes have failed one after another. */
+  /**
+   * The last attempt prefers a remote region, because local nodes have failed one after another.
+   */
   private Optional<NodeRouter> bestRegion(PendingRequest request, Predicate<ConnectionPool> fits) {
     boolean lastTry = request.tries() > 0 && request.tries() + 1 >= maxTries;
     OptionalInt index =
@@ -279,7 +281,7 @@ final class RequestRouter {
     return pools().anyMatch(pool -> pool.firstUntried(request).isPresent());
   }
 
-  /** The last connection failure, preferring the home region's. Thread-safe. */
+  /** The last connection failure, preferring the local region's. Thread-safe. */
   Optional<WeirException> lastFailure() {
     return pools().flatMap(pool -> pool.lastFailure().stream()).findFirst();
   }
@@ -295,7 +297,7 @@ final class RequestRouter {
         .orElseGet(() -> new WeirException(ErrorCode.NOT_CONNECTED, message + " yet"));
   }
 
-  /** The state of each region, home region first; up to a second old. Thread-safe. */
+  /** The state of each region, local region first; up to a second old. Thread-safe. */
   List<RegionState> states() {
     return states;
   }
@@ -346,7 +348,7 @@ final class RequestRouter {
     publishStates();
   }
 
-  /** The first reachable remote region gets all channels that the home region does not. */
+  /** The first reachable remote region gets all channels that the local region does not. */
   private List<RegionState> currentStates() {
     int unassigned = RegionSelector.ALL;
     List<RegionState> current = new ArrayList<>();

@@ -128,12 +128,12 @@ final class SessionTokenStore {
   }
 
   /**
-   * Extends a degraded mark to writes whose tokens were replaced. A node dates the mark by the
-   * request's tokens, which can be too early:
+   * Extends a degraded mark to writes whose tokens were replaced. A node takes the mark's time from
+   * the request's tokens, which can be too early:
    *
    * <ol>
-   *   <li>Node A acknowledges a write with a token dated 18 s.
-   *   <li>Node B, whose clock is behind, answers a read. Its token, dated 9 s, replaces A's.
+   *   <li>Node A acknowledges a write with a token of time 18 s.
+   *   <li>Node B, whose clock is behind, answers a read. Its token, of time 9 s, replaces A's.
    *   <li>Another region lacks the write, but declares only writes before 9 s missing.
    * </ol>
    *

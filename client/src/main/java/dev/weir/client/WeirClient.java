@@ -50,8 +50,8 @@ import java.util.random.RandomGenerator;
  * stalls, its requests are retried, preferably on another node. Retries are safe, because each
  * write carries its message id and timestamp. Every request completes by its deadline.
  *
- * <p><b>Failover.</b> The client keeps a connection to every configured region. While no home node
- * is reachable, requests go to the next region immediately. They return gradually once the home
+ * <p><b>Failover.</b> The client keeps a connection to every configured region. While no local node
+ * is reachable, requests go to the next region immediately. They return gradually once the local
  * region is stable; {@link #regions()} shows the state. Error responses never cause a failover,
  * because nodes fail over by themselves when their database fails.
  *
@@ -109,12 +109,12 @@ public final class WeirClient implements Room, AutoCloseable {
   }
 
   /**
-   * Connects, and blocks until a node of the home region answers HELLO. A remote region suffices if
-   * all home contact points fail, or stay silent for a second. Waits at most {@link
+   * Connects, and blocks until a node of the local region answers HELLO. A remote region suffices
+   * if all local contact points fail, or stay silent for a second. Waits at most {@link
    * ClientConfig.Connecting#timeout}.
    *
    * @throws WeirException NOT_CONNECTED, with the last failure, if no node is reachable;
-   *     UNSUPPORTED_VERSION or UNAUTHENTICATED as soon as a home node reports it
+   *     UNSUPPORTED_VERSION or UNAUTHENTICATED as soon as a local node reports it
    */
   public static WeirClient connect(ClientConfig config) {
     WeirClient client = on(config, SystemPlatform.withSecureRandom());
@@ -226,7 +226,7 @@ public final class WeirClient implements Room, AutoCloseable {
   }
 
   /**
-   * Returns the state of the home region, then of the remote regions in failover order. Up to a
+   * Returns the state of the local region, then of the remote regions in failover order. Up to a
    * second old. Does not block.
    */
   public List<RegionState> regions() {
@@ -239,14 +239,15 @@ public final class WeirClient implements Room, AutoCloseable {
   }
 
   /**
-   * Sets whether identical concurrent reads share one request; they do by default. The guarantees
-   * are the same either way. Turn it off if the nodes must count every read, as in a load test.
+   * Sets whether identical concurrent reads are coalesced into one request; they do by default. The
+   * guarantees are the same either way. Turn it off if the nodes must count every read, as in a
+   * load test.
    */
   public void setReadSharing(boolean on) {
     dispatcher.setReadSharing(on);
   }
 
-  /** Returns how many reads so far have shared another read's request. */
+  /** Returns how many reads so far have been coalesced into another read's request. */
   public long sharedReads() {
     return dispatcher.sharedReads();
   }

@@ -50,7 +50,7 @@ public record Explanation(List<Step> steps) {
    * @param owner the channel's owner in the node's range table
    * @param epoch that table's epoch
    * @param ageMicros the flight's age when the read joined it
-   * @param waiters how many reads shared the answer; 1 without coalescing
+   * @param waiters how many reads got this answer; 1 without coalescing
    * @param consistency the database consistency level; empty if the node forwarded the read
    */
   public record Step(

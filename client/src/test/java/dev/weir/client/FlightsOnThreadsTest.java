@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Shared reads with real threads and sockets. */
+/** Coalesced reads with real threads and sockets. */
 @Timeout(60)
 class FlightsOnThreadsTest extends ClientFixture {
 

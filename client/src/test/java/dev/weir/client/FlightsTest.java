@@ -30,7 +30,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Identical reads of one client share a request, in virtual time. */
+/** Identical reads of one client coalesce into one request, in virtual time. */
 class FlightsTest {
 
   private static final History NEWEST = new History(new ChannelId(42), Slice.newest(), 50);

@@ -50,7 +50,7 @@ class RegionFixture extends ClientFixture {
     return RangeTable.of(EU, epoch(number), members(nodes), new int[] {0}, new int[] {standby});
   }
 
-  /** All nodes own equal shares, each with the next node as standby. */
+  /** All nodes own equally many ranges, each with the next node as standby. */
   static RangeTable shared(long number, int ranges, FakeNode... nodes) {
     int[] owners = new int[ranges];
     int[] standbys = new int[ranges];

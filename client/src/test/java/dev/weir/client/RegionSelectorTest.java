@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Failover from the home region, and the gradual return. */
+/** Failover from the local region, and the gradual return. */
 class RegionSelectorTest {
 
   /** Close to overflow. */
@@ -197,7 +197,7 @@ class RegionSelectorTest {
     }
   }
 
-  /** Every home node gets a part of the first step. */
+  /** Every local node gets a part of the first step. */
   @Test
   void share_isSpreadOverTheHashesHighBits() {
     long inTheLowerHalf =
@@ -218,7 +218,7 @@ class RegionSelectorTest {
   }
 
   @Test
-  void fallback_isTheNextRegion_orHomeIfThereIsNone() {
+  void fallback_isTheNextRegion_orTheLocalOneIfThereIsNone() {
     Optional<ChannelId> channel = Optional.of(new ChannelId(42));
     assertThat(selector.choose(channel, true, any -> true, now)).hasValue(1);
     assertThat(selector.choose(channel, true, region -> region != 1, now)).hasValue(2);
@@ -257,7 +257,7 @@ class RegionSelectorTest {
     return selector.choose(Optional.of(channel), false, any -> true, now).orElseThrow();
   }
 
-  /** Asserts the share after {@code millis}, and again after {@code millisMore}. */
+  /** Asserts the percentage after {@code millis}, and again after {@code millisMore}. */
   private void assertShares(long millis, long millisMore, int share) {
     pass(millis);
     assertThat(selector.share(now)).isEqualTo(share);

@@ -62,7 +62,7 @@ class RegionsTest extends RegionFixture {
   }
 
   @Test
-  void homeDies_pendingRequestIsAnsweredByTheNextRegion() throws Exception {
+  void localRegionDies_pendingRequestIsAnsweredByTheNextRegion() throws Exception {
     FakeNode far = node("ap-1", FakeNode.ACKNOWLEDGE);
     List<RequestFrame> held = new CopyOnWriteArrayList<>();
     home.script((peer, frame) -> held.add(frame));
@@ -148,7 +148,7 @@ class RegionsTest extends RegionFixture {
   }
 
   @Test
-  void oneNodeOfHomeThatDies_itsOthersServe() throws Exception {
+  void oneLocalNodeThatDies_itsOthersServe() throws Exception {
     FakeNode second = node("eu-2", FakeNode.ACKNOWLEDGE);
     home.publish(shared(1, 64, home, second));
     WeirClient client = connectToBoth(config(home, second));
@@ -162,7 +162,7 @@ class RegionsTest extends RegionFixture {
   }
 
   @Test
-  void homeComesBack_inSteps_andARelapseHoldsItDownForLonger() throws Exception {
+  void localRegionComesBack_inSteps_andARelapseHoldsItDownForLonger() throws Exception {
     int port = home.address().port();
     WeirClient client = connectToBoth(config(home));
     home.close();
@@ -191,7 +191,7 @@ class RegionsTest extends RegionFixture {
   }
 
   @Test
-  void homeInHoldDown_serves_ifNoOtherRegionCan() throws Exception {
+  void localRegionInHoldDown_serves_ifNoOtherRegionCan() throws Exception {
     int port = home.address().port();
     WeirClient client = connectToBoth(config(home));
     home.close();
@@ -204,7 +204,7 @@ class RegionsTest extends RegionFixture {
   }
 
   @Test
-  void advice_shiftsItsShare_andIsStillReceivedAtFullShare() throws Exception {
+  void advice_shiftsItsPercentage_andIsStillReceivedAt100Percent() throws Exception {
     home.script(
         (peer, frame) -> peer.reply(away(frame.id(), new Reply.Answered(new Acknowledged()), 60)));
     home.onPing((peer, frame) -> peer.reply(away(frame.id(), new Reply.Pong(), 60)));
@@ -243,7 +243,7 @@ class RegionsTest extends RegionFixture {
   }
 
   @Test
-  void homeThatIsDown_doesNotKeepAClientFromStarting() throws Exception {
+  void localRegionThatIsDown_doesNotKeepAClientFromStarting() throws Exception {
     home.close();
     WeirClient client = connect(config(home).withRegion(elsewhere("us", away)));
     answer(send(client, 1));
@@ -251,7 +251,7 @@ class RegionsTest extends RegionFixture {
   }
 
   @Test
-  void homeThatSaysNothing_isWaitedForOnlyForAWhile() throws Exception {
+  void localRegionThatSaysNothing_isWaitedForOnlyForAWhile() throws Exception {
     home.onHello(FakeNode.SILENCE);
     WeirClient client =
         connect(
@@ -314,7 +314,7 @@ class RegionsTest extends RegionFixture {
     answer(send(client, 99));
   }
 
-  /** Counts how many of 100 channels the home region serves. */
+  /** Counts how many of 100 channels the local region serves. */
   private static int servedAtHome(WeirClient client, FakeNode home) throws Exception {
     int before = home.requests().size();
     for (long channel : LongStream.range(0, 100).toArray()) {

@@ -171,7 +171,7 @@ class MessageNamerTest {
   }
 
   @Test
-  void noId_isDatedAtOrAfterTheLeasesEnd() {
+  void noId_hasATimestampAtOrAfterTheLeasesEnd() {
     hold(17, NOW_MICROS, NOW_MICROS + 10_000);
     wallMillis = NOW + 9;
     assertThat(name().unixMicros()).isEqualTo(NOW_MICROS + 9_000);

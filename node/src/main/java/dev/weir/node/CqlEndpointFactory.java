@@ -210,7 +210,10 @@ public record CqlEndpointFactory(
     return otherEndpoints().map(each -> member(each, datacenter)).toList();
   }
 
-  /** Nodes on different hosts may all listen on loopback, where a hop would reach this node. */
+  /**
+   * Nodes on different hosts may all listen on loopback, where a forwarded request would reach this
+   * node.
+   */
   private List<Database.Node> peers(String datacenter) {
     Optional<NodeAddress> own =
         core.ownership()

@@ -288,7 +288,10 @@ public final class Node implements AutoCloseable {
     cqlAddress = Optional.of(advertised);
   }
 
-  /** The claim is retired after the last statement, while the endpoint still reaches the refuge. */
+  /**
+   * The claim is retired after the last statement, while the endpoint still reaches the failover
+   * region.
+   */
   private void retireClaimAtStop(RegionLock lock) {
     started.add(() ->
         failure(lock.stop(), CLAIM_RETIRE_TIMEOUT)

@@ -29,7 +29,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Connects the advice to a running node.
+ * Runs the advisor, which turns the nodes' telemetry into advice for operators.
  *
  * <pre>
  *   requests, store, certificate ─► findings ─► telemetry of all nodes ─► advisor ─► current
@@ -124,7 +124,7 @@ final class NodeAdvice {
     return findings.current();
   }
 
-  /** Adds {@code GET /advice}, and judges the newest snapshot until the result is closed. */
+  /** Adds {@code GET /advice}, and evaluates the newest snapshot until the result is closed. */
   PeriodicTask serve(AdminServer admin, Supplier<DeploymentSnapshot> snapshots) {
     admin.addJson("/advice", () -> AdviceReport.of(config.identity().node().name(), current()));
     return PeriodicTask.start(

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Connects the console to a running node.
+ * Connects the web console to a running node.
  *
  * @param listening the client port's bound address
  */

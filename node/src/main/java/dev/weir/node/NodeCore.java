@@ -243,7 +243,7 @@ public final class NodeCore implements AutoCloseable {
     return acceptor;
   }
 
-  /** Returns the place to listen to the requests that this node answers. */
+  /** Returns the registry of listeners for the requests that this node answers. */
   public RequestObservers observers() {
     return observers;
   }
@@ -350,7 +350,9 @@ public final class NodeCore implements AutoCloseable {
     return pipeline.sharedStages();
   }
 
-  /** Returns the partitions of both ports that were held back within a minute, most held first. */
+  /**
+   * Returns the partitions of both ports that were throttled within a minute, most throttled first.
+   */
   public List<ThrottleReport> throttleReports() {
     return pipeline.throttleReports();
   }

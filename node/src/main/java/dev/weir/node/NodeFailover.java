@@ -21,8 +21,8 @@ import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
- * Runs what the region's decision needs from the node's own database session: the catch-up, and a
- * readiness check.
+ * Runs the two parts of CQL failover that need the node's own database session: the repair after an
+ * outage ({@link CatchUp}), and a readiness check.
  */
 final class NodeFailover {
 
@@ -93,6 +93,6 @@ final class NodeFailover {
         : new ReadinessCheck(
             "failover",
             true,
-            "stance " + Metric.labelValue(decision.lock().current().routingMode()));
+            "routing mode " + Metric.labelValue(decision.lock().current().routingMode()));
   }
 }

@@ -60,7 +60,10 @@ final class NodeReadiness {
         .filter(region -> !region.local() && region.reachable())
         .findFirst()
         .map(region ->
-            new ReadinessCheck("database", true, connected + ", " + region.region() + " stands in"))
+            new ReadinessCheck(
+                "database",
+                true,
+                connected + ", " + region.region() + " is available for failover"))
         .orElseGet(() -> new ReadinessCheck("database", false, connected));
   }
 

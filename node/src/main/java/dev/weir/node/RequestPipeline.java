@@ -60,8 +60,9 @@ import java.util.function.UnaryOperator;
  * Responses travel back the same way. A request sent to a peer or a remote region enters that
  * node's pipeline at the top.
  *
- * <p>A CQL statement has passed the endpoint's own coalescer. It takes only the stages for both
- * ports, each a {@link SharedStage}, and then returns to the endpoint's pools.
+ * <p>A CQL statement has passed the endpoint's own coalescer. It takes only the stages that serve
+ * both the native port and the CQL port, each a {@link SharedStage}, and then returns to the
+ * endpoint's pools.
  *
  * <p>No stage blocks or owns a thread. Any thread may call {@link #handle}; one timer thread drives
  * all timeouts.
@@ -74,7 +75,8 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
         List.of(
             // Refuses oversized messages, before any later stage spends work on them.
             this::validation,
-            // Lets concurrent reads share a flight; its waiters then do not count as in flight.
+            // Coalesces concurrent reads into one query. The waiting reads do not count as in
+            // flight.
             this::coalescing,
             // Both ports. Bounds unanswered requests, also those that routing forwards to peers.
             this::inFlightLimit,
@@ -90,7 +92,7 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
             this::admissionControl,
             // Resolves tokens of remote regions, which would keep a read out of local flights.
             this::crossRegionReads,
-            // Lets local reads share flights with those of remote regions, and so one query.
+            // Coalesces local reads with those that remote regions have sent.
             this::databaseCoalescing),
         // Calls the store. Last, because the session token must be drawn when the query ends.
         tokenStamping());

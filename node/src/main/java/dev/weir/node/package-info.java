@@ -1,13 +1,20 @@
 /**
  * Assembles a node from the other packages, and starts and stops its parts in order.
  *
- * <p>Weir exists for {@code cluster}, {@code ownership}, {@code coalesce} and {@code failover}.
- * {@code docs/design/README.md} has a line for every folder.
+ * <p>Requests enter through {@code cql} (CQL drivers) or {@code server} (Weir's native protocol).
+ * {@code coalesce} merges concurrent native reads, {@code ownership} picks the Weir node, {@code
+ * failover} picks the region, and {@code admission} throttles hot partitions. {@code store} runs
+ * the native requests on the database. {@code docs/design/README.md} has a line for every folder.
  *
  * <p>Start at {@link dev.weir.node.RequestPipeline}, which lists the stages of a request. {@link
  * dev.weir.node.NodeCore} holds all of the node's logic, and {@link dev.weir.node.Node} runs it on
- * a real machine. Only this package depends on all others. Code on the request path gets its
- * clocks, randomness and threads from a {@link dev.weir.node.config.NodePlatform}.
+ * a real machine. The other classes here each connect one component to the node, as {@code
+ * NodeFailover} and {@code CqlEndpointFactory} do. {@code CqlTrial} and {@code InMemoryNode}
+ * assemble only a part of a node. The table copy is a module of its own, which the node loads as a
+ * {@link dev.weir.node.CopyService}.
+ *
+ * <p>Only this package depends on all others. Code on the request path gets its clocks, randomness
+ * and threads from a {@link dev.weir.node.config.NodePlatform}.
  */
 @NullMarked
 package dev.weir.node;

@@ -37,7 +37,7 @@ class ClockLeftBehindTest {
   }
 
   @Test
-  void clockThatDatedNothing_isNotCarriedOver() {
+  void clockThatSetNoTimestamp_isNotCarriedOver() {
     long wall = after.nextMicros();
 
     after.session(before.session().token());

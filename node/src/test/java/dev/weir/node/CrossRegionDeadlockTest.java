@@ -107,7 +107,7 @@ class CrossRegionDeadlockTest {
     }
   }
 
-  /** A single-node region with its handlers in the order of {@link RequestPipeline}. */
+  /** A single-node region with its handlers in the order of {@code RequestPipeline}. */
   private static final class Site implements RegionTarget {
     private final Region region;
     private final int number;

@@ -49,7 +49,7 @@ class FollowersCoalesceTest {
   private WeirClient client() {
     WeirClient client =
         WeirClient.on(ClientConfig.of("127.0.0.1:7401").withCallbacks(Runnable::run), network);
-    client.setReadSharing(false); // The node must do the sharing.
+    client.setReadSharing(false); // The node must do the coalescing.
     time.advance(Duration.ofMillis(100));
     return client;
   }

@@ -69,7 +69,7 @@ class MessageIdTimeTest {
    * ahead of real time. After a minute every append would be rejected.
    */
   @Test
-  void fastDatabase_doesNotDateMessagesAheadOfTheTime() {
+  void fastDatabase_doesNotTimestampMessagesAheadOfTheTime() {
     node(Duration.ofNanos(200_000));
     Dates dates = new Dates();
     for (int clients = 0; clients < 4; clients++) {

@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /**
  * Keeps the machine's speed out of the verdict of a test on real processes. Tests in virtual time
- * judge the deadlines. {@code -Dweir.timings} enforces them on real processes too, which needs an
+ * check the deadlines. {@code -Dweir.timings} enforces them on real processes too, which needs an
  * idle machine.
  */
 public final class TestTimings {

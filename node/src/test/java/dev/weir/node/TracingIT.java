@@ -52,7 +52,7 @@ class TracingIT {
   }
 
   @Test
-  void trace_reachesEachStatement_atHomeAndInAnotherRegion() throws Exception {
+  void trace_reachesEachStatement_locallyAndInAnotherRegion() throws Exception {
     try (Node us = start("us", 1, "");
         Node eu = start("eu", 0, "us/1 = " + us.address());
         WeirClient weir = WeirClient.connect(config(eu))) {

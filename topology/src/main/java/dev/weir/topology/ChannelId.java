@@ -43,9 +43,9 @@ public record ChannelId(long value) implements Comparable<ChannelId> {
   }
 
   /**
-   * The channel's percentile, 0 to 99. For clients and nodes, a share of n percent means the
-   * channels below n. Uses other hash bits than range ownership, so each share is spread over all
-   * nodes.
+   * The channel's percentile, 0 to 99. For clients and nodes, n percent of the channels means those
+   * with a percentile below n. Uses other hash bits than range ownership, so those channels are
+   * spread over all nodes.
    */
   public int place() {
     return (int) (((hash() & 0xFFFF_FFFFL) * 100) >>> 32);

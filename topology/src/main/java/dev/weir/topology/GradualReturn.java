@@ -3,17 +3,18 @@ package dev.weir.topology;
 import java.time.Duration;
 
 /**
- * The share of channels that a region gets back after an outage. Clients and nodes take the same
- * steps.
+ * The percentage of channels that a region gets back after an outage. Clients and nodes take the
+ * same steps.
  *
  * <pre>
  * outage ─ hold-down ─► 25 % ─ 1 s ─► 50 % ─ 1 s ─► 100 %
  * </pre>
  *
- * <p>The steps protect a region whose caches are cold. An outage within a minute of the last step
- * doubles the hold-down, so a region that cannot carry its load is tried less often. An outage
- * during the hold-down only restarts it, because the region had no load to carry. A channel belongs
- * to the share if its {@link ChannelId#place} is below it.
+ * <p>The hold-down is a wait without traffic. The steps protect a region whose caches are cold. An
+ * outage within a minute of the last step doubles the hold-down, so a region that cannot carry its
+ * load is tried less often. An outage during the hold-down only restarts it, because the region had
+ * no load to carry. A channel returns once its {@linkplain ChannelId#place percentile} is below the
+ * percentage.
  *
  * <p>Times are nanoseconds of the caller's monotonic clock. Not thread-safe.
  */
@@ -73,7 +74,7 @@ public final class GradualReturn {
     firstStepNanos = mayReturn(nowNanos) ? nowNanos : outageNanos + holdDownNanos;
   }
 
-  /** The region's share of channels in percent, once its outage has ended. */
+  /** The region's percentage of channels, once its outage has ended. */
   public int share(long nowNanos) {
     if (!mayReturn(nowNanos)) {
       return minShare;

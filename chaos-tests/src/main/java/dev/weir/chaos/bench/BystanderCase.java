@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The loads of the bystander scenario. Reads come first, because writes leave compactions behind.
+ * The values of the bystander scenario's {@code --case}: what the crowd of callers does. Reads come
+ * first, because writes leave compactions behind.
  */
 enum BystanderCase {
 
@@ -23,7 +24,7 @@ enum BystanderCase {
   WRITERS,
   /** Each caller rewrites 50 rows at once, so that the database is the bottleneck. */
   REWRITES,
-  /** All callers edit one row under a condition. */
+  /** All callers edit one row with lightweight transactions (LWT). */
   CONDITIONS,
   /** Inserts into one partition, without a bystander. */
   BULK,
@@ -45,7 +46,10 @@ enum BystanderCase {
     SHARED,
     /** The Java client on Weir's own tables. */
     CLIENT,
-    /** An endpoint with {@code cql.protect: off}, which shows the cost of the hop alone. */
+    /**
+     * An endpoint with {@code cql.protect: off}, which shows the cost of the extra network hop
+     * alone.
+     */
     OFF,
     /**
      * Like {@link #SHARED}, to a server that answers the crowd from a buffer and relays the rest.

@@ -162,7 +162,7 @@ final class BystanderReport {
     warnings.add(warning);
   }
 
-  /** Judges the rounds of all cases. Call it once. */
+  /** Compares the rounds of all cases with their targets. Call it once. */
   BenchReport build(Map<BystanderCase, Map<Side, List<CrowdRound>>> results) {
     atRest =
         results.getOrDefault(BystanderCase.REST, Map.of()).getOrDefault(Side.DIRECT, List.of());

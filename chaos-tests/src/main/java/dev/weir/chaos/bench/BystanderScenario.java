@@ -27,7 +27,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Measures what a crowd on one partition does to a bystander that reads other partitions. */
+/**
+ * Measures how much a hot partition slows the reads of other partitions. A crowd of 1,000 callers
+ * loads one partition in a closed loop, while one caller, the bystander, reads others.
+ *
+ * <p>{@code --case} picks the load; see {@link BystanderCase}:
+ *
+ * <ul>
+ *   <li>{@code page}, {@code cursors}, {@code tombstones}: the callers read one page, each its own
+ *       page, or each its own page above 20,000 tombstones.
+ *   <li>{@code writers}, {@code rewrites}, {@code conditions}: they insert, overwrite 50 rows per
+ *       request, or edit one row with lightweight transactions.
+ *   <li>{@code rest}: the bystander runs alone.
+ *   <li>{@code bulk}, {@code bulk_rewrites}, {@code scan}: 128 inserts, 128 overwrites or 16 range
+ *       scans run at once, without a bystander.
+ * </ul>
+ */
 final class BystanderScenario {
 
   private static final RoundPlan PLAN = new RoundPlan(7, Duration.ofSeconds(1), 20);

@@ -29,7 +29,23 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Compares one application's requests through the CQL endpoint with its direct requests. */
+/**
+ * Measures the cost and the gain of the CQL endpoint. {@code --case} picks the comparisons:
+ *
+ * <ul>
+ *   <li>{@code unshared}, {@code hot}, {@code writes}: the Java driver through Weir and directly,
+ *       with reads that cannot coalesce, identical reads, and writes.
+ *   <li>{@code proxy}: Weir and HAProxy in TCP mode. {@code canned}: the same, with a database that
+ *       answers from a buffer.
+ *   <li>{@code echo}: coalesced reads, and a Netty server that sends the same bytes.
+ *   <li>{@code connections}: two nodes under equal load, one with ten times the connections.
+ *   <li>{@code measure}, {@code protect}, {@code rules}: a node with and without {@code cql.share:
+ *       measure}, {@code cql.protect: on}, or 100 rules.
+ *   <li>{@code partitions}: the node's live heap while it reads a million partitions.
+ *   <li>{@code hop}: the queries of three nodes, with and without forwarding to one owner.
+ *   <li>{@code ring}: Weir, and drivers with and without token awareness, on three database nodes.
+ * </ul>
+ */
 final class CqlScenario implements BenchScenario {
 
   /** A part of the scenario that can run alone. */
@@ -43,7 +59,8 @@ final class CqlScenario implements BenchScenario {
   private static final String RING = "ring";
 
   /**
-   * Unshared reads come first and warm the database. A cold one would inflate the gain of sharing.
+   * Uncoalesced reads come first and warm the database. A cold one would inflate the gain of
+   * coalescing.
    */
   private static final List<Case> CASES =
       List.of(
@@ -289,9 +306,9 @@ final class CqlScenario implements BenchScenario {
     }
 
     /**
-     * Hot reads that land evenly on three nodes; there is no target. Every node shares its own
+     * Hot reads that land evenly on three nodes; there is no target. Every node coalesces its own
      * reads. On one side each node then queries the database. On the other, two nodes query the
-     * third, which acts as the partition's owner and shares again.
+     * third, which acts as the partition's owner and coalesces again.
      */
     void forward() {
       setup.fill(1);

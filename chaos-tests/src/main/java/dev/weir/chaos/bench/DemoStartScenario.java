@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 
 /**
  * Measures {@code weir demo} from the launcher's start until the load is answered in both regions.
- * The first start creates the data and the start-up caches, and is not judged.
+ * The first start creates the data and the start-up caches, and has no target.
  */
 final class DemoStartScenario implements BenchScenario {
 

@@ -20,7 +20,7 @@ final class ExpectedPage {
 
   /**
    * Compares all ids and text lengths, and one whole text. Comparing all texts would cost as much
-   * as a shared read.
+   * as a coalesced read.
    *
    * @param number the request's number, which picks the text
    */

@@ -147,7 +147,9 @@ final class FailoverChecks {
     }
     gradualReturn(run, databaseBackNanos, databaseBackNanos)
         .ifPresent(millis ->
-            add(withinMillis("back at home after it answers", millis, MAX_RETURN_MILLIS)));
+            add(
+                withinMillis(
+                    "back in the local region after it answers", millis, MAX_RETURN_MILLIS)));
   }
 
   /** Compares failed-over requests with those that callers sent to us directly in the baseline. */
@@ -173,7 +175,8 @@ final class FailoverChecks {
     add(none("failed in the return", run.after(EU).failed()));
     add(none("failed in us", run.stats(US, times.fault(), times.end()).failed()));
     gradualReturn(run, times.heal(), times.healed())
-        .ifPresent(millis -> note("back at home %.0f ms after the heal".formatted(millis)));
+        .ifPresent(
+            millis -> note("back in the local region %.0f ms after the heal".formatted(millis)));
   }
 
   /** Counts steps from {@code startNanos}. Returns the milliseconds from ready to the return. */
@@ -181,7 +184,7 @@ final class FailoverChecks {
     ReturnDetector detector = new ReturnDetector(run.history(), EU);
     OptionalLong back = detector.at(readyNanos, run.times().end());
     if (back.isEmpty()) {
-      add(holds("back at home", false, "never"));
+      add(holds("back in the local region", false, "never"));
       return OptionalDouble.empty();
     }
     int steps = detector.steps(startNanos, back.getAsLong() + SECOND);

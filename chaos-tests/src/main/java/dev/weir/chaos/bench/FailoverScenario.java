@@ -22,7 +22,19 @@ import java.util.function.Consumer;
 
 /**
  * Runs each {@link FailoverDrill} with the drill engine on one pair of regions. {@link
- * FailoverChecks} then applies the benchmark's targets to the recordings.
+ * FailoverChecks} then applies the benchmark's targets to the recordings:
+ *
+ * <ul>
+ *   <li>{@code database-killed}: at most 0.1 % errors in the first second, and none later. Circuit
+ *       breakers open within 1 s. Callers return within 10 s of the database's recovery.
+ *   <li>{@code database-frozen}: the same, and at most 3 times the surviving region's usual p99.
+ *   <li>{@code nodes-killed}: no errors, and a p99 within 1 s.
+ *   <li>{@code hot-channel}: at most 30 % more queries in the surviving region.
+ *   <li>{@code link-cut}, as root: no errors or remote responses, and at most 10 % more p99, in at
+ *       least one of five tries per cut.
+ *   <li>{@code durability}: the surviving region has all {@code EVERY_REGION} writes. After the
+ *       heal, both regions have all writes.
+ * </ul>
  */
 final class FailoverScenario {
 

@@ -22,8 +22,8 @@ import java.util.function.ToDoubleFunction;
 
 /**
  * Compares the CPU time that a node and other servers need to send one page to many connections.
- * The node runs twice: once it shares a page among the requests of a connection, and once it sends
- * as many bytes as the others.
+ * The node runs twice: once it sends one page for all identical requests of a connection, and once
+ * it sends as many bytes as the others.
  */
 final class FanoutScenario implements BenchScenario {
 

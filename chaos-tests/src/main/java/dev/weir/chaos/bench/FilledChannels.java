@@ -31,7 +31,7 @@ final class FilledChannels {
   /** Oldest first. */
   private final List<Message> messages;
 
-  /** Dates the messages one millisecond apart, up to now. */
+  /** Sets the messages' timestamps one millisecond apart, up to now. */
   FilledChannels(String prefix, int channels, int messages, InstantSource clock) {
     this.channels =
         IntStream.range(0, channels).mapToObj(i -> ChannelId.ofName(prefix + "-" + i)).toList();

@@ -8,7 +8,19 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Measures whether Weir makes a workload worse than the direct path to a modelled fleet. */
+/**
+ * Measures whether Weir's protections hurt a healthy workload. A concurrency limit, for example,
+ * can mistake a distant quorum for overload.
+ *
+ * <p>Each {@link Workload} runs directly and through a node with default settings, at the same time
+ * and over loopback sockets. {@code --case} picks workloads. Each side has its own modelled
+ * database of 24 nodes with 8 shards each, whose work consists of timers.
+ *
+ * <p>A statement that fails or exceeds its caller's timeout counts as infinitely slow. A workload
+ * passes if each kind of caller meets its target, with 50 ms of slack on the p99. Each workload
+ * runs once, so the verdict has no confidence interval. {@code HarmTest} runs the same workloads in
+ * virtual time.
+ */
 final class HarmScenario {
 
   private static final String NETWORK = "127.0.7.";

@@ -41,7 +41,7 @@ final class HotChannelIsolationTrial {
    * @param beforeMillis read p99 of the other channels before the storm
    * @param duringMillis their p99 during the storm
    * @param afterMillis their p99 after the storm
-   * @param errors share of their requests that failed during the storm
+   * @param errors fraction of their requests that failed during the storm
    * @param stormPerSecond answered reads of the hot channel
    */
   record Result(

@@ -54,7 +54,7 @@ final class HotChannelProbe implements AutoCloseable {
     this.checks = checks;
     this.ticker = ticker;
     clients = List.of(regions.client(regions.eu()), regions.client(regions.us()));
-    clients.forEach(client -> client.setReadSharing(false)); // The nodes must do the sharing.
+    clients.forEach(client -> client.setReadSharing(false)); // The nodes must do the coalescing.
     var config =
         new ChatLoadConfig(spec.load().hotReads(), APPENDS, 2, 1, PAGE, TwoRegionCluster.TIMEOUT);
     eu = new ChatLoad(clients.getFirst(), config, new SplittableRandom(1), ticker);

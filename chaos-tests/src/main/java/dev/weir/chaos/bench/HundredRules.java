@@ -10,8 +10,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The rules of the case {@code rules}. One limit fits every read and is never reached. The
- * partition rules name other keys of the same table, so each read needs its token.
+ * The 100 statement rules of the CQL benchmark's case {@code rules}. One limit matches every read
+ * and is never reached. The partition rules name other keys of the same table, so each read needs
+ * its token.
  */
 final class HundredRules {
   private static final int COUNT = 100;
@@ -23,7 +24,7 @@ final class HundredRules {
 
   private HundredRules() {}
 
-  /** Stored rules would reach the baseline's node too, so these stand in the configuration. */
+  /** Stored rules would reach the baseline's node too, so these are in the configuration. */
   static Map<String, String> settings() {
     return Map.of(
         "cql.rules",

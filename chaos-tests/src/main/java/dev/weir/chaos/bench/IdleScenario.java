@@ -80,7 +80,10 @@ final class IdleScenario implements BenchScenario {
     }
   }
 
-  /** One node's measurements. The shares are the whole process's, so they include ended threads. */
+  /**
+   * One node's measurements. The CPU figures are the whole process's, so they include ended
+   * threads.
+   */
   private static final class Watched {
     private final String name;
     private final long pid;

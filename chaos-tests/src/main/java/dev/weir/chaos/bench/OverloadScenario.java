@@ -20,6 +20,8 @@ import java.util.function.Function;
  *
  * <p>The peak is measured with the fixed concurrency limit, so that the adaptive limit does not set
  * its own target. Each limit then gets three times the peak, followed by a load below the peak.
+ * That is {@code --case native}. {@code --case ports} runs the {@link PortsOverloadTrial}. Both
+ * need root, because a cgroup throttles the database.
  */
 final class OverloadScenario implements BenchScenario {
 

@@ -39,10 +39,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Overloads a throttled database through both ports of a node with default settings. Even requests
- * are native and odd ones CQL. Each reads a page at its own cursor, so that none share a query.
+ * are native and odd ones CQL. Each reads a page at its own cursor, so that no reads coalesce.
+ *
+ * <p>Each of seven rounds first measures the capacity: the higher rate of 32 and of 128 callers. It
+ * then offers three times that rate for 60 s, and a normal load to check the recovery. Goodput
+ * counts the answers within 2 s.
  *
  * <p>The work that a CPU quota buys varies by a quarter with the machine's other load. A second
- * database, the control, therefore runs saturated under an equal quota. Goodput is set against it.
+ * database, the control, therefore runs saturated under an equal quota. Goodput and capacity are
+ * divided by the control's rate. Goodput must also reach 70 % of that rate in each round, so that a
+ * concurrency limit that stays too low fails.
  */
 final class PortsOverloadTrial {
 

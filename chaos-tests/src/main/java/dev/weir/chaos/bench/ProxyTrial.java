@@ -111,7 +111,7 @@ final class ProxyTrial implements AutoCloseable {
     }
   }
 
-  /** Shared reads of the real database, beside a server that has the same page in a buffer. */
+  /** Coalesced reads of the real database, beside a server that has the same page in a buffer. */
   void echo() throws IOException {
     Server echo = startCanned();
     var reads = new CheckedReads(setup.direct(), DATABASE, 1);

@@ -122,8 +122,8 @@ final class ReadScenarios {
   }
 
   /**
-   * Sends an append dated in the far future, which the node rejects without a query. This measures
-   * the round trip through the request pipeline.
+   * Sends an append with a timestamp in the far future, which the node rejects without a query.
+   * This measures the round trip through the request pipeline.
    */
   private static CompletionStage<?> refusedAppend(SideBySideSetup setup, ChannelId channel) {
     Append append = new Append(channel, MessageId.MAX, FilledChannels.AUTHOR, Body.of("later"));

@@ -20,8 +20,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Unshared reads of three database nodes with one replica. The endpoint's hop can replace the
- * coordinator's, which a driver without token awareness pays for two reads in three.
+ * Measures uncoalesced reads on three database nodes with replication factor 1. A driver without
+ * token awareness sends two reads in three to a coordinator that must forward them. Weir sends each
+ * read to its replica, so its network hop can replace the coordinator's.
  */
 final class RingTrial {
   private static final RoundPlan PLAN = new RoundPlan(12, Duration.ofSeconds(2), 25);

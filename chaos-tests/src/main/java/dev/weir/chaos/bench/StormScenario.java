@@ -21,7 +21,7 @@ import java.util.List;
 /**
  * Many readers of one channel's newest page, in 1, 50 and 200 clients. A closed loop gives the
  * highest throughput. It also makes readers that are answered together ask together, so open loads
- * tell what independent readers share.
+ * show how well independent reads coalesce.
  */
 final class StormScenario {
 
@@ -113,7 +113,7 @@ final class StormScenario {
   }
 
   private void otherReaders() {
-    // No client can share here, so the node's CPU time per read is that of one answer.
+    // No client can coalesce here, so the node's CPU time per read is that of one answer.
     int clients = CLIENTS.getLast();
     closedLoad(clients, UNJUDGED, List.of(sides.weir(clients)));
     for (int readers : OTHER_READERS) {

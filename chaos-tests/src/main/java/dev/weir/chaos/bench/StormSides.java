@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 
 /**
  * The ways to read a hot channel. A client stands for one API process. With Weir it has its own
- * thread and connection. The single flights share the bare driver's, which spares them that cost.
+ * thread and connection. The single-flight clients all use one bare driver, and avoid that cost.
  */
 final class StormSides implements AutoCloseable {
 

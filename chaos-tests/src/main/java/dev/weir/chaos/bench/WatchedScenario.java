@@ -21,12 +21,12 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /**
- * What one console viewer and one scraper cost a node under a storm. The viewer connects before
- * each round, so the result leaves out its first snapshot.
+ * Measures what one console viewer and one metrics scraper cost a node that serves a hot channel.
+ * The viewer connects before each round, so the result leaves out its first snapshot.
  *
- * <p>The CPU time per read varies by more than the watchers cost. So a second ratio takes the
- * threads that serve the reads as each round's unit of time. Those threads do nothing for watchers.
- * It leaves out the JIT compilers, which work in bursts on both sides.
+ * <p>The CPU time per read varies by more than the watchers cost. So a second ratio divides each
+ * round's CPU time by that of the threads that serve the reads. Those threads do nothing for
+ * watchers. The ratio leaves out the JIT compilers, which work in bursts on both sides.
  */
 final class WatchedScenario implements BenchScenario {
 

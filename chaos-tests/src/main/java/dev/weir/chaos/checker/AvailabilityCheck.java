@@ -34,7 +34,7 @@ final class AvailabilityCheck {
   /** A node waits this long for all regions' replicas, and then reads its own. */
   private static final int ALL_REGIONS_MILLIS = 500;
 
-  /** Few sessions change region, so a smaller sample of their reads is judged. */
+  /** Few sessions change region, so a smaller sample of their reads is checked. */
   private static final int LEAST_MOVED_READS = 20;
 
   /** Tolerance in standard deviations. Chance exceeds it once in several hundred runs. */

@@ -144,25 +144,27 @@ final class BoundsCheck {
     return (nanos - agreement.viewNanos()) / 1_000_000;
   }
 
-  /** While clocks are exact, no message is dated ahead of the time (I21). */
+  /** While clocks are exact, no message has a future timestamp (I21). */
   private void check(IdTimestampDrift some) {
     findings.judged(Invariant.DATED_AHEAD, some.names());
     if (some.mostAheadMillis() > MOST_AHEAD_MILLIS) {
       findings.violated(
           Invariant.DATED_AHEAD,
-          "%s dated one of %d messages %d ms ahead, limit %d ms"
+          "%s set the timestamp of one of %d messages %d ms ahead, limit %d ms"
               .formatted(some.where(), some.names(), some.mostAheadMillis(), MOST_AHEAD_MILLIS));
     }
   }
 
-  /** Limits decide how many reads fit one query, so only no sharing at all violates I22. */
+  /**
+   * Limits decide how many reads fit one query, so only a complete lack of coalescing violates I22.
+   */
   private void check(CoalescedReads some) {
     if (some.reads() >= LEAST_READS) {
       findings.judged(Invariant.NOT_SHARED, some.reads());
       if (some.shared() == 0) {
         findings.violated(
             Invariant.NOT_SHARED,
-            "%s: none of %d identical concurrent reads shared a query"
+            "%s: none of %d identical concurrent reads was coalesced"
                 .formatted(some.where(), some.reads()));
       }
     }

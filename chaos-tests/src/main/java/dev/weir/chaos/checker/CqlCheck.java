@@ -18,10 +18,11 @@ import java.util.stream.Collectors;
 /**
  * Checks a CQL application's registers, counters and locks.
  *
- * <p>The check asks no node when the region switched. The first read with Weir's warning proves the
- * switch, so every write that starts later must stay visible. Once the region is restored, or a
- * series of reads lacks the warning, writes may run at home again, and a further switch may miss
- * them. A read with the fallback mark may miss any write, and a warned read may miss a marked one.
+ * <p>The check asks no node when the region switched to its failover region. The first read with
+ * Weir's warning proves the switch, so every write that starts later must stay visible. Once the
+ * region is restored, or a series of reads lacks the warning, writes may run in the local region
+ * again, and a further switch may miss them. A read with the fallback mark may miss any write, and
+ * a warned read may miss a marked one.
  */
 public final class CqlCheck {
   /** So many reads in a row reach every endpoint. */

@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * The result of checking a CQL history.
  *
- * @param judged answered reads and locks
+ * @param judged the checked cases: answered reads and locks
  * @param excused reads that missed a write from before the switch, and had the warning
  * @param breaches the first {@value Verdict#MAX_REPORTED} violations
  */

@@ -24,7 +24,7 @@ public final class BreakerMonitor implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMillis(500);
 
   /**
-   * A change of a circuit breaker's state, or of a returning region's share.
+   * A change of a circuit breaker's state, or of a returning region's percentage of channels.
    *
    * @param atMicros Unix time
    * @param node the node that has the breaker

@@ -15,9 +15,9 @@ public final class ClientConfigs {
   }
 
   /**
-   * Configures a client with a home region and failover.
+   * Configures a client with a local region and failover.
    *
-   * @param all all regions; failover starts after the home region and wraps around
+   * @param all all regions; failover starts after the local region and wraps around
    */
   public static ClientConfig of(RegionPlan localRegion, List<RegionPlan> all) {
     ClientConfig config = of(localRegion);

@@ -85,7 +85,8 @@ public final class ClusterFaults {
   }
 
   /**
-   * Limits a region's first database member to a share of one processor until the quota is closed.
+   * Limits a region's first database member to a fraction of one processor until the quota is
+   * closed.
    */
   public CpuQuota limitDatabase(RegionPlan region, double fraction) {
     return CpuQuota.of(cluster.databasePid(region), fraction);

@@ -12,7 +12,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Watches where a region's CQL traffic runs, and brings it home as an operator would. Blocking. */
+/**
+ * Watches where a region's CQL traffic runs, and returns it to the local database as an operator
+ * would. Blocking.
+ */
 public record RegionOperator(Region region, List<NodePlan> nodes, AdminHttpClient port) {
   private static final Duration POLL_PAUSE = Duration.ofMillis(200);
 
@@ -36,8 +39,8 @@ public record RegionOperator(Region region, List<NodePlan> nodes, AdminHttpClien
   }
 
   /**
-   * Blocks until all nodes are at home. Repairs and restores the region whenever a node asks for
-   * that.
+   * Blocks until all nodes use the local database. Repairs and restores the region whenever a node
+   * asks for that.
    *
    * @throws WeirException {@code UNAVAILABLE} after the limit
    */
@@ -62,7 +65,7 @@ public record RegionOperator(Region region, List<NodePlan> nodes, AdminHttpClien
           Eventually.sleep(POLL_PAUSE, ticker);
           throw new WeirException(
               ErrorCode.UNAVAILABLE,
-              "%s's CQL traffic is not at home; the nodes' stances are %s"
+              "%s's CQL traffic has not returned to the local database; the nodes' routing modes are %s"
                   .formatted(region, all.stream().map(DecisionView::stance).toList()));
         },
         ticker);

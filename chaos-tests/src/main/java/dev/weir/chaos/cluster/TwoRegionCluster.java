@@ -138,7 +138,7 @@ public final class TwoRegionCluster implements AutoCloseable {
     return Stream.concat(eu().nodes().stream(), us().nodes().stream()).toList();
   }
 
-  /** Connects a client with this home region that can fail over to the other. */
+  /** Connects a client with this local region that can fail over to the other. */
   public WeirClient client(RegionPlan localRegion) {
     return connect(ClientConfigs.of(localRegion, plans));
   }

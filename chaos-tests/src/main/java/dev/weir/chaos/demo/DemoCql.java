@@ -85,7 +85,10 @@ final class DemoCql implements AutoCloseable {
     return CqlApplication.connect(localRegion.endpoints(), localRegion.region().name());
   }
 
-  /** Repairs and restores each region that is behind, and waits until all are at home. */
+  /**
+   * Repairs and restores each region that needs repair, and waits until all use their local
+   * databases.
+   */
   void repair() {
     // The load's driver may still wait to reconnect, and a demo without load has none.
     Runnable repair =

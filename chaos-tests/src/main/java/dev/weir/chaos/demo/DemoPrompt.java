@@ -149,7 +149,8 @@ final class DemoPrompt {
     output.line("restart TARGET restart its nodes gracefully, one at a time");
     output.line("cut A [to] B   drop packets between two targets, or one way; needs --namespaces");
     output.line("heal           end all faults, and wait until everything serves");
-    output.line("repair         wait until CQL traffic is home, and repair if the catch-up cannot");
+    output.line(
+        "repair         wait until CQL traffic is local, and repair if the catch-up cannot");
     output.line("status         show the faults, the processes and the last second's load");
     output.line("hot            show each node's most read channels");
     output.line("timeline       show past events");

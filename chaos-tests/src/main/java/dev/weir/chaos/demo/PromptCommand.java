@@ -63,7 +63,7 @@ sealed interface PromptCommand {
   /** Ends all faults. */
   record Heal() implements PromptCommand {}
 
-  /** Repairs the databases after an outage, and brings the CQL traffic home. */
+  /** Repairs the databases after an outage, and returns the CQL traffic to the local region. */
   record Repair() implements PromptCommand {}
 
   /** Runs a crowd on one channel, without and with Weir. */

@@ -9,7 +9,7 @@ import java.util.Map;
 
 /**
  * The reads and queries per second of all nodes. Reads are counted where they end, at the database
- * or in a shared query, because both regions receive a read that fails over. Thread-safe.
+ * or in a coalesced query, because both regions receive a read that fails over. Thread-safe.
  */
 final class ReadRates {
 

@@ -22,7 +22,7 @@ final class ServingRegions {
 
   private int callsWithoutAnswer;
 
-  /** Assumes at first that the home region serves all requests. */
+  /** Assumes at first that the local region serves all requests. */
   ServingRegions(RegionPlan localRegion, List<RegionPlan> regions) {
     this.regions = regions;
     last.put(localRegion.region().name(), TENTHS);

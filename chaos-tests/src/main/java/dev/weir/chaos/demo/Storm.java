@@ -30,9 +30,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * One crowd on one channel: first straight at the database, then through Weir. Its readers ask for
- * the newest page, and then each scrolls at its own cursor. A bystander reads other channels
- * meanwhile. The database counts the queries of both sides.
+ * The demo's hot-partition load. Many callers read one channel, first straight at the database,
+ * then through Weir. Its readers ask for the newest page, and then each scrolls at its own cursor.
+ * A bystander reads other channels meanwhile. The database counts the queries of both sides.
  */
 final class Storm {
 
@@ -127,7 +127,7 @@ final class Storm {
       Side direct = measure(_ -> driver.newest(CHANNEL, newest, PAGE), othersDirect, driver);
       progress.accept(through);
       Side shared = measure(_ -> channel.latestAsync(PAGE), others, driver);
-      progress.accept("now each scrolls at its own cursor, so that no two reads can share a query");
+      progress.accept("now each scrolls at its own cursor, so that no two reads can coalesce");
       progress.accept(straight);
       Side scrolling =
           measure(n -> driver.before(CHANNEL, history.cursor(n), PAGE), othersDirect, driver);

@@ -119,7 +119,10 @@ final class DrillCql implements AutoCloseable {
         connected, context.firstChannel(), history::add, CqlLoad.RECORDED_CALLS, ticker);
   }
 
-  /** Starts the load. Call once the cluster is calm, because a failover leaves a region behind. */
+  /**
+   * Starts the load. Call once the cluster is calm, because a failover leaves a region in need of
+   * repair.
+   */
   void start() {
     if (load != null) {
       if (spec.targetsDemo()) {
@@ -133,7 +136,8 @@ final class DrillCql implements AutoCloseable {
   }
 
   /**
-   * Waits until the demo's CQL traffic is home. On any other cluster, the catch-up may take long.
+   * Waits until the demo's CQL traffic is back in the local region. On any other cluster, the
+   * catch-up may take long.
    */
   void failBack() {
     if (load == null) {

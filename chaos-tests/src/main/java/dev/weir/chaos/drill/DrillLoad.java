@@ -216,7 +216,7 @@ final class DrillLoad implements AutoCloseable {
     return recent;
   }
 
-  /** Summarises a home region's requests that need only one region. */
+  /** Summarises a local region's requests that need only one region. */
   OperationStats stats(int localRegion, long fromNanos, long toNanos) {
     return OperationStats.of(
         load.history(), fromNanos, toNanos, DrillRecording.callersOf(localRegion));

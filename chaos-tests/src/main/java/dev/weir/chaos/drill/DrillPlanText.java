@@ -54,7 +54,7 @@ final class DrillPlanText {
             .formatted(text(timing.expiry())));
     phases.put(
         "return",
-        "waits up to %s for callers to return to their home region, then %s more"
+        "waits up to %s for callers to return to their local region, then %s more"
             .formatted(text(timing.patience()), text(timing.settle())));
     phases.put("sweep", "reads every channel to find lost, duplicated or resurrected messages");
     phases.put("report", "JSON, JUnit XML and HTML");

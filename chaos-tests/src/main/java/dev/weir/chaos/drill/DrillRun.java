@@ -37,7 +37,7 @@ public final class DrillRun {
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final double MAX_REMOTE_FRACTION = 0.02;
 
-  /** Sessions must reach this share of their nominal request rate. */
+  /** Sessions must reach this fraction of their nominal request rate. */
   private static final double MIN_RATE_FRACTION = 0.3;
 
   private final DrillContext context;

@@ -48,7 +48,7 @@ final class RecentOperations {
     }
   }
 
-  /** Summarises a home region's operations that started in an interval. */
+  /** Summarises a local region's operations that started in an interval. */
   OperationStats stats(int localRegion, long fromNanos, long toNanos) {
     List<Operation> begun = new ArrayList<>();
     synchronized (operations) {
@@ -65,7 +65,7 @@ final class RecentOperations {
   }
 
   /**
-   * Whether the home region served its own callers during the last second. Looks further back when
+   * Whether the local region served its own callers during the last second. Looks further back when
    * traffic is low.
    */
   boolean isLocal(int localRegion, long nowNanos) {

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 
 /**
  * Counts the reads that needed their own query, from the explanations of their answers. Only
- * simultaneous reads count, because a lone read has no query to share.
+ * simultaneous reads count, because a lone read cannot coalesce.
  */
 final class CoalescingCounter {
 

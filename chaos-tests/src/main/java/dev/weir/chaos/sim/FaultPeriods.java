@@ -130,7 +130,7 @@ final class FaultPeriods {
     return new Period(period.fromNanos(), period.fromNanos());
   }
 
-  /** Storms on one channel, without periods of reads that cannot share a query. */
+  /** Storms on one channel, without periods of reads that cannot coalesce. */
   List<Period> storms() {
     List<Period> storms = new ArrayList<>();
     simFaults.forEach((planned, simFault) -> {

@@ -13,7 +13,7 @@ import java.util.List;
 
 /**
  * Measures requests while all databases are slow and no other fault is active. They must succeed
- * (I23) and stay in their home region (I17).
+ * (I23) and stay in their local region (I17).
  */
 final class SlowRegionsObserver {
 

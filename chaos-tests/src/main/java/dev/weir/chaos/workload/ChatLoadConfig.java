@@ -22,9 +22,9 @@ public record ChatLoadConfig(
 
   public ChatLoadConfig {
     requireWithin("requests per second", requestsPerSecond, 1, 1_000_000);
-    requireWithin("append share", appendFraction, 0, 1);
+    requireWithin("append fraction", appendFraction, 0, 1);
     requireWithin("channels", channels, 2, 10_000_000);
-    requireWithin("hot share", hotFraction, 0, 1);
+    requireWithin("hot fraction", hotFraction, 0, 1);
     requireWithin("page limit", pageLimit, 1, 1_000);
   }
 

@@ -80,7 +80,7 @@ final class OwnMessages {
   private OwnMessage next(OwnMessage last, long nowMicros) {
     if (nowMicros <= last.atMicros() && last.version() > VersionedContent.APPENDED) {
       defects.accept(
-          "version %d of message %d would be dated %d µs before the last one, and lost"
+          "version %d of message %d would have a timestamp %d µs before the last one, and be lost"
               .formatted(last.version() + 1, last.id().value(), last.atMicros() - nowMicros));
     }
     long atMicros = Math.max(nowMicros, last.atMicros() + 1);

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
-/** A channel whose readers each have their own cursor, so that no two reads can share a query. */
+/** A channel whose readers each have their own cursor, so that no two reads can coalesce. */
 public final class ScrolledChannel {
 
   /** Every cursor has at least this many messages below it. */

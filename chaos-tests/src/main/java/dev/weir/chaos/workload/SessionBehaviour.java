@@ -6,8 +6,8 @@ import java.time.Duration;
  * How the sessions of a load behave. Fractions range from 0 to 1.
  *
  * @param switches the fraction of operations before which a session moves to a random client
- * @param handsOverAcrossRegions whether a session may adopt the token of a session with another
- *     home
+ * @param handsOverAcrossRegions whether a session may adopt the token of a session from another
+ *     region
  * @param strong the fraction of STRONG reads
  * @param eventual the fraction of EVENTUAL reads
  * @param everyRegion the fraction of EVERY_REGION writes

@@ -161,8 +161,8 @@ public final class SessionLoad {
 
   /**
    * Describes ids generated below an id that the client had returned, which followers would miss.
-   * Also describes changes dated before an earlier edit, which would be lost. Empty while clocks
-   * stay within bounds.
+   * Also describes changes with a timestamp below an earlier edit's, which would be lost. Empty
+   * while clocks stay within bounds.
    */
   public List<String> orderingDefects() {
     return List.copyOf(orderingDefects);

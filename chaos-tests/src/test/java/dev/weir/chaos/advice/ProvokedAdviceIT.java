@@ -52,7 +52,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Gives two nodes on two Cassandra nodes several real troubles at once, and asks {@code weir
- * advise}. The troubles share their time, because each rule needs a window or two.
+ * advise}. The troubles overlap, because each rule needs a window or two.
  */
 @Tag("tools")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

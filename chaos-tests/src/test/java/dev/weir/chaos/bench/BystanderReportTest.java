@@ -35,7 +35,7 @@ class BystanderReportTest {
   }
 
   @Test
-  void sideApart_isJudgedByTheDirectSideOnTheSameCpus() {
+  void sideApart_isComparedWithTheDirectSideOnTheSameCpus() {
     assertThat(isMetApart(round(99, 40))).isTrue();
     assertThat(isMetApart(round(101, 40))).isFalse();
     assertThat(isMetApart(round(99, 39))).isFalse();

@@ -32,7 +32,7 @@ class FlightsBarsTest {
   }
 
   @Test
-  void storm_isJudgedByItsMedianTry_andItsWorstErrors() {
+  void storm_isRatedByItsMedianTry_andItsWorstErrors() {
     var calm = storm(10, 10, 10, 0);
     var slow = storm(10, 30, 10, 0);
     var failing = storm(10, 50, 10, 0.01);

@@ -146,7 +146,7 @@ class RegionUnderFaultsIT {
   }
 
   @Test
-  void drainedNode_givesAllAway_andTakesItsShareAgain_noCallFails() {
+  void drainedNode_givesAllAway_andTakesItsRangesAgain_noCallFails() {
     NodePlan drained = trial.region().nodes().get(2);
     assertUnnoticed(
         trial.disturb(

@@ -41,7 +41,7 @@ class BoundsCheckTest {
   }
 
   @Test
-  void readersOfDifferentPages_needNotShareThem() {
+  void readersOfDifferentPages_needNotCoalesce() {
     reads(false, 10_000, 10_000, 10_000);
     ops.assertUnjudged(Invariant.STORM_NOT_SHARED);
     ops.assertClean(Invariant.EXTRA_READS);

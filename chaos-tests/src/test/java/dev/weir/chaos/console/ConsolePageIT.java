@@ -102,7 +102,7 @@ class ConsolePageIT {
               "#nodes",
               "Check a node",
               "#held",
-              "A partition is held back",
+              "A partition is throttled",
               "#hot tr:nth-child(4)",
               "A partition is hot")
           .forEach((block, runbook) -> {
@@ -264,7 +264,7 @@ class ConsolePageIT {
   }
 
   @Test
-  void stance_isShownUnlessHomeOrOutdated_alsoBesideAWarning() {
+  void routingMode_isShownUnlessLocalOrOutdated_alsoBesideAWarning() {
     try (SimulatedDeployment deployment = deployment(0, "words");
         ConsoleTab tab = chromium.open(deployment.address())) {
       tab.awaitText(FIRST_NODE, "ap-497");

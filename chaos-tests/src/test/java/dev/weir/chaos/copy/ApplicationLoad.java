@@ -112,7 +112,7 @@ final class ApplicationLoad implements AutoCloseable {
     }
   }
 
-  /** Reads the newest page of a channel that has not changed since the history. */
+  /** Reads the newest page of a channel that has not changed since the backfill. */
   private void read(long channel) {
     String page = "SELECT id, body FROM chat.messages WHERE channel = ? LIMIT " + PAGE;
     List<Row> rows = session.execute(bound(page, channel).setIdempotent(true)).all();

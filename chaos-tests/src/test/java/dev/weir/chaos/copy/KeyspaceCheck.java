@@ -103,7 +103,7 @@ final class KeyspaceCheck {
     }
   }
 
-  /** Returns the differences by their places. */
+  /** Returns the differences by their locations. */
   private Map<String, String> look(List<Table> tables) {
     Map<String, String> differences = new TreeMap<>();
     tables.forEach(table -> differences.putAll(patiently(() -> look(table))));

@@ -114,7 +114,7 @@ final class Migration {
     }
   }
 
-  /** Copies the history, with the faults in random order and at random points. */
+  /** Copies the backfill, with the faults in random order and at random points. */
   void copy(ApplicationLoad load, List<Fault> faults) {
     weir.must("start");
     assertThat(weir.run("turn", "--reads", "1").status()).isEqualTo(ExitStatus.FAILED);
@@ -128,7 +128,7 @@ final class Migration {
 
   void awaitHistory() {
     weir.awaitStatus(
-        "the history is copied", view -> view.history().filter(Pass::succeeded).isPresent());
+        "the backfill has succeeded", view -> view.history().filter(Pass::succeeded).isPresent());
     weir.run("status");
   }
 
@@ -194,7 +194,9 @@ final class Migration {
                     && view.writes().oldestMissedSeconds() < 2));
   }
 
-  /** Turns the reads in steps, takes the target away while it answers them all, and turns back. */
+  /**
+   * Shifts the reads in steps, takes the target away while it answers them all, and shifts back.
+   */
   void turn(ApplicationLoad load, Fault ofTarget) {
     awaitRepairs();
     weir.must("turn", "--reads", "1,25,100", "--every", "1s");

@@ -84,7 +84,7 @@ class MigrationIT {
       phase("find planted differences", migration::findPlantedDifferences);
     }
     phase(
-        "turn and turn back",
+        "shift and shift back",
         () -> migration.turn(load, TestScale.pick(TARGET_FROZEN, TARGET_KILLED)));
   }
 
@@ -115,7 +115,7 @@ class MigrationIT {
     return new ClusterTuning(patient(DatabaseTuning.DEFAULT), ClusterTuning.SMALL.nodeJvm());
   }
 
-  /** Large memtables spare most of the compactions. */
+  /** Large memtables save most of the compactions. */
   private static ClusterTuning large() {
     DatabaseTuning database =
         patient(DatabaseTuning.DEFAULT.forBenchmarks(3_072))

@@ -137,7 +137,7 @@ final class VerdictTrial {
     weir.must("start");
   }
 
-  /** Compares under load, from the start of the history until the first proof. */
+  /** Compares under load, from the start of the backfill until the first proof. */
   void prove() {
     BlockingTasks.both(
         () -> {

@@ -90,7 +90,7 @@ class AutoFailoverIT {
       regions.awaitStance("home");
       drivers.enter("home");
 
-      // At home, the last reads of the load ask only eu's database.
+      // After the return, the last reads of the load ask only eu's database.
       assertThat(drivers.finish()).isEmpty();
       assertThat(drivers.java.calls()).anyMatch(CqlCall::marked);
       try (var _ = faults.freezeDatabase(regions.us)) {
@@ -99,7 +99,7 @@ class AutoFailoverIT {
     }
   }
 
-  /** The runbook "A region is behind". The tables are newer than the local database's schema. */
+  /** The runbook "A region needs repair". The tables are newer than the local database's schema. */
   @Test
   void tableWithoutReadRepair_isNamed_andADroppedOneIsSkipped() throws Exception {
     try (var drivers = new FailoverDrivers("behind", regions);

@@ -53,7 +53,7 @@ final class Corpus {
 
   /**
    * The user's database may word its errors differently, or lack a feature. If it contradicts more
-   * than this share of the steps, equal answers prove too little.
+   * than this fraction of the steps, equal answers prove too little.
    */
   private static final double MOST_CONTRADICTED = 0.25;
 

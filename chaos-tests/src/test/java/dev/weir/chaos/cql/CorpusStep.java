@@ -35,7 +35,7 @@ record CorpusStep(
   static final JsonMapper JSON =
       JsonMapper.builder().enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
-  /** The first read starts a query, and the other two can share the next. */
+  /** The first read starts a query, and the other two can coalesce into the next. */
   private static final int CONCURRENT_READS = 3;
 
   private static final int UNSPECIFIED = -1;

@@ -50,8 +50,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Drivers that know only eu's endpoints survive the loss of its database and cut links, and come
- * home. Each process has its own network namespace.
+ * Drivers that know only eu's endpoints survive the loss of its database and cut links, and return
+ * to eu's database. Each process has its own network namespace.
  */
 @Tag("failover")
 @Isolated("needs the processors")
@@ -405,7 +405,7 @@ class CqlFailoverIT {
   }
 
   @Test
-  void oneNodeWithoutTheDatabase_leavesTheRegionAtHome() throws Exception {
+  void oneNodeWithoutTheDatabase_causesNoRegionFailover() throws Exception {
     try (var drivers = new FailoverDrivers("one node", regions)) {
       drivers.enter("cut");
       cut(euHost(0), euHost(1));

@@ -70,7 +70,7 @@ final class DatabaseSession implements AutoCloseable {
 
   /**
    * Creates a keyspace with one replica, and returns the options that the database accepted. Most
-   * versions of ScyllaDB reject counters and conditions on tablets.
+   * versions of ScyllaDB reject counters and LWTs on tablets.
    */
   String createKeyspace(String name) {
     String plain =

@@ -115,7 +115,7 @@ final class FailoverRegions implements AutoCloseable {
     }
   }
 
-  /** Waits until each running node of eu has one of these stances. */
+  /** Waits until each running node of eu has one of these routing modes. */
   void awaitStance(String... stances) {
     await()
         .atMost(LIMIT)
@@ -160,7 +160,7 @@ final class FailoverRegions implements AutoCloseable {
         region.region().name());
   }
 
-  /** Ends all faults of processes, and brings both regions home. */
+  /** Ends all faults of processes, and returns both regions to their local databases. */
   void reset() {
     cluster.faults().thawAll();
     cluster.startDatabase(eu);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The nodes of eu share a copy, while an application in us can write to the same table. */
+/** The nodes of eu run a copy together, while an application in us can write to the same table. */
 @Tag("copy")
 class OtherRegionCopyIT {
 

@@ -146,7 +146,7 @@ class PartitionOwnerIT {
 
   @Test
   @Order(1)
-  void coldPartitions_takeNoHop() {
+  void coldPartitions_areNotForwarded() {
     for (int i = 0; i < 500; i++) {
       reader.execute(page.bind("cold-" + i, 0));
     }
@@ -228,7 +228,7 @@ class PartitionOwnerIT {
           (crowd.served.get() - before) / 4,
           crowd.failures.size());
       bystander.forEach(CompletableFuture::join);
-      // A slow machine cannot serve the crowd in time. HotPartitionTest judges a crowd that fits.
+      // A slow machine cannot serve the crowd in time. HotPartitionTest covers a crowd that fits.
       assertThat(crowd.failures)
           .allMatch(failure ->
               !TestTimings.areEnforced()

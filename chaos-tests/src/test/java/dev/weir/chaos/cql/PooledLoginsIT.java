@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * One node with eight event loops stands in front of a Cassandra that checks logins and
- * permissions. Passwords have bcrypt's cost 4 in place of 10, so that two processors can judge
+ * permissions. Passwords have bcrypt's cost 4 in place of 10, so that two processors can check
  * thousands.
  */
 @Tag("drivers")

@@ -27,7 +27,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A region of real processes: three database members, and nodes whose CQL endpoints share reads.
+ * A region of real processes: three database members, and nodes whose CQL endpoints coalesce reads.
  */
 final class ReplicatedRegion implements AutoCloseable {
 

@@ -159,7 +159,7 @@ class RulesUnderLoadIT {
         .isLessThan(TestTimings.areEnforced() ? 12 : round.perSecond() / 10);
   }
 
-  /** The planted bug is the usual cache, which dates an answer by its arrival. */
+  /** The planted bug is the usual cache, which counts an answer's age from its arrival. */
   @Test
   @Order(2)
   void agingFromTheEndOfTheQuery_isDetected() throws Exception {
@@ -249,7 +249,7 @@ class RulesUnderLoadIT {
         .getLong(0);
   }
 
-  /** Each text has its own alias, and so its own shape. The database accepts them all. */
+  /** Each text has its own alias, and so its own fingerprint. The database accepts them all. */
   @Test
   @Order(3)
   void distinctStatements_leaveTheMemoryFlat() throws Exception {

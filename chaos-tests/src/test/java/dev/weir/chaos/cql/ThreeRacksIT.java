@@ -226,8 +226,7 @@ class ThreeRacksIT {
             .toList();
 
     System.out.println(
-        "coordinators of each partition's conditions: "
-            + coordinators.stream().map(Set::size).toList());
+        "coordinators of each partition's LWTs: " + coordinators.stream().map(Set::size).toList());
     assertThat(coordinators).allMatch(each -> each.size() == 1);
     assertThat(Set.copyOf(coordinators)).hasSameSizeAs(MEMBERS);
   }
@@ -302,7 +301,7 @@ class ThreeRacksIT {
   @ParameterizedTest
   @EnumSource
   @Order(Integer.MAX_VALUE)
-  void sickMember_failsNoRead_doublesNoCounter_andGetsItsShareBack(Fault fault) throws Exception {
+  void sickMember_failsNoRead_doublesNoCounter_andIsReadmitted(Fault fault) throws Exception {
     System.out.println(fault);
     SoftAssertions softly = new SoftAssertions();
     try (var near = new SteadyApplication(inRack, IN_RACK);
@@ -353,7 +352,7 @@ class ThreeRacksIT {
     return ofOwnRack >= 0.95 && ofAnyRack >= 0.28;
   }
 
-  /** Waits for the second member's shares of one second's reads. */
+  /** Waits for the second member's part of one second's reads. */
   private static void awaitShares(String title, BiPredicate<Double, Double> wanted) {
     long started = System.nanoTime();
     await(title)

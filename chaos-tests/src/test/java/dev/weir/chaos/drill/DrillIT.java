@@ -52,7 +52,7 @@ class DrillIT {
 
   /** Ignores recovery time, which depends on the machine. */
   @Test
-  void databaseLoss_appearsInTheReport_andCqlComesHome() throws Exception {
+  void databaseLoss_appearsInTheReport_andCqlReturnsToTheLocalRegion() throws Exception {
     DrillReport told = conclusiveDrill(true);
 
     assertThat(told.outcome()).as(said()).isIn(DrillOutcome.PASS, DrillOutcome.DEVIATED);

@@ -164,12 +164,12 @@ class AlertRulesIT {
     String open = "WeirCircuitBreakerOpen";
     return List.of(
         breakers(left, "the database flaps", "eu", "0 3 2 1 3 0", "0 2 3 3 1 0")
-            .firesAt("4m", EU, "2 nodes of eu have left their database.")
+            .firesAt("4m", EU, "2 nodes of eu have ejected their database.")
             .quietAt("5m"),
         new AlertCase(left, "a node of an earlier release has left")
             .seriesWithoutCommonLabels("eu-1", MEMBERS, "", "1x5")
             .seriesWithoutCommonLabels("eu-1", BREAKER, "region='eu'", "3x5")
-            .firesAt("4m", EU, "1 nodes of eu have left their database."),
+            .firesAt("4m", EU, "1 nodes of eu have ejected their database."),
         breakers(left, "one of two nodes has left", "eu", "3x5", "0x5").quietAt("4m"),
         breakers(left, "a remote region fails", "us", "3x5", "3x5").quietAt("4m"),
         breakers(open, "one node has left its database", "eu", "3x5", "0x5")

@@ -39,7 +39,7 @@ class FaultPeriodsTest {
   }
 
   @Test
-  void requestsThatTheNextFaultMayHit_areNotJudged() {
+  void requestsThatTheNextFaultMayHit_areNotChecked() {
     assertThat(run(KILLED, planned(Fault.PAUSES, 30, 5)).startsOfRequests(KILLED))
         .containsExactly(seconds(110, 125), seconds(145, 170));
   }

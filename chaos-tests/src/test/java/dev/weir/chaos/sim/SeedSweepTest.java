@@ -122,8 +122,7 @@ class SeedSweepTest {
     SweepReport report = sweep(blind, new SeedSweep.Scope(1, 200, LENGTH, ALL, false));
     assertThat(report.isGood()).isFalse();
     assertThat(json(report))
-        .containsEntry(
-            "not_judged", List.of("I17 concurrent reads of one page do not share a query"));
+        .containsEntry("not_judged", List.of("I17 concurrent reads of one page do not coalesce"));
   }
 
   /** Some invariants can only be checked under particular faults. */

@@ -55,7 +55,7 @@ final class ChaosCql implements AutoCloseable {
     load.start(THINK);
   }
 
-  /** Brings eu home under load, reads all rows, and returns the violations. */
+  /** Returns eu to its local database under load, reads all rows, and returns the violations. */
   List<InvariantBreach> finish(Period faults, Consumer<String> notes) {
     List<InvariantBreach> breaches = new ArrayList<>();
     history.markRestored(ticker.nanos());

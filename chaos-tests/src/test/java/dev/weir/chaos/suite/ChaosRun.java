@@ -65,7 +65,7 @@ final class ChaosRun implements AutoCloseable {
   private static final Duration RECOVERED_PERIOD = Duration.ofSeconds(4);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-  /** Share of the baseline throughput that counts as recovered. */
+  /** Fraction of the baseline throughput that counts as recovered. */
   private static final double AS_MUCH = TestTimings.areEnforced() ? 0.9 : 0.1;
 
   private static final double MOST_AWAY = 0.02;
@@ -80,7 +80,7 @@ final class ChaosRun implements AutoCloseable {
   private static final int ATTEMPTS = 3;
 
   /**
-   * The checkers judge these by times and rates, which a slow machine misses. The run itself
+   * The checkers check these by times and rates, which a slow machine misses. The run itself
    * demands the same without a time: each request has an outcome, the members agree, the failures
    * end, and the queues drain.
    */
@@ -264,7 +264,7 @@ final class ChaosRun implements AutoCloseable {
     return OperationStats.of(load.history(), now - time.toNanos(), now, _ -> true);
   }
 
-  /** Whether nearly all requests are served by their home region. */
+  /** Whether nearly all requests are served by their local region. */
   private boolean isHome() {
     long now = ticker.nanos();
     return OperationStats.of(

@@ -62,7 +62,7 @@ final class MetricsObserver implements AutoCloseable {
         .forEach(series -> totals.highest.merge(series, sample.metrics().value(series), Math::max));
   }
 
-  /** The reads that had a query or joined one. A shed read would look like a shared one. */
+  /** The reads that had a query or joined one. A shed read would look like a coalesced one. */
   private static long servedReads(NodeCounters counters) {
     return counters.get(Counter.DATABASE_READS, Counter.FLIGHT_READS)
         - counters.get(Counter.LEADING_READS, Counter.UNCOALESCED_READS);

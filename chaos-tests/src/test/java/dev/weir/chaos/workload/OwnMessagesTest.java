@@ -36,7 +36,7 @@ class OwnMessagesTest {
   void clockBehindTheLastEdit_isReported_butNotBehindTheAppend() {
     own.appended(3, ID);
     OwnMessage first = own.edit(APPENDED_MICROS - 1_000);
-    assertThat(defects).as("whoever edits dates after the message").isEmpty();
+    assertThat(defects).as("an edit's timestamp is later than the message's").isEmpty();
 
     OwnMessage second = own.edit(first.atMicros());
 

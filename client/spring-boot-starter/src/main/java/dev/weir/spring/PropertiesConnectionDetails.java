@@ -34,7 +34,7 @@ final class PropertiesConnectionDetails implements WeirConnectionDetails {
     if (properties.contacts().isEmpty()) {
       throw new StartupException(
           "weir.contacts is not set",
-          "Set weir.contacts to nodes of the home region, such as 127.0.0.1:7400. In a test, put"
+          "Set weir.contacts to nodes of the local region, such as 127.0.0.1:7400. In a test, put"
               + " @ServiceConnection on a static WeirServer field. To run without Weir, set"
               + " weir.enabled=false.");
     }

@@ -34,7 +34,7 @@ final class WeirClientMetrics implements MeterBinder {
         .description("Requests that are sent or queued")
         .register(registry);
     FunctionCounter.builder("weir.client.reads.shared", client, WeirClient::sharedReads)
-        .description("Reads that shared another read's request")
+        .description("Reads that were coalesced into another read's request")
         .register(registry);
     for (int index = 0; index < client.regions().size(); index++) {
       bindRegion(registry, index);
@@ -43,7 +43,7 @@ final class WeirClientMetrics implements MeterBinder {
 
   private void bindRegion(MeterRegistry registry, int index) {
     RegionState state = client.regions().get(index);
-    // A tag is fixed, and the home region's name is unknown until a node answers.
+    // A tag is fixed, and the local region's name is unknown until a node answers.
     String region = state.home() ? "home" : state.region().orElseThrow().name();
     Gauge.builder(
             "weir.client.region.reachable", client, c -> c.regions().get(index).reachable() ? 1 : 0)

@@ -12,7 +12,7 @@ import org.springframework.boot.autoconfigure.service.connection.ConnectionDetai
  */
 public interface WeirConnectionDetails extends ConnectionDetails {
 
-  /** Nodes of the home region, in order of preference. */
+  /** Nodes of the local region, in order of preference. */
   List<NodeAddress> contacts();
 
   /** Remote regions in failover order; none by default. */

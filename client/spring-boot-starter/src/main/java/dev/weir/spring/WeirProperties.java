@@ -14,12 +14,12 @@ import org.springframework.util.unit.DataSize;
  * would send the token in plaintext.
  *
  * @param enabled Whether to create the client.
- * @param contacts Nodes of the home region as HOST:PORT, in order of preference. Required.
+ * @param contacts Nodes of the local region as HOST:PORT, in order of preference. Required.
  * @param regions Remote regions in failover order, each with a name and contacts.
  * @param name Name of the client in the nodes' logs. Defaults to spring.application.name.
  * @param timeout Default request timeout, from 1 ms to 60 s.
  * @param failFast Whether the start waits for a node, and fails if none accepts the client.
- * @param readSharing Whether identical concurrent reads share one request.
+ * @param readSharing Whether identical concurrent reads are coalesced into one request.
  * @param token Access token.
  * @param tokenFile File with the access token. The client follows its changes.
  */

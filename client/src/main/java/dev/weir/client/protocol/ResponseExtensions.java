@@ -148,7 +148,7 @@ final class ResponseExtensions implements HeaderExtensions.Reader {
   private static int readAway(FieldSource source) {
     int share = source.u8();
     if (share < 1 || share > ResponseFrame.MAX_AWAY) {
-      throw source.malformed("evacuated share is %d %%, expected 1 to 100".formatted(share));
+      throw source.malformed("evacuated percentage is %d %%, expected 1 to 100".formatted(share));
     }
     return share;
   }

@@ -22,7 +22,8 @@ public record ResponseFrame(
   public ResponseFrame {
     if (away.isPresent() && (away.getAsInt() < 1 || away.getAsInt() > MAX_AWAY)) {
       throw WeirException.invalid(
-          "evacuated share is %d %%: use 1 to %d, or omit it".formatted(away.getAsInt(), MAX_AWAY));
+          "evacuated percentage is %d %%: use 1 to %d, or omit it"
+              .formatted(away.getAsInt(), MAX_AWAY));
     }
   }
 

@@ -20,7 +20,7 @@ class AwayTest {
     ResponseFrame frame = new ResponseFrame(7, 1, Optional.empty(), OptionalInt.of(1), PONG);
     ByteBuffer bytes = ByteBuffer.allocate(Codec.sizeOf(frame));
     Codec.encode(frame, bytes);
-    // A pong has no body: the share is the last byte.
+    // A pong has no body: the percentage is the last byte.
     bytes.put(bytes.limit() - 1, (byte) share).position(Codec.LENGTH_BYTES);
     assertThatThrownBy(() -> Codec.decodeResponse(bytes))
         .isInstanceOf(CodecException.class)

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Upgrades a region from an earlier archive under load, node by node, and takes it back. {@code
+ * Upgrades a region from an earlier archive under load, node by node, and rolls it back. {@code
  * -Dweir.previous=FILE} names the archive; the default is a build of the last release.
  */
 @Tag("releases")

@@ -17,7 +17,7 @@ public interface AdminOperations {
   /** Returns up to {@code limit} of this node's most-read channels. */
   List<HotChannel> top(int limit);
 
-  /** Returns the channels and partitions that this node has held back in the last minute. */
+  /** Returns the channels and partitions that this node has throttled in the last minute. */
   List<ThrottledView> held();
 
   /** Returns the reads of this node's CQL endpoint. */

@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param target the target's contact points, or {@code weir}
  * @param obstacles why the copy cannot start; a plan with obstacles is not saved
- * @param seconds how long the history would take at the speed of a short read of the source
+ * @param seconds how long the backfill would take at the speed of a short read of the source
  * @param nodes the nodes that would share the work
  */
 public record CopyPlanView(

@@ -10,7 +10,7 @@ import java.util.Optional;
  *     #STOPPED}
  * @param target the target's contact points, or {@code weir}
  * @param problems what keeps the copy from advancing, such as a target that is down
- * @param history empty until every node mirrors its writes
+ * @param history the backfill; empty until every node mirrors its writes
  * @param comparison the latest one
  * @param gap the latest time at which writes may have been missed without a trace
  * @param unproven why the databases are not known to be equal; empty if they are
@@ -37,16 +37,16 @@ public record CopyView(
   public static final String STOPPED = "stopped";
 
   /**
-   * One walk over all ranges: the history or a comparison.
+   * One pass over all token ranges: the backfill or a comparison.
    *
    * @param began when the pass began; a resumed comparison keeps this time
-   * @param ended whether every range was tried; the history still retries failed ones
+   * @param ended whether every range was tried; the backfill still retries failed ones
    * @param rangesDone the ranges that were copied, or found equal
    * @param rangesFailed the ranges with a part that was left out
    * @param rangesDiffering the other ranges with differing rows
    * @param estimatedRows extrapolated from the ranges that were tried; 0 before the first
    * @param differingRows the rows with a lasting difference
-   * @param changingRows the rows that differed, but changed between all looks; they are repaired
+   * @param changingRows the rows that differed, but changed between all rechecks; they are repaired
    * @param guessedTtls the elements and rows whose TTL stems from a rule of the file
    * @param leftOutRows the rows that the file leaves out of a copy into Weir
    * @param failures the first 20
@@ -113,11 +113,11 @@ public record CopyView(
   /**
    * The application's reads of the copied tables.
    *
-   * @param percent the share that the operator has turned to the target
-   * @param effectivePercent the nodes' share that is farthest from {@code percent}
+   * @param percent the percentage that the operator has shifted to the target
+   * @param effectivePercent the nodes' percentage that is farthest from {@code percent}
    * @param held why the nodes send all reads to the source, although {@code percent} is above 0
    * @param fromTarget the reads that the target has answered
-   * @param fallbacks the turned reads that the source has answered instead
+   * @param fallbacks the shifted reads that the source has answered instead
    */
   public record Reads(
       int percent, int effectivePercent, Optional<String> held, long fromTarget, long fallbacks) {}

@@ -8,10 +8,10 @@ import java.util.Optional;
  * The reads that one node's CQL endpoint has counted since its start.
  *
  * @param address where drivers connect; empty if no endpoint listens
- * @param share {@code off}, {@code measure} or {@code on}; {@code off} counts only {@code reads},
- *     unless a rule overrides it
+ * @param share the coalescing mode: {@code off}, {@code measure} or {@code on}; {@code off} counts
+ *     only {@code reads}, unless a rule overrides it
  * @param seconds the time since the endpoint started
- * @param shareable the reads that may share a query
+ * @param share the coalescing mode:able the reads that may be coalesced
  * @param joined the reads that needed no query of their own; an estimate under {@code measure}
  * @param partitions the most read partitions
  * @param byRules its counts are parts of {@code joined}

@@ -6,8 +6,10 @@ import java.util.Optional;
 /**
  * Where a node with {@code cql.failover: auto} or {@code region} runs {@code LOCAL_*} statements.
  *
- * @param stance {@code home}, {@code waiting}, {@code away}, {@code both} or {@code fallback}
- * @param conditions {@code home}, {@code refuge} or {@code nowhere}
+ * @param stance the routing mode: {@code home}, {@code waiting}, {@code away}, {@code both} or
+ *     {@code fallback}
+ * @param conditions where lightweight transactions run: {@code home} (the local region), {@code
+ *     refuge} (the failover region) or {@code nowhere}
  * @param behind whether the region needs a catch-up or a repair
  * @param outage the number for {@code --repaired}; empty while a node is away
  * @param problem why the node cannot read the claims, which are then out of date

@@ -5,7 +5,7 @@ package dev.weir.node.admin;
  *
  * @param address where clients reach it
  * @param admin where operators reach it
- * @param weight its share of the ranges, relative to other members
+ * @param weight its fraction of the ranges, relative to other members
  * @param phase {@code serving}, {@code draining} or {@code restarting}
  * @param present whether it is in the cluster view
  * @param coordinator whether it plans the range table

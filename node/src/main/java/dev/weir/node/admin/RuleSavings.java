@@ -8,7 +8,7 @@ import java.util.stream.Stream;
  *
  * @param saved the reads that needed no query although {@code cql.share} is off or measures
  * @param reused the reads that got an earlier query's answer under {@code max-age}
- * @param rules the {@code share} and {@code max-age} rules in force
+ * @param rules the coalescing ({@code share}) and {@code max-age} rules in force
  */
 public record RuleSavings(long saved, long reused, List<Rule> rules) {
 

@@ -15,9 +15,10 @@ import java.util.stream.Stream;
 
 /**
  * A channel or partition that admission control has throttled, at one node or several. {@code
- * ThrottleReport} defines the counts.
+ * ThrottleReport} defines the counts: {@code held} counts its throttled requests, and {@code
+ * spared} the other requests that bypassed the queue.
  *
- * @param region of the node that has held the most
+ * @param region of the node that has throttled the most
  * @param cql false for the native port
  * @param measured whether its requests only would have waited
  * @param callers the busiest first
@@ -52,7 +53,7 @@ public record ThrottledView(
   private static final int MIN_HELD = 100;
   private static final int MIN_WAIT_MICROS = 50_000;
 
-  /** One application's held requests. The application can choose its name. */
+  /** One application's throttled requests. The application can choose its name. */
   public record Caller(String name, long held) {
     public Caller {
       name = ControlCharacters.escape(name, MAX_TEXT);
@@ -72,7 +73,10 @@ public record ThrottledView(
             .toList();
   }
 
-  /** Adds up the entries of each {@link #identity}, and keeps the most held, current ones first. */
+  /**
+   * Adds up the entries of each {@link #identity}, and keeps the most throttled, current ones
+   * first.
+   */
   public static List<ThrottledView> merge(Stream<ThrottledView> entries) {
     return entries.collect(groupingBy(ThrottledView::identity)).values().stream()
         .map(ThrottledView::sum)
@@ -109,7 +113,7 @@ public record ThrottledView(
         first.shard);
   }
 
-  /** Lists the held requests by caller name. */
+  /** Lists the throttled requests by caller name. */
   public static List<Caller> callersOf(Map<String, Long> held) {
     return held.entrySet().stream().map(it -> new Caller(it.getKey(), it.getValue())).toList();
   }
@@ -143,14 +147,15 @@ public record ThrottledView(
     return ((channel().isPresent() ? "channel" : table) + " " + key).strip();
   }
 
-  /** Whether a request was held in the last two seconds. */
+  /** Whether a request was throttled in the last two seconds. */
   public boolean lasts() {
     return agoMillis <= CURRENT_MILLIS;
   }
 
   /**
-   * Whether it loses 1 % of its held requests, or would delay other partitions. A measured hold has
-   * no wait to judge, so it needs a tenth of the others' requests.
+   * Whether 1 % of its throttled requests are refused, or it would delay other partitions. A node
+   * that only measures knows no waiting time, so the throttled requests must number a tenth of
+   * those that bypassed them.
    */
   public boolean matters() {
     boolean delays = measured ? 10 * held >= spared : meanWaitMicros >= MIN_WAIT_MICROS;

@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when the requests of both ports go to the local database. Each passes the {@link Gate} of
+ * Decides when native and CQL requests go to the local database. Each passes the {@link Gate} of
  * its shard.
  *
  * <ol>

@@ -1,8 +1,8 @@
 package dev.weir.node.admission;
 
 /**
- * Listener for requests that admission control holds back or refuses. Called on any thread; must
- * not block.
+ * Listener for requests that admission control throttles or refuses. Called on any thread; must not
+ * block.
  */
 @FunctionalInterface
 public interface AdmissionEvents {

@@ -49,7 +49,7 @@ public final class AdmissionMetrics implements AdmissionEvents {
   private static final Metric PRESSURE =
       METRICS
           .gauge("weir.work.pressure")
-          .help("The share of recent requests that was shed, 0 to 1.");
+          .help("The fraction of recent requests that was shed, 0 to 1.");
   private static final Metric RAMP =
       METRICS
           .gauge("weir.work.ramp")

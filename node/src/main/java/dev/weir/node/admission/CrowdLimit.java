@@ -3,8 +3,8 @@ package dev.weir.node.admission;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The limit on the crowds of one {@link Gate}, whose lock guards it. Each event returns the next
- * state.
+ * The concurrency limit for the hot partitions ({@link Crowds}) of one {@link Gate}, whose lock
+ * guards it. Each event returns the next state.
  *
  * <pre>
  *   Open ── answers are delayed ─► Testing ── latency follows concurrency ─► Limiting
@@ -56,7 +56,7 @@ sealed interface CrowdLimit {
       this.sinceNanos = sinceNanos;
     }
 
-    /** A failed test is repeated, each time after twice the rest. */
+    /** A failed test is repeated, each time after twice the cool-down. */
     private Open accepting(long latencyNanos, long nowNanos) {
       long rest = 2 * Math.max(restNanos, Window.PROBE_ONE_IN * latencyNanos);
       return new Open(latencyNanos, Math.min(rest, Baseline.MEMORY.toNanos()), nowNanos);

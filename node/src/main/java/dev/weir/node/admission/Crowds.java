@@ -5,8 +5,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Counts the requests of one {@link Gate} by partition. A partition with {@value #SIZE} requests at
- * once has a <i>crowd</i>, which all its further requests join until the crowd is empty.
+ * Finds the hot partitions of one {@link Gate}. A partition with {@value #SIZE} requests at once
+ * has a <i>crowd</i>, which all its further requests join until the crowd is empty.
  *
  * <p>A request outside a crowd needs no lock. The gate's lock guards the rest.
  */

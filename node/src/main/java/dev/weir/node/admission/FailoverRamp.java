@@ -6,9 +6,9 @@ import java.util.concurrent.TimeUnit;
  * Admits traffic from remote regions gradually, because a failover sends it all at once to cold
  * caches. It follows TCP slow start with the window validation of RFC 7661.
  *
- * <p>The allowed share of the limit starts small. It doubles after each second that used more than
- * half of it, so light traffic does not raise it. It halves after 30 seconds that used less than a
- * quarter, and resets after 30 idle seconds. Thread-safe.
+ * <p>The allowed fraction of the limit starts small. It doubles after each second that used more
+ * than half of it, so light traffic does not raise it. It halves after 30 seconds that used less
+ * than a quarter, and resets after 30 idle seconds. Thread-safe.
  */
 final class FailoverRamp {
 
@@ -38,7 +38,7 @@ final class FailoverRamp {
     return inFlight < Math.max(1, (int) (fraction * limit));
   }
 
-  /** The currently allowed share of the limit. */
+  /** The currently allowed fraction of the limit. */
   synchronized double fraction() {
     return fraction;
   }

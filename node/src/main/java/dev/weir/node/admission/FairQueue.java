@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The waiting requests of one priority, in groups that take turns. Within a group, flows take
- * turns. With partitions as groups and callers as flows, a crowd or a greedy caller thus delays
- * mostly itself.
+ * turns. With partitions as groups and callers as flows, a hot partition or a greedy caller thus
+ * delays mostly itself.
  *
  * <p>Every second turn goes to the oldest request, so that no flow waits much longer than in the
  * database's own queue. Guarded by its {@link Gate}.

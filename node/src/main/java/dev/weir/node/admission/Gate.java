@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits the requests of one {@link GateKey}. A gate moves a queue out of the database, to order it
- * fairly, and never creates one.
+ * Keeps hot partitions from delaying the other requests of a database shard ({@link GateKey}). A
+ * gate moves an existing queue from the database into the node, and orders it fairly.
  *
  * <ul>
  *   <li>While {@link Crowds} queue in the shard, their requests wait for a permit of the {@link

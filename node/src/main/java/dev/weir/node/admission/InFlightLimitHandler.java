@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Limits unanswered requests to the database and to other nodes. Waiters cost no work and have
- * their own limits.
+ * Limits unanswered requests to the database and to other nodes. Reads that wait for a coalesced
+ * query cost no work and have their own limits.
  */
 public final class InFlightLimitHandler implements RequestHandler, SharedStage {
 

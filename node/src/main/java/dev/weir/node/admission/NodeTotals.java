@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
-/** What all gates of a node share. Thread-safe; a request that does not wait takes no lock here. */
+/** The limits and counts that span all gates. Thread-safe; only a waiting request takes a lock. */
 final class NodeTotals {
 
   /**

@@ -7,7 +7,7 @@ import dev.weir.messages.Request;
 
 /**
  * A request's priority under overload, highest first. Lower priorities may use only part of a
- * shard's window, so they are shed first.
+ * shard's concurrency limit, so they are shed first.
  */
 public enum Priority {
   /** Writes, SESSION reads and STRONG reads of the local region's clients. */

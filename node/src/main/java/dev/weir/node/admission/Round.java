@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The answers that one decision rests on. Their median decides, which ignores a rare slow
- * statement. Not thread-safe.
+ * The latency samples for one adjustment of a limit. Their median decides, which ignores a rare
+ * slow statement. Not thread-safe.
  */
 final class Round {
 

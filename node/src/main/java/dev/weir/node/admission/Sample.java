@@ -3,7 +3,7 @@ package dev.weir.node.admission;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What one answer says about the database.
+ * The latency and outcome of one database request, from which the concurrency limits learn.
  *
  * @param timeoutNanos see {@link QueuedRequest#tolerableDelayNanos}
  * @param position the requests in flight under the same limit when it was sent, itself included

@@ -2,7 +2,7 @@ package dev.weir.node.admission;
 
 import java.util.function.Consumer;
 
-/** A stage of the request pipeline that serves both ports. Thread-safe, and does not block. */
+/** A pipeline stage for both native requests and CQL statements. Thread-safe; does not block. */
 public interface SharedStage {
 
   /**

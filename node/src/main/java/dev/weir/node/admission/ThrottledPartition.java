@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link Gate}, whose lock guards this, remembers of a partition whose requests have found
- * no permit.
+ * The counts and the last concurrency limit of a partition whose requests had to wait for a permit.
+ * The lock of its {@link Gate} guards it.
  */
 final class ThrottledPartition {
 

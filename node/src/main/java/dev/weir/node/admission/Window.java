@@ -1,7 +1,7 @@
 package dev.weir.node.admission;
 
 /**
- * The number of requests that may be in flight. The window grows while latency stays near its best,
+ * An adaptive limit on the requests in flight. The window grows while latency stays near its best,
  * because more requests then bring more answers. Further ones would only queue in the database.
  *
  * <p>If a smaller window does not lower the latency, the delay has another cause, such as a
@@ -100,7 +100,7 @@ final class Window {
   }
 
   /**
-   * Learns from an answer. Only a request that was sent into a window at least half full judges its
+   * Learns from an answer. Only a request that was sent into a window at least half full tests its
    * size.
    *
    * @param toleratedNanos the delay that the window may cause in the database

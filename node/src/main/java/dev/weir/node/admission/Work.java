@@ -1,8 +1,8 @@
 package dev.weir.node.admission;
 
 /**
- * A request below the coalescers, as the stages that serve both ports see it. Any thread may call,
- * and no method blocks.
+ * A native request or a CQL statement, as owner routing, failover and admission control see it. Any
+ * thread may call, and no method blocks.
  *
  * @param <T> its answer
  */
@@ -30,7 +30,7 @@ public interface Work<T> {
   /** The hash of its partition, or else of its statement. All nodes compute the same one. */
   long key();
 
-  /** Costs microseconds, so only a partition that is held back or refused is asked. */
+  /** Costs microseconds, so it is called only for a throttled or refused partition. */
   Name name();
 
   boolean isWrite();
@@ -93,7 +93,7 @@ public interface Work<T> {
    */
   default void onStarted(long nowNanos, long baselineNanos, boolean congested) {}
 
-  /** Whether it only counts as held back, and neither waits nor is refused. */
+  /** Whether it only counts as throttled, and neither waits nor is refused. */
   default boolean isDryRun() {
     return false;
   }

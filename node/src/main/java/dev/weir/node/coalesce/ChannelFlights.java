@@ -22,9 +22,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One channel's flights, batches and observed session tokens. A flight claims the tokens observed
- * before it started. A read joins it only if those claims cover the read's tokens. Guarded by the
- * stripe's lock.
+ * One channel's running queries (flights), batches and observed session tokens. A flight claims the
+ * tokens observed before it started. A read joins it only if those claims cover the read's tokens.
+ * Guarded by the stripe's lock.
  */
 final class ChannelFlights {
 
@@ -48,7 +48,7 @@ final class ChannelFlights {
   /** For flights served by this node. */
   private final FlightPermits localPermits;
 
-  /** For flights forwarded to a peer. Separate, because they may wait for a local slot there. */
+  /** For flights forwarded to a peer. Separate, because they may wait for a local permit there. */
   private final FlightPermits forwardedPermits;
 
   /** Orders flights and batches, so that none waits for a later one. */
@@ -116,7 +116,7 @@ final class ChannelFlights {
         : new JoinResult.Alone<>(observed.claims(call, context.crossRegion()));
   }
 
-  /** Queues a read for a slot, unless it would add too many distinct requests. */
+  /** Queues a read for a permit, unless it would add too many distinct requests. */
   private <A extends Answer> boolean awaitPermit(
       Waiter<A> waiter, Request<A> request, Call call, JoinContext context) {
     FlightPermits permits = permits(context.here());
@@ -204,7 +204,7 @@ final class ChannelFlights {
 
   /**
    * Creates flights for tail batches whose predecessors have completed, and for batches that get a
-   * slot.
+   * permit.
    */
   List<Flight<?>> startBatches(long nowNanos) {
     List<Flight<?>> started = new ArrayList<>(0);

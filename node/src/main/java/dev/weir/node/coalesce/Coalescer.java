@@ -31,7 +31,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets concurrent reads share one query, called a flight.
+ * Coalesces concurrent reads of the native port into one query, called a flight.
  *
  * <ol>
  *   <li>A read joins a flight that fetches its data and started after everything its session has
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  *       Only EVENTUAL reads join a sealed flight.
  * </ol>
  *
- * <p>Nothing is cached: no answer, failure or absence outlives its flight.
+ * <p>Nothing is cached: no answer, failure or empty result outlives its flight.
  */
 public final class Coalescer implements RequestHandler {
 

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One running query and its waiters. The query starts after the flight is created, and thus after
- * all its claims.
+ * all session tokens that the node had observed by then. Those tokens are the flight's
+ * <i>claims</i>.
  *
  * <p>Later stages see the flight as their caller, which is gone once no waiter is left. The caller
  * methods are thread-safe; everything else is guarded by the stripe's lock.

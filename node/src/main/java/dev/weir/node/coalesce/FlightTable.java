@@ -296,8 +296,8 @@ final class FlightTable {
     record Leads<A extends Answer>(Flight<A> flight) implements JoinResult<A> {}
 
     /**
-     * The channel has too many flights, so the read runs unshared. It carries its claims, because
-     * it may still join a flight at the owner.
+     * The channel has too many flights, so the read runs uncoalesced. It carries its claims,
+     * because it may still join a flight at the owner.
      */
     record Alone<A extends Answer>(Tokens claims) implements JoinResult<A> {}
 

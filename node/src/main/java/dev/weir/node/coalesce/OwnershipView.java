@@ -21,7 +21,7 @@ public record OwnershipView(NodeId self, Supplier<Optional<RangeTable>> table) {
     return now.isEmpty() || now.get().ownerOf(channel).node().equals(self);
   }
 
-  /** The explanation step of a read that ran unshared on this node. */
+  /** The explanation step of a read that ran uncoalesced on this node. */
   Step step(ChannelId channel, String consistency) {
     Optional<RangeTable> now = table.get();
     return new Step(

@@ -13,9 +13,10 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * One channel's batches of tail reads. Reads that are more than a page behind are not batched.
- * Lagging reads have their own batches, because their long queries would delay followers. Guarded
- * by the stripe's lock.
+ * Batches one channel's tail reads, which ask for the messages after a cursor, so that one query
+ * serves many cursors. Reads that are more than a page behind are not batched. Lagging reads have
+ * their own batches, because their long queries would delay followers. Guarded by the stripe's
+ * lock.
  */
 final class TailReadBatches {
 
@@ -148,8 +149,9 @@ final class TailReadBatches {
   }
 
   /**
-   * Tail reads that arrived while another tail read was running. They share the next flight, which
-   * reaches back to their lowest cursor. As in group commit, one flight runs while one batch fills.
+   * Tail reads that arrived while another tail read was running. They coalesce into the next
+   * flight, which reaches back to their lowest cursor. As in group commit, one flight runs while
+   * one batch fills.
    */
   static final class TailReadBatch extends WaiterBatch<Page> {
 

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads that will share a flight that has not started yet. The flight claims the tokens of all of
+ * Reads that wait for a flight that has not started yet. The flight claims the tokens of all of
  * them. Guarded by the stripe's lock.
  */
 class WaiterBatch<A extends Answer> {

@@ -72,12 +72,13 @@ public final class CqlEndpoint implements AutoCloseable {
   private static final Duration REFRESH = Duration.ofMillis(100);
 
   /**
-   * The endpoint's place in its region. The functions are thread-safe and do not block.
+   * What the endpoint knows about its own node and the others. The functions are thread-safe and do
+   * not block.
    *
    * @param host the host that drivers connect to, if the endpoint listens on a wildcard address
    * @param others the region's other nodes that have an endpoint
    * @param remote the other regions' endpoints that are not leaving
-   * @param peers the endpoints of the {@code others} that serve, for hops
+   * @param peers the endpoints of the {@code others} that serve, for forwarding
    */
   public record RegionView(
       NodeId self,
@@ -91,7 +92,7 @@ public final class CqlEndpoint implements AutoCloseable {
   /**
    * What the endpoint reports to.
    *
-   * @param slowdown hears of each shareable read, which costs a lookup in a cache
+   * @param slowdown hears of each coalescable read, which costs a lookup in a cache
    */
   public record Instruments(
       MeterRegistry registry, RequestObservers observers, Optional<SlowdownEstimate> slowdown) {}

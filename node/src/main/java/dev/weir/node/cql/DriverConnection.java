@@ -40,9 +40,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One driver's connection: its limits and its end. It outlives its socket until all its requests
- * are answered, because one of them may lead a query for other drivers. Runs on its channel's event
- * loop.
+ * Reads one driver's connection, enforces its limits, and closes it. It outlives its socket until
+ * all its requests are answered, because one of them may lead a query for other drivers. Runs on
+ * its channel's event loop.
  */
 final class DriverConnection extends ChannelInboundHandlerAdapter
     implements DriverCodec.Listener, Upstream.Owner {

@@ -21,8 +21,9 @@ import java.util.function.Function;
  * Starts the requests of one connection in order, as fast as its driver reads the answers. Requests
  * behind a login or a USE wait for its answer.
  *
- * <p>A pooled connection cannot pause for one driver. So rows that find no room are dropped, and
- * their read returns to the front of the queue. Their size then limits how many requests run.
+ * <p>A pooled connection cannot pause for one driver. So rows that exceed the memory for unread
+ * answers are dropped, and their read returns to the front of the queue. Their size then limits how
+ * many requests run.
  */
 final class RequestQueue {
 
@@ -50,7 +51,7 @@ final class RequestQueue {
   /** The average size of answers since the first that found no room; 0 before that. */
   private long answerBytes;
 
-  /** When the driver's own backlog last held a deferred read back. */
+  /** When the driver's own backlog last delayed a deferred read. */
   private long laggedNanos;
 
   /** A request that changes the session is running. */

@@ -69,13 +69,13 @@ final class StatementRouter {
             this::learnStatement,
             // Shows Weir's nodes in place of the database's. The answer depends on the driver.
             this::rewriteSystemTables,
-            // Finds the operator's rules, before sharing, because they may differ by caller.
+            // Finds the operator's rules, before coalescing, because they may differ by caller.
             matchRules(session::asCaller),
             // Ends kept answers after a write, once both databases of a copy have answered.
             rules::noteWrite,
-            // Asks for columns that ALTER can change, before that flag enters a shared read's key.
+            // Asks for columns that ALTER can change, before that flag enters the coalescing key.
             preparation::askForAlterableColumns,
-            // Lets identical reads share a query, so the steps below run once for all of them.
+            // Coalesces identical reads, so the steps below run once for all of them.
             this::coalesceRead,
             // Picks the database of a copy when the query starts, so it sees all earlier writes.
             shiftedReads::read,
@@ -83,7 +83,7 @@ final class StatementRouter {
             mirror::administer,
             // Sets the timestamp of a write that may run twice, so both runs get the same one.
             clock::stamp,
-            // Waits for a place under a rule's limit. A write keeps that timestamp meanwhile.
+            // Waits for a permit under a rule's limit. A write keeps that timestamp meanwhile.
             rules::limit,
             // Repeats a write on a copy's target, once the source has given its last answer.
             mirror::write,
@@ -93,13 +93,16 @@ final class StatementRouter {
             protect(session::asCaller, false)));
   }
 
-  /** The steps of a peer's statement. That peer has dated it, counted it and served the copy. */
+  /**
+   * The steps of a forwarded statement. The peer has set its timestamp, counted it and mirrored it
+   * for a copy.
+   */
   private CqlHandler stepsOfPeer(ForwardFrames.Caller caller) {
     if (caller.equals(ForwardFrames.Caller.NODE)) {
-      // A region's switch waits for these few statements, so none queues behind its crowd.
+      // A region's failover waits for these few statements, so they bypass admission control.
       return link(List.of(this::findPartition));
     }
-    // A statement from another region may still hop to its owner in this one.
+    // A statement from another region may still be forwarded to its owner in this one.
     boolean forwarded = !session.isRegional();
     return link(
         List.of(
@@ -112,7 +115,7 @@ final class StatementRouter {
             protect(() -> caller, forwarded)));
   }
 
-  /** A longer read is not shared, because its key would hold a second copy of it. */
+  /** A longer read is not coalesced, because its key would hold a second copy of it. */
   private static final int MAX_COALESCED_BYTES = 64 * 1024;
 
   @FunctionalInterface

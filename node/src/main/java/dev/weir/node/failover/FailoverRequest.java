@@ -20,8 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One request's attempts across regions, ending in exactly one outcome. Each event (answer,
  * failure, tick) is evaluated under the lock and yields the next step, which runs outside it. The
- * first success wins. Only a degraded remote answer is held back while another attempt may do
- * better.
+ * first success wins. Only a degraded remote answer waits while another attempt may do better.
  *
  * @param <A> the answer type
  */

@@ -223,7 +223,7 @@ final class FailoverStatement<T> {
     }
     Outcome<T> outcome = Outcome.of(error);
     boolean refusedInPart = isRefusedInPart(outcome);
-    // A local Paxos round can succeed before its spanning commit finds too few replicas.
+    // A local Paxos round can succeed before its each-quorum commit finds too few replicas.
     mayHaveRun |= refusedInPart && attempt.route.eachQuorum() && !work.isIdempotent();
 
     boolean fallsBack =
@@ -262,7 +262,7 @@ final class FailoverStatement<T> {
   private Runnable nextByDecision(long now) {
     ModeLease modeLease = shared.decision().current();
     if (!modeLease.equals(latestLease)) {
-      // A new term may reopen a route, and the wait for it has used up no patience.
+      // A new mode lease may reopen a route, so the failed routes and the waiting time are reset.
       latestLease = modeLease;
       failed.clear();
       waitingNanos = now;
@@ -380,7 +380,7 @@ final class FailoverStatement<T> {
   private Runnable start(Attempt attempt) {
     Route route = attempt.route;
     running = attempt;
-    // At home, the call to the database or to the owner deposits.
+    // Locally, the call to the database or to the owner deposits into the retry budget.
     if (!started && !route.isLocal()) {
       context.budget().deposit();
     }
@@ -424,7 +424,7 @@ final class FailoverStatement<T> {
     return CompletableFuture.completedFuture(true);
   }
 
-  /** Only a lost connection counts against a region. Probes judge the local database. */
+  /** Only a lost connection counts against a region. Probes test the local database. */
   private void record(Route route, @Nullable Throwable error) {
     Optional<ErrorCode> code =
         Optional.ofNullable(error).map(each -> WeirException.of(each).code());

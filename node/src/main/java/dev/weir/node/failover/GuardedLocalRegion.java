@@ -55,7 +55,8 @@ final class GuardedLocalRegion extends GuardedRegion {
   }
 
   /**
-   * Whether channels at this {@linkplain RequestTraits#place place} are currently served locally.
+   * Whether channels at this {@linkplain RequestTraits#place percentile} are currently served
+   * locally.
    */
   boolean serves(int place) {
     return place < fraction();

@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  *      │ 100 %                                              after the    │      │ probe
  *      │            relapse: longer hold-down               hold-down    ▼      │
  *   RETURNING ─────────────────────────────────────────► OPEN          HALF_OPEN
- *      ▲  growing share                                                  │
+ *      ▲  growing load                                                   │
  *      └─────────────────────────────────────────────────────────────────┘
  *                               three good probes in a row
  * </pre>

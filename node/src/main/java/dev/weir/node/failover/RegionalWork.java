@@ -7,8 +7,8 @@ import dev.weir.topology.Region;
 import java.util.List;
 
 /**
- * A CQL statement that another region may serve. A <i>spanning</i> attempt asks a quorum in every
- * region where the statement asks for local replicas.
+ * A CQL statement that another region may serve. An <i>each-quorum</i> attempt replaces the
+ * statement's {@code LOCAL_*} level with one that needs a quorum in every region.
  *
  * @param <T> its answer
  */
@@ -27,10 +27,10 @@ public interface RegionalWork<T> extends Work<T> {
      */
     LOCAL_REPLICA,
 
-    /** Its level is local, so the node's stance decides. */
+    /** Its level is local, so the node's routing mode decides. */
     ROUTING_MODE,
 
-    /** It runs a local Paxos round, so the region's place for conditions decides. */
+    /** It runs a local Paxos round, so it goes to the region that currently runs LWTs. */
     LWT
   }
 

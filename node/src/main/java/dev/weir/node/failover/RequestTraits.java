@@ -66,8 +66,8 @@ record RequestTraits(
   }
 
   /**
-   * The channel's fixed place, 0 to 99. A share of p percent covers all places below p. Requests
-   * without a channel are evacuated first and return last.
+   * The channel's fixed percentile, 0 to 99. A step of p percent covers all percentiles below p.
+   * Requests without a channel are evacuated first and return last.
    */
   int place() {
     return channel.map(ChannelId::place).orElse(99);

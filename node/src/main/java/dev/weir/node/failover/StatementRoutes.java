@@ -13,7 +13,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Where a CQL statement may run, by its level, the breakers and the region's decision. */
+/**
+ * Lists the regions where a CQL statement may run. The list depends on its consistency level, the
+ * circuit breakers and the node's {@link RoutingMode}.
+ */
 final class StatementRoutes {
 
   /**
@@ -110,8 +113,8 @@ final class StatementRoutes {
   }
 
   /**
-   * A write never falls back to the failover region, because no journal would bring it home. A read
-   * starts in the region that most likely has the latest writes.
+   * A write never falls back to the failover region, because no journal would bring it to the local
+   * database. A read starts in the region that most likely has the latest writes.
    */
   private List<Route> withFallbacks(
       List<Route> regular, RegionalWork<?> work, ModeLease modeLease) {
@@ -152,7 +155,7 @@ final class StatementRoutes {
     return routes.getFirst().isLocal() || localRegion.isDown() ? routes.subList(0, 1) : routes;
   }
 
-  /** A condition reads only its own region's replicas, whatever the level of its write. */
+  /** An LWT reads only its own region's replicas, whatever the level of its write. */
   private List<Route> ofLwt(RegionalWork<?> work, ModeLease modeLease) {
     if (modeLease.routingMode() == RoutingMode.WAITING
         || modeLease.lwtRegion() == LwtRegion.NOWHERE
@@ -177,7 +180,10 @@ final class StatementRoutes {
     return modeLease.needsRepair() ? Notice.INCOMPLETE : Notice.NONE;
   }
 
-  /** Whether conditions stay at a database that this node has left. A peer may still reach it. */
+  /**
+   * Whether LWTs must run at the local database, although this node finds it down. A peer may still
+   * reach it.
+   */
   boolean isCutOffFromLwtRegion(ModeLease modeLease) {
     return (modeLease.routingMode() == RoutingMode.AWAY
             || modeLease.routingMode() == RoutingMode.BOTH)
@@ -199,7 +205,7 @@ final class StatementRoutes {
         : ticker.nanos() - writeFailedNanos < AVOIDED.toNanos();
   }
 
-  /** Reports whether a spanning attempt has found its replicas. */
+  /** Reports whether an each-quorum attempt has found its replicas. */
   void recordEachQuorum(RegionalWork<?> work, boolean found) {
     if (found) {
       breakerOf(work).answered(0);

@@ -30,7 +30,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Shows operators the region's decision, and takes their word on repairs and dead nodes. */
+/**
+ * Shows operators where the region runs {@code LOCAL_*} statements during a failover. It also
+ * accepts their reports that an outage is repaired or a node is dead.
+ */
 public final class DecisionOperations {
 
   public static final MetricGroup METRICS = new MetricGroup("CQL failover of a whole region");
@@ -39,7 +42,9 @@ public final class DecisionOperations {
       METRICS
           .gauge("weir.failover.stance")
           .label("stance", RoutingMode.class)
-          .help("1 for the stance in which the node serves LOCAL_ONE and LOCAL_QUORUM, else 0.");
+          .help(
+              "1 for the routing mode in which the node serves LOCAL_ONE and LOCAL_QUORUM, else"
+                  + " 0.");
   public static final Metric NEEDS_REPAIR =
       METRICS
           .gauge("weir.failover.behind")

@@ -8,13 +8,16 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Keeps each partition's largest hold, because a trial's last report must cover its peak. */
+/**
+ * Keeps each partition's report with the most throttled requests. A node reports only the last
+ * minute, but the final report of {@code weir cql try} must cover the peak.
+ */
 public final class PeakThrottling {
 
   private List<ThrottledView> largest = List.of();
   private long atNanos;
 
-  /** Adds the holds of the last minute, and returns the largest so far. */
+  /** Adds the reports of the last minute, and returns the largest so far. */
   public synchronized List<ThrottledView> update(List<ThrottledView> recent, long nowNanos) {
     long passedMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos - atNanos);
     Set<List<Object>> seen = new HashSet<>();

@@ -182,7 +182,7 @@ public final class StorageOperations implements AutoCloseable {
   private List<String> obstacles(boolean checksNodes) {
     List<String> obstacles = new ArrayList<>(checksNodes ? olderNodes() : List.of());
     obstacles.addAll(keyspace.obstacles());
-    // This clock dates the start of format 2 and the end of the copy.
+    // This clock timestamps the start of format 2 and the end of the copy.
     ReadinessCheck time = clock.get();
     if (!time.ok()) {
       obstacles.add("this node's clock is wrong (%s)".formatted(time.detail()));

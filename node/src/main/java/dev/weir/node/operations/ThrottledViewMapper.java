@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-/** Maps held partitions to their form in the admin API and in telemetry. */
+/** Maps throttled partitions to their form in the admin API and in telemetry. */
 public final class ThrottledViewMapper {
 
   /** A statement's words up to its first possible literal. */

@@ -1,7 +1,7 @@
 /**
  * What operators see. The sub-packages hold the console, advice, telemetry, traces, logs and
- * alerts. This package connects the admin API to the bridge, the overrides, failover, the store and
- * the CQL endpoint.
+ * statement rules. This package connects the admin API to the bridge, the overrides, failover, the
+ * store and the CQL endpoint.
  *
  * <p>Start at {@link dev.weir.node.operations.RegionOperations}. The admin port's threads call this
  * package; it is thread-safe and may block.

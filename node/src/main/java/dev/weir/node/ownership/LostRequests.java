@@ -16,7 +16,7 @@ import org.jgroups.util.ExtendedUUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends Infinispan's wait for the other side of a merge.
+ * Ends Infinispan's wait for answers that were lost while the cluster was split.
  *
  * <p>A node that was paused may never learn that its peers excluded it. They drop its multicasts,
  * and the merge does not resend them. Such a write would lock its key until it times out.

@@ -2,7 +2,7 @@ package dev.weir.node.ownership;
 
 /** The lifecycle phase that a node announces. */
 public enum MemberPhase {
-  /** The node takes its share of the ranges. */
+  /** The node takes its portion of the ranges. */
   SERVING,
   /** The node gives its ranges away, and can be stopped when it has none. */
   DRAINING,

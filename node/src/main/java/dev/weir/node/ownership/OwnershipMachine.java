@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of range ownership: events in, effects out. No I/O, no clock, one thread.
+ * Decides which Weir node owns which range. It is a state machine: events in, effects out. The
+ * coordinator is the Weir node that plans the range table. No I/O, no clock, one thread.
  *
  * <pre>
  *   view, map, record, timer ──► roster ──► coordinator? ──yes──► placement ──► publish, adopt

@@ -35,7 +35,7 @@ public record OwnershipSettings(
           .help("The number of channel ranges. Must be the same on all nodes of the region.");
   private static final ConfigKey<Integer> WEIGHT =
       KEYS.number("cluster.weight", 1, 1, Candidate.MAX_WEIGHT, "")
-          .help("This node's share of the ranges, relative to its peers' weights.");
+          .help("This node's portion of the ranges, relative to its peers' weights.");
   private static final ConfigKey<Duration> RESTART =
       KEYS.duration("cluster.restart", "60s", "0s", "1h")
           .help("How long a node keeps its ranges after a clean shutdown.");

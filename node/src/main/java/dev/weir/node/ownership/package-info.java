@@ -1,5 +1,7 @@
 /**
- * Assigns the channel ranges to the nodes of a region.
+ * Gives each channel and partition one owner among a region's Weir nodes, so that its reads
+ * coalesce on one node. The keys are hashed into ranges, and the range table names each range's
+ * owner and standby.
  *
  * <p>The nodes form a JGroups cluster. A replicated Infinispan map holds the range table and one
  * record per member. The coordinator plans the table, and every node adopts the newest one. Start

@@ -78,7 +78,8 @@ final class EncodedMessages implements AutoCloseable {
   /**
    * Builds the response frame for one request.
    *
-   * @param share the request's answer; consecutive requests usually get the same instance
+   * @param share the request's part of the coalesced answer; consecutive requests usually get the
+   *     same instance
    * @param reply supplies the frame without messages; called only when {@code share} changes
    */
   @SuppressWarnings("ReferenceEquality")

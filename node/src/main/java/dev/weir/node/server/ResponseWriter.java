@@ -120,7 +120,8 @@ final class ResponseWriter {
 
   /**
    * Writes an answer, reusing shared bytes where possible. Consecutive identical answers are sent
-   * once if the client supports that. If the client is behind, the answer is queued or refused.
+   * once if the client supports that. If the client reads too slowly, the answer is queued or
+   * refused.
    *
    * @param read the channel of a read, for spreading advice
    */
@@ -250,7 +251,7 @@ final class ResponseWriter {
               answer -> EncodedMessages.of(answer, channel.alloc()),
               encoded -> encoded.frame(shared, id, () -> frame(id, read, headOf(shared))));
     } catch (WeirException e) {
-      log.error("cannot encode a shared answer; each response is encoded separately", e);
+      log.error("cannot encode a coalesced answer; each response is encoded separately", e);
       return Optional.empty();
     }
   }

@@ -5,7 +5,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Tells a node without the module {@code weir-copy} whether it would disturb a copy. */
+/**
+ * Finds out whether a copy is under way. A node without the module {@code weir-copy} asks, because
+ * it cannot mirror writes.
+ */
 public final class ActiveCopies {
 
   private static final Set<String> ACTIVE = Set.of("RUNNING", "PAUSED");

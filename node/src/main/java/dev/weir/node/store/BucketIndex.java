@@ -98,7 +98,7 @@ final class BucketIndex {
         });
   }
 
-  /** Jumps over the entries between the last bucket of format 1 and the home. */
+  /** Jumps over the entries between the last bucket of format 1 and the initial bucket. */
   private static int after(int number, ChannelLayout layout, ScanDirection direction) {
     return switch (direction) {
       case DOWN ->

@@ -13,8 +13,8 @@ record BucketRange(Bucket bucket, long low, long high) {
   }
 
   /**
-   * Whether the range covers every row of its partition. A home also has the head row. A bucket
-   * that is cut short has copies of later messages while the keyspace changes its format.
+   * Whether the range covers every row of its partition. An initial bucket also has the head row. A
+   * bucket that is cut short has copies of later messages while the keyspace changes its format.
    */
   boolean isPartition() {
     return low == bucket.first()

@@ -433,7 +433,7 @@ final class BucketScan {
     return next();
   }
 
-  /** A home reaches to 2084. Dividing its empty future would use up the scan's reads. */
+  /** An initial bucket reaches to 2084. Dividing its empty future would use up the scan's reads. */
   private BucketRange upToThePresent(BucketRange range) {
     long now = MessageId.floor(context.wall().millis()).value();
     return !range.bucket().isFormat1()

@@ -24,7 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/** The statements that a copy of another table needs, beyond the requests of clients. */
+/** The extra statements on messages that {@code weir copy --into weir} needs. */
 public final class CopiedMessages {
 
   private static final String ROW = " WHERE channel_id = ? AND bucket = ? AND message_id = ?";
@@ -68,9 +68,9 @@ public final class CopiedMessages {
   /**
    * Gives a stored message another author, body and edit time. A missing message stays missing.
    *
-   * <p>Each cell is dated a microsecond after the one that it replaces, and the body not before its
-   * edit time. So a repeated append or edit loses, and a deletion wins. Of two concurrent calls for
-   * one message, either may win.
+   * <p>Each cell's timestamp is a microsecond after that of the cell that it replaces, and the
+   * body's is not before its edit time. So a repeated append or edit loses, and a deletion wins. Of
+   * two concurrent calls for one message, either may win.
    */
   public CompletionStage<?> replace(ChannelId channel, Message message, Call call) {
     MessageId id = message.id();

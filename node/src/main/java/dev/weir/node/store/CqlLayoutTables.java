@@ -17,7 +17,10 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** The statements behind the layouts: each channel's change log, its verdicts and its samples. */
+/**
+ * Stores the bucket layouts in CQL: each channel's changes of bucket width, whether each was
+ * committed or aborted, and the samples of its appends.
+ */
 final class CqlLayoutTables implements LayoutTables {
 
   private final CqlExecutor database;
@@ -80,7 +83,9 @@ final class CqlLayoutTables implements LayoutTables {
         .thenApply(rows -> rows.stream().map(row -> row.getLong(0)).toList());
   }
 
-  /** Entries are dated by their change, so that the clocks of two writers do not matter. */
+  /**
+   * An entry's timestamp derives from its change, so that the clocks of two writers do not matter.
+   */
   private final class Log implements ChangeLog {
 
     private final ChannelId channel;

@@ -71,7 +71,7 @@ final class CqlLeases implements LeaseTable {
     return change(tableOf(slot).take(), values(wanted), slot, last, call);
   }
 
-  /** The conditions keep a node with a slow clock from shortening or backdating the lease. */
+  /** The IF clauses keep a node with a slow clock from shortening or backdating the lease. */
   @Override
   public CompletionStage<LeaseOutcome> renew(int slot, LeaseRow wanted, Call call) {
     return change(tableOf(slot).renew(), List.of(wanted.untilMicros()), slot, wanted, call);

@@ -112,7 +112,7 @@ public final class CqlStore implements Store, AutoCloseable {
   /**
    * Connects to the region's database and migrates its schema. Blocks for seconds.
    *
-   * @param wall timestamps index entries and detects writes dated in the future
+   * @param wall timestamps index entries and detects writes with a future timestamp
    * @param ticker the time source of request deadlines
    * @throws WeirException DATABASE_UNREACHABLE; SCHEMA_TOO_NEW; CONFIG_INVALID if the keyspace is
    *     missing or lacks lightweight transactions

@@ -30,7 +30,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * The messages of a keyspace as one storage format places them. Each request first gets its
+ * Reads and writes a keyspace's messages in one storage format. Each request first gets its
  * channel's layout, which costs no statement in format 1 or for a channel that is in use.
  */
 final class FormatMessages {

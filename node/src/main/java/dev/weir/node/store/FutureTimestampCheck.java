@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.time.InstantSource;
 
 /**
- * Rejects writes dated further ahead than the allowed clock drift. A tombstone in the future would
- * silently hide later writes to its row.
+ * Rejects writes whose timestamp is further ahead than the allowed clock drift. A tombstone in the
+ * future would silently hide later writes to its row.
  */
 public record FutureTimestampCheck(InstantSource wall, Duration clockDrift) {
 

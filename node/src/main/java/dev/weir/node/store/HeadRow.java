@@ -13,8 +13,8 @@ import java.util.Objects;
 import java.util.OptionalLong;
 
 /**
- * The first row of a channel's home bucket, which describes the channel. The newest page of a small
- * channel brings it along, and so needs one statement.
+ * The first row of a channel's initial bucket, which describes the channel. The newest page of a
+ * small channel brings it along, and so needs one statement.
  *
  * <p>It is a row with an id that no message has, instead of static columns. Cassandra reads those
  * by scanning to the first live row, so many deletions would make them unreadable.
@@ -24,7 +24,7 @@ import java.util.OptionalLong;
  */
 record HeadRow(Map<Change, Boolean> changes, OptionalLong noIdsBeforeMillis) {
 
-  /** Dated in 2084, so no write can name it. No range deletion reaches it. */
+  /** The id's time is in 2084, so no write can name it. No range deletion reaches it. */
   static final long ID = Long.MAX_VALUE;
 
   /** Selects the head row of the channel that is bound to the marker. */

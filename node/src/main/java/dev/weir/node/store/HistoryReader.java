@@ -24,8 +24,8 @@ import java.util.concurrent.CompletionStage;
  * page typically costs two reads, even in a channel that was idle for years. It costs one if the
  * newest bucket is known to fill it.
  *
- * <p>In format 2, the newest page starts with the home bucket. Its {@link HeadRow} says whether the
- * channel has other buckets, so a small channel costs one read.
+ * <p>In format 2, the newest page starts with the initial bucket. Its {@link HeadRow} says whether
+ * the channel has other buckets, so a small channel costs one read.
  */
 final class HistoryReader {
 
@@ -140,7 +140,7 @@ final class HistoryReader {
     return known == null || newest.isNewest(initialBucketOf(known));
   }
 
-  /** Reads the layout and the newest rows of the home bucket in one statement. */
+  /** Reads the layout and the newest rows of the initial bucket in one statement. */
   private CompletionStage<IndexedScan> fromInitialBucket(
       ChannelId channel, Budget budget, Call call) {
     Layouts.Moment sent = layouts.now();
@@ -188,7 +188,7 @@ final class HistoryReader {
         });
   }
 
-  /** Hands the failure to a scan, which then reads the home in smaller ranges. */
+  /** Hands the failure to a scan, which then reads the initial bucket in smaller ranges. */
   private CompletionStage<IndexedScan> withoutInitial(
       ChannelId channel, Throwable error, Budget budget, Call call) {
     if (!DriverErrors.mayNeedSmallerRange(error)) {
@@ -211,7 +211,7 @@ final class HistoryReader {
 
   /**
    * A STRONG read may be the first to bring old messages into this region. Reading the head row
-   * brings their mark too, without which later pages would end at the home.
+   * brings their mark too, without which later pages would end at the initial bucket.
    */
   private CompletionStage<Page> repairingHead(ChannelId channel, Page page, Call call) {
     return page.messages().isEmpty()

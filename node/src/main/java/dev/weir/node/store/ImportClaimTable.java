@@ -30,8 +30,8 @@ final class ImportClaimTable implements ImportClaimProtocol.Table {
   private static final int TTL_SECONDS = 90 * 24 * 3_600;
 
   /**
-   * An import's end is dated this far ahead, so that it beats a heartbeat written by a node with a
-   * faster clock. This is safe because each run has a new id.
+   * The timestamp of an import's end is this far ahead, so that it beats a heartbeat written by a
+   * node with a faster clock. This is safe because each run has a new id.
    */
   private static final Duration END_AHEAD = Duration.ofHours(1);
 

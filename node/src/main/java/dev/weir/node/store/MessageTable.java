@@ -47,7 +47,7 @@ final class MessageTable {
   /** A read's first page with rows, or its last empty one. */
   private record Fetched(AsyncResultSet page, boolean manyTombstones) {}
 
-  /** The head row of a home bucket and its newest messages. */
+  /** The head row of an initial bucket and its newest messages. */
   record HomeRows(HeadRow head, Rows rows) {}
 
   /** The statements of one direction. A read without id bounds costs the database less. */

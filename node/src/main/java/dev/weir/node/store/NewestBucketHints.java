@@ -41,7 +41,7 @@ final class NewestBucketHints {
   private final InstantSource wall;
   private final long marginMillis;
 
-  /** Moving share of first reads that the current bucket filled. Lost updates are harmless. */
+  /** Moving fraction of first reads that the current bucket filled. Lost updates are harmless. */
   private volatile int busyFraction;
 
   /**
@@ -61,7 +61,7 @@ final class NewestBucketHints {
         .orElseGet(() -> present(layout));
   }
 
-  /** Whether the channel's newest page probably needs its home bucket and no other. */
+  /** Whether the channel's newest page probably needs its initial bucket and no other. */
   boolean fitsInitialBucket(ChannelId channel) {
     Seen seen = find(channel).orElse(null);
     return seen == null || (seen.bucket == Bucket.INITIAL && !seen.neededOlder);

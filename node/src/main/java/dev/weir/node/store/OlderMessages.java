@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Records in the {@link HeadRow} whether a channel has messages from before format 2. If it has
- * none, a page that reaches the start of the home bucket needs no index.
+ * none, a page that reaches the start of the initial bucket needs no index.
  *
  * <p>The record must never hide a message:
  *

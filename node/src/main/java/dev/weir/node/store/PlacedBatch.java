@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The messages of one channel, with a layout that is final for all their ids. */
+/**
+ * Messages of one channel that are about to be written, with the layout that gives their buckets.
+ * The layout is final for all their ids.
+ */
 record PlacedBatch(ChannelId channel, ChannelLayout layout, List<Message> messages) {
 
   /** Groups the messages by bucket, oldest bucket first. */

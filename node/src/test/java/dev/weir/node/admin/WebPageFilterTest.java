@@ -59,7 +59,7 @@ class WebPageFilterTest {
           200 | eu-1.example:7480  | User-Agent: kube-probe/1.31
           200 | eu-1.example:7480  | User-Agent: node, Accept-Language: *, Sec-Fetch-Mode: cors
           """)
-  void everyRoute_judgesAlike(int status, String host, String headers) throws IOException {
+  void everyRoute_isFilteredAlike(int status, String host, String headers) throws IOException {
     for (String path : List.of("/", "/livez", "/metrics", "/status", "/added")) {
       assertThat(ask("GET " + path, host, headers)).as(path).isEqualTo(status);
     }

@@ -30,7 +30,7 @@ class FailoverRampTest {
   }
 
   @Test
-  void trickle_doesNotRaiseTheShare() {
+  void trickle_doesNotRaiseTheFraction() {
     for (int second = 0; second < 100; second++) {
       assertThat(admits(second, 1)).isTrue();
     }
@@ -57,7 +57,7 @@ class FailoverRampTest {
   }
 
   @Test
-  void lessForHalfAMinute_halvesTheShare() {
+  void lessForHalfAMinute_halvesTheFraction() {
     for (int second = 0; second < 5; second++) {
       admits(second, 70);
     }

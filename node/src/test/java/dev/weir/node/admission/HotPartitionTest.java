@@ -168,7 +168,7 @@ class HotPartitionTest {
 
   @ParameterizedTest
   @EnumSource
-  void crowd_isServedWithoutErrors_andSparesABystanderOnItsConnection(Port either) {
+  void crowd_isServedWithoutErrors_andIsBypassedByABystanderOnItsConnection(Port either) {
     port = either;
     Load bystander = bystander(200);
     double atRest = bystander.percentile(99);

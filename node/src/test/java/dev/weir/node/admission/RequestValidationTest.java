@@ -119,7 +119,7 @@ class RequestValidationTest {
     assertThat(isolated.within(1).listed()).hasSize(1);
     assertThat(isolated.covers(within.tokens())).isFalse();
     var _ = validation.handle(read, beyond);
-    assertThat(calls.getLast().tokens()).as("equal tokens share a query").isEqualTo(isolated);
+    assertThat(calls.getLast().tokens()).as("equal tokens coalesce").isEqualTo(isolated);
     var _ = validation.handle(read, call().after(Tokens.of(new Token(1, 7, now + 60_000_002))));
     assertThat(calls.getLast().tokens().covers(isolated)).isFalse();
   }

@@ -103,7 +103,7 @@ class CrossRegionReadsTest {
     CompletableFuture<Served<Page>> again = read(Tokens.of(SEEN), ReadLevel.SESSION);
     assertThat(level(1)).isEqualTo(ReadLevel.SESSION);
     assertThat(database.queries.get(1).call().tokens())
-        .as("it may share a read with those who stayed")
+        .as("it may coalesce with the reads of sessions that stayed")
         .isEqualTo(Tokens.NONE);
     database.complete(database.queries.get(1), Page.EMPTY);
     assertThat(again.join().receipt().degraded()).isEmpty();
@@ -157,7 +157,7 @@ class CrossRegionReadsTest {
     assertThat(told).containsExactly("failed after 0");
     assertThat(level(1)).isEqualTo(ReadLevel.SESSION);
     assertThat(database.queries.get(1).call().tokens())
-        .as("it may share a read with those who stayed")
+        .as("it may coalesce with the reads of sessions that stayed")
         .isEqualTo(Tokens.NONE);
     Token token = database.complete(database.queries.get(1), Page.EMPTY);
     assertThat(reader.join().receipt().degraded())

@@ -101,7 +101,7 @@ class FlightLimitsTest {
     assertThat(readers).as("nobody is refused").noneMatch(CompletableFuture::isDone);
 
     busy.complete(reads(busy).getFirst(), Page.EMPTY);
-    assertThat(reads(busy)).as("one for all who wait for a place").hasSize(5);
+    assertThat(reads(busy)).as("one for all reads that wait for a permit").hasSize(5);
     busy.complete(reads(busy).getLast(), Page.EMPTY);
     assertThat(readers).allMatch(CompletableFuture::isDone);
     assertThat(busy.coalescer.flights()).isZero();

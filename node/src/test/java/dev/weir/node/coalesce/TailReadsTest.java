@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tail reads with different cursors share few queries. */
+/** Tail reads with different cursors coalesce into few queries. */
 class TailReadsTest {
 
   private static final Call NO_HURRY = Call.by(new Deadline(Long.MAX_VALUE));

@@ -73,7 +73,7 @@ class CqlCoalescingIT {
     "measure, '', 8, 10",
     "off, '', 0, 10"
   })
-  void settings_decideWhatIsSharedAndCounted(
+  void settings_decideWhatIsCoalescedAndCounted(
       String coalescing, String tables, int joined, int queries) throws IOException {
     try (var weir = new TestEndpoint(Map.of("cql.share", coalescing, "cql.tables", tables))) {
       RawDriver driver = weir.connect();

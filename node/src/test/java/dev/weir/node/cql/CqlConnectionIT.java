@@ -250,7 +250,7 @@ class CqlConnectionIT {
   }
 
   @Test
-  void connectionsAreLimited_andASilentOneLosesItsPlace() throws IOException {
+  void connectionsAreLimited_andASilentOneIsClosed() throws IOException {
     try (var weir = new TestEndpoint(Map.of("cql.connections", "1", "cql.request-timeout", "1s"))) {
       List<RawDriver> silent = List.of(weir.open(), weir.open());
       for (RawDriver driver : silent) {

@@ -162,7 +162,7 @@ class CqlForwardingIT {
   }
 
   @Test
-  void forwardedRead_takesNoSecondHop() throws IOException {
+  void forwardedRead_isNotForwardedAgain() throws IOException {
     startLinked(Map.of());
     owner.peers.add(
         PeerPools.node(
@@ -304,7 +304,7 @@ class CqlForwardingIT {
   }
 
   @Test
-  void frozenOwner_costsNoRead_andIsTakenBack() throws IOException {
+  void frozenOwner_costsNoRead_andIsReadmitted() throws IOException {
     startLinked(Map.of());
     link.hold();
     sendToOwner(1, read);
@@ -342,7 +342,7 @@ class CqlForwardingIT {
   }
 
   @Test
-  void ownerWithoutDatabase_costsNoRead_andIsTakenBack() throws IOException {
+  void ownerWithoutDatabase_costsNoRead_andIsReadmitted() throws IOException {
     startLinked(Map.of("cql.request-timeout", "1h"));
     owner.relay.hold();
     sendToOwner(1, read);
@@ -391,7 +391,7 @@ class CqlForwardingIT {
   }
 
   @Test
-  void keyspaceAndAlter_crossTheHop() throws IOException {
+  void keyspaceAndAlter_surviveForwarding() throws IOException {
     startLinked(Map.of());
     direct(TestEndpoint.schema("hop_altered"));
     driver.query("USE hop_altered");
@@ -434,7 +434,7 @@ class CqlForwardingIT {
   }
 
   @Test
-  void onlyANodesCertificate_marksAHop() throws IOException {
+  void onlyANodesCertificate_marksAForwardingConnection() throws IOException {
     SocketFactory ofDriver = startSecured("127.0.0.1");
     var marked = new Startup(Map.of("CQL_VERSION", "3.0.0", ForwardFrames.OPTION, ""));
 

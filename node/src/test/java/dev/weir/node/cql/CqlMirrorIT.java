@@ -234,7 +234,7 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
   }
 
   @Test
-  void conditionsAndLostAnswers_areReported_andRefusedWritesAreNot() throws IOException {
+  void lwtsAndLostAnswers_areReported_andRefusedWritesAreNot() throws IOException {
     try (var weir = new TestEndpoint(Map.of())) {
       mirror(weir, SECOND);
       RawDriver driver = weir.connect();
@@ -384,7 +384,7 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
       eventually(() -> missed.size() == 16 && mirror.counts().queued() == 0);
 
       target.hold();
-      driver.query(insert(55, "during the rest"));
+      driver.query(insert(55, "during the cool-down"));
       assertThat(mirror.counts().queued()).isZero();
       weir.nanos.addAndGet(Duration.ofMillis(1_001).toNanos());
       driver.query(insert(55, "probe"));
@@ -399,7 +399,7 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
   }
 
   @Test
-  void turnedReads_comeFromTheTarget_unlessItLagsOrIsSlow() throws IOException {
+  void shiftedReads_comeFromTheTarget_unlessItLagsOrIsSlow() throws IOException {
     try (var weir = new TestEndpoint(Map.of());
         var target = new DatabaseRelay(SECOND)) {
       direct(insert(60, "source"), insert(61, "source"));
@@ -430,7 +430,7 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
   }
 
   @Test
-  void turnedReads_needTheDriversOwnPermission() throws IOException {
+  void shiftedReads_needTheDriversOwnPermission() throws IOException {
     try (var weir = new TestEndpoint(SECOND, Map.of())) {
       direct(insert(70, "target"));
       second.query(insert(70, "source"));

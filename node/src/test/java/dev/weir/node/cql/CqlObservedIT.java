@@ -99,7 +99,7 @@ class CqlObservedIT {
   }
 
   @Test
-  void sharedReads_eachHaveTheirLatency_andItsCause() throws IOException {
+  void coalescedReads_eachHaveTheirLatency_andItsCause() throws IOException {
     var recent =
         new RecentRequests(
             metrics, Optional.of(CqlViewMapper.saving(weir.endpoint)), weir.nanos::get);

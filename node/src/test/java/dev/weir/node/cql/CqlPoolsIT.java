@@ -260,7 +260,7 @@ class CqlPoolsIT {
   }
 
   @Test
-  void nodeWithoutItsPeers_isLeft_probed_andTakenBack() throws IOException {
+  void nodeWithoutItsPeers_isEjected_probed_andReadmitted() throws IOException {
     try (var weir = new TestEndpoint(IN_RACK)) {
       RawDriver driver = weir.connect();
       weir.listHealthySpare();
@@ -335,7 +335,7 @@ class CqlPoolsIT {
   }
 
   @Test
-  void writeWithoutATimestamp_isDatedByItsArrival() throws IOException {
+  void writeWithoutATimestamp_getsThatOfItsArrival() throws IOException {
     try (var weir = new TestEndpoint(Map.of("cql.failover", "off"))) {
       RawDriver driver = weir.connectAs("Python Driver");
       weir.relay.hold();

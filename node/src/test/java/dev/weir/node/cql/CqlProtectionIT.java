@@ -144,7 +144,7 @@ class CqlProtectionIT {
   }
 
   @Test
-  void heldWrite_endsWithItsDriver() throws IOException {
+  void throttledWrite_endsWithItsDriver() throws IOException {
     try (var weir = new TestEndpoint(Map.of())) {
       RawDriver driver = weir.connect();
       crowd(weir, driver, CqlProtectionIT::write);

@@ -199,7 +199,7 @@ class CqlRulesIT {
   }
 
   @Test
-  void blockOfOneCaller_isNotReportedToAnotherThatSharesItsQuery() throws IOException {
+  void blockOfOneCaller_isNotReportedToAnotherThatCoalescesWithIt() throws IOException {
     set(TABLE, new Action.Limit(1));
     takeTablesPermit();
     Execute read = read(44);
@@ -245,7 +245,7 @@ class CqlRulesIT {
 
   @ParameterizedTest
   @CsvSource({"off, ON, 8, 0", "measure, ON, 8, 0", "on, MEASURE, 0, 8", "on, OFF, 0, 0"})
-  void shareRule_overridesTheSetting(
+  void coalescingRule_overridesTheSetting(
       String setting, CoalescingMode coalescing, long coalesced, long would) throws IOException {
     weir.close();
     weir = new TestEndpoint(Map.of("cql.share", setting));

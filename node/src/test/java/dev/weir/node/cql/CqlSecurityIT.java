@@ -88,7 +88,7 @@ class CqlSecurityIT {
   }
 
   @Test
-  void databaseJudgesTheLogin_whichSurvivesAReconnect() throws IOException {
+  void databaseChecksTheLogin_whichSurvivesAReconnect() throws IOException {
     try (var weir = secured(Map.of())) {
       RawDriver driver = open(weir, false);
       assertThat(login(driver, "cassandra", "wrong").errorCode()).isEqualTo(ErrorCode.AUTH_ERROR);

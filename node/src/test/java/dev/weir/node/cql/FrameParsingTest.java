@@ -68,7 +68,7 @@ class FrameParsingTest {
   }
 
   @Test
-  void serialAndTracedReads_neverShare() {
+  void serialAndTracedReads_neverCoalesce() {
     Frame plain = execute(ConsistencyLevel.ONE, 1);
     byte[] withPayload = ByteBuffer.allocate(2 + plain.body().length).put(2, plain.body()).array();
 

@@ -183,7 +183,7 @@ class OtherRegionIT {
   }
 
   @Test
-  void silentRegion_failsAnUnsentStatement_andIsTakenBack() throws IOException {
+  void silentRegion_failsAnUnsentStatement_andIsReadmitted() throws IOException {
     start(Map.of());
     link.hold();
     var read = query(READ);

@@ -165,7 +165,7 @@ class PartitionsIT {
   }
 
   @Test
-  void batch_goesByItsFirstKey_andAnyCondition() throws IOException {
+  void batch_goesByItsFirstKey_andAnyLwt() throws IOException {
     String conditional = "DELETE FROM t WHERE k = 8 IF EXISTS";
     byte[] first = prepare(4, "DELETE FROM t WHERE k = 7");
 

@@ -72,11 +72,11 @@ class RegionalStatementIT {
   @CsvSource({
     "k = 1, ONE, LOCAL_SERIAL, ANY_REPLICA, ONE, true",
     "k = 1, QUORUM, SERIAL, ANY_COORDINATOR, QUORUM, true",
-    "k = 1, LOCAL_ONE, SERIAL, STANCE, EACH_QUORUM, false",
-    "k = 1, LOCAL_QUORUM, LOCAL_SERIAL, STANCE, EACH_QUORUM, false",
+    "k = 1, LOCAL_ONE, SERIAL, ROUTING_MODE, EACH_QUORUM, false",
+    "k = 1, LOCAL_QUORUM, LOCAL_SERIAL, ROUTING_MODE, EACH_QUORUM, false",
     "k = 1 IF EXISTS, ONE, SERIAL, ANY_COORDINATOR, ONE, true",
-    "k = 1 IF EXISTS, QUORUM, LOCAL_SERIAL, CONDITION, EACH_QUORUM, false",
-    "k = 1 IF EXISTS, ALL, LOCAL_SERIAL, CONDITION, ALL, false"
+    "k = 1 IF EXISTS, QUORUM, LOCAL_SERIAL, LWT, EACH_QUORUM, false",
+    "k = 1 IF EXISTS, ALL, LOCAL_SERIAL, LWT, ALL, false"
   })
   void levels_decideHowAWriteLeaves(
       String where,

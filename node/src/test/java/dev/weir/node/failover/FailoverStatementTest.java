@@ -36,16 +36,16 @@ class FailoverStatementTest {
 
   @ParameterizedTest
   @CsvSource({
-    "STANCE, HOME, HOME, eu, rows",
+    "ROUTING_MODE, HOME, HOME, eu, rows",
     "LOCAL_REPLICA, BOTH, HOME, eu, rows",
     "LOCAL_REPLICA, AWAY, HOME, us, rows of us",
-    "CONDITION, AWAY, HOME, eu spanning, rows",
-    "STANCE, AWAY, HOME, us, rows of us",
-    "STANCE, BOTH, NOWHERE, eu spanning, rows",
-    "CONDITION, HOME, HOME, eu, rows",
-    "CONDITION, BOTH, HOME, eu spanning, rows",
-    "CONDITION, BOTH, REFUGE, us spanning, rows of us",
-    "CONDITION, AWAY, REFUGE, us, rows of us",
+    "LWT, AWAY, HOME, eu each-quorum, rows",
+    "ROUTING_MODE, AWAY, HOME, us, rows of us",
+    "ROUTING_MODE, BOTH, NOWHERE, eu each-quorum, rows",
+    "LWT, HOME, HOME, eu, rows",
+    "LWT, BOTH, HOME, eu each-quorum, rows",
+    "LWT, BOTH, REFUGE, us each-quorum, rows of us",
+    "LWT, AWAY, REFUGE, us, rows of us",
     "ANY_REPLICA, WAITING, NOWHERE, eu, rows"
   })
   void decision_picksTheRoute(
@@ -189,7 +189,7 @@ class FailoverStatementTest {
   }
 
   @Test
-  void lockWhoseSpanningCommitIsRefused_hasAnUnknownOutcome() {
+  void lockWhoseEachQuorumCommitIsRefused_hasAnUnknownOutcome() {
     switchTo(RoutingMode.BOTH);
     FakeStatement lock = start(Reach.LWT, Kind.COUNTER);
 
@@ -206,7 +206,7 @@ class FailoverStatementTest {
 
     counter.fail(ErrorCode.NOT_CONNECTED);
 
-    assertThat(counter.routes).containsExactly("us spanning", "eu spanning");
+    assertThat(counter.routes).containsExactly("us each-quorum", "eu each-quorum");
   }
 
   @Test
@@ -285,7 +285,7 @@ class FailoverStatementTest {
   }
 
   @Test
-  void switchThatEndsAtHome_triesHomeAgain() {
+  void switchThatEndsInTheLocalRegion_triesItAgain() {
     FakeStatement write = start(Reach.ROUTING_MODE, Kind.INSERT);
     write.fail(ErrorCode.NOT_CONNECTED);
     switchTo(RoutingMode.WAITING);
@@ -297,7 +297,7 @@ class FailoverStatementTest {
   }
 
   @Test
-  void conditionAtHome_warnsWhileTheRegionIsBehind() {
+  void localLwt_warnsWhileTheRegionNeedsRepair() {
     node.term = new ModeLease(RoutingMode.BOTH, LwtRegion.HOME, true);
     FakeStatement read = start(Reach.LWT, Kind.READ);
     read.answer();

@@ -288,7 +288,7 @@ class FailoverTest {
   }
 
   @Test
-  void evacuation_sendsAShareAway_andTheSameChannelsAlways() {
+  void evacuation_sendsAPercentageAway_andTheSameChannelsAlways() {
     fixture.eu.answering();
     fixture.us().answering();
     fixture.away = 30;

@@ -66,7 +66,7 @@ final class FakeStatement implements RegionalWork<String> {
 
   @Override
   public void sendTo(Region region, boolean eachQuorum, Callback<String> reply) {
-    routes.add(region + (eachQuorum ? " spanning" : ""));
+    routes.add(region + (eachQuorum ? " each-quorum" : ""));
     replies.add(reply);
   }
 

@@ -71,7 +71,7 @@ class GuardsTest {
   }
 
   @Test
-  void homeThatIsFull_isOverload_andNotCarriedToOtherRegions() {
+  void localRegionThatIsFull_isOverload_andNotCarriedToOtherRegions() {
     fixture.write();
     fixture.write();
     var third = fixture.write();

@@ -117,6 +117,6 @@ class SlowTogetherTest {
     stall(both, 600);
     one.eu.failing(ErrorCode.UNAVAILABLE);
     assertThat(sentAway(1).getFirst()).isEqualTo(10);
-    assertThat(one.retried).as("reads that failed at home first").isBetween(1, 2);
+    assertThat(one.retried).as("reads that failed locally first").isBetween(1, 2);
   }
 }

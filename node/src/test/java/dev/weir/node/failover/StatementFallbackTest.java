@@ -42,9 +42,9 @@ class StatementFallbackTest {
         "FALLBACK; READ; [eu, us]",
         "FALLBACK; INSERT; [eu]",
         "AWAY; INSERT; [us, eu]",
-        "BOTH; READ; [eu spanning, us, eu]",
-        "BOTH; INSERT; [eu spanning, eu]",
-        "BOTH; COUNTER; [eu spanning]"
+        "BOTH; READ; [eu each-quorum, us, eu]",
+        "BOTH; INSERT; [eu each-quorum, eu]",
+        "BOTH; COUNTER; [eu each-quorum]"
       })
   void statementWithoutReplicas_takesItsFallbacksInOrder(
       RoutingMode stance, Kind kind, String routes) {
@@ -58,7 +58,7 @@ class StatementFallbackTest {
     begin(RoutingMode.BOTH);
     node.lost = true;
 
-    assertThat(refusedEverywhere(Kind.READ).routes).containsExactly("eu spanning", "us");
+    assertThat(refusedEverywhere(Kind.READ).routes).containsExactly("eu each-quorum", "us");
   }
 
   private FakeStatement refusedEverywhere(Kind kind) {
@@ -81,7 +81,7 @@ class StatementFallbackTest {
 
     node.pass(200);
 
-    assertThat(start(kind).routes).containsExactly("eu spanning");
+    assertThat(start(kind).routes).containsExactly("eu each-quorum");
   }
 
   @ParameterizedTest

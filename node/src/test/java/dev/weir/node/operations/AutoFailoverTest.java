@@ -168,7 +168,7 @@ class AutoFailoverTest {
   }
 
   @Test
-  void declaredLoss_needsARepair_alsoWhileADeadNodeKeepsTheLocksAtHome() {
+  void declaredLoss_needsARepair_alsoWhileADeadNodeKeepsLwtInTheLocalRegion() {
     kill("eu-2");
     orders = new Orders(false, true, false);
     down = true;

@@ -52,7 +52,7 @@ class RegionDecisionTest {
   }
 
   @Test
-  void nodeAtHome_readsOnceInFiveSeconds() {
+  void nodeThatRoutesLocally_readsOnceInFiveSeconds() {
     table.calls = 0;
     stancesWithout();
     assertThat(table.calls).isEqualTo(2);
@@ -69,7 +69,7 @@ class RegionDecisionTest {
   }
 
   @Test
-  void openBreaker_holdsNoStatement_whileTheRefugeDoesNotAnswer() {
+  void openBreaker_holdsNoStatement_whileTheFailoverRegionDoesNotAnswer() {
     table.reachable = false;
     stancesWithout();
     first.tick(true, false, true);
@@ -100,7 +100,7 @@ class RegionDecisionTest {
   }
 
   @Test
-  void wronglyForgottenNode_givesHomeUp() {
+  void wronglyForgottenNode_givesUpLocalRouting() {
     ModeLease old = second.enter(true);
     running.remove("eu-2");
     operator.forget("eu-2");
@@ -111,7 +111,7 @@ class RegionDecisionTest {
   }
 
   @Test
-  void withoutTheRefuge_holdersStayHome_andANewNodeNeedsItDeclaredLost() {
+  void withoutTheFailoverRegion_holdersStayLocal_andANewNodeNeedsItDeclaredLost() {
     table.reachable = false;
     RegionLock third = start("eu-3");
     assertThat(stancesWithout(first, second)).containsExactly(HOME, HOME, BOTH);
@@ -153,7 +153,7 @@ class RegionDecisionTest {
   }
 
   @Test
-  void nodeThatCrashesWhileAway_leavesTheRegionBehind() {
+  void nodeThatCrashesWhileAway_leavesTheRegionInNeedOfRepair() {
     stancesWithout(first, second);
     second.enter(true).leave();
     start("eu-2");

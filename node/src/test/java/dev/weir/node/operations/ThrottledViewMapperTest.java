@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class ThrottledViewMapperTest {
 
   @Test
-  void heldWrite_showsItsKey_butNoContent() {
+  void throttledWrite_showsItsKey_butNoContent() {
     assertThat(shown("(7, 'eu')")).isEqualTo("(7, 'eu')");
     assertThat(shown("UPDATE t SET pin = 1234 WHERE k IN (1, 2)")).isEqualTo("UPDATE t SET pin …");
     assertThat(shown("INSERT INTO t (k, v) VALUES (now(), 'secret')")).isEqualTo("INSERT INTO t …");
@@ -24,7 +24,7 @@ class ThrottledViewMapperTest {
   }
 
   @Test
-  void heldRead_showsItsShape() {
+  void throttledRead_showsItsFingerprint() {
     assertThat(shown("SELECT * FROM a.t WHERE phones CONTAINS 4915 ALLOW FILTERING"))
         .startsWith("SELECT * FROM a.t WHERE phones")
         .doesNotContain("4915");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class AwayAdviceTest {
 
   @Test
-  void answers_carryTheShare_whileThereIsOne() throws Exception {
+  void answers_carryThePercentage_whileThereIsOne() throws Exception {
     AtomicInteger away = new AtomicInteger();
     ServerServices services =
         FakeServices.of(new FakeMessages(), seenMicros -> MessageId.MIN).withAway(away::get);

@@ -150,7 +150,7 @@ class InMemoryServerTest {
     client.say(99, new Query.Ping());
     server.runTasks();
 
-    // The connection is unwritable while the answers come, so all slots become free at once.
+    // The connection is unwritable while the answers come, so all permits become free at once.
     Channel channel = acceptor.group().iterator().next();
     ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
     for (int first = 1; first <= requests; first += IN_FLIGHT) {

@@ -288,7 +288,7 @@ class ProtocolServerTest {
   }
 
   @Test
-  void closedConnections_freeTheirSlots() throws Exception {
+  void closedConnections_freeTheirPermits() throws Exception {
     restart(LONG, LONG, LONG, 1);
     RawClient.welcomed(address).close();
     await().until(() -> server.acceptor().connections() == 0);

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** A shared answer needs two buffers, and only one can be allocated. */
+/** A coalesced answer needs two buffers, and only one can be allocated. */
 class ShortMemoryTest {
 
   private static final int READERS = 100;

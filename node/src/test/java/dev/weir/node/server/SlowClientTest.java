@@ -225,7 +225,7 @@ class SlowClientTest {
     assertThat(client.closed).isEqualTo(1);
   }
 
-  /** A shared answer's head fills the buffer before its messages are written. */
+  /** A coalesced answer's head fills the buffer before its messages are written. */
   @Test
   void drainingNode_closesBehindTheLastAnswer_notWithinIt() throws Exception {
     InMemoryClient client = new InMemoryClient(server).welcomed();

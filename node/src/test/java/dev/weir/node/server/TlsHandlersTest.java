@@ -150,7 +150,7 @@ class TlsHandlersTest {
 
   /** Encryption must not modify the shared bytes. */
   @Test
-  void sharedAnswer_reachesEachClient() throws Exception {
+  void coalescedAnswer_reachesEachClient() throws Exception {
     WeirClient client = secured.connect(secured.config(secured.authority.issue("peer", true)));
     client.setReadSharing(false);
     List<CompletableFuture<Found>> asked = Stream.generate(() -> get(client)).limit(100).toList();

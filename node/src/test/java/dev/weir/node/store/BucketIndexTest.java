@@ -23,14 +23,16 @@ class BucketIndexTest {
   private static final long START_MILLIS = Instant.parse("2027-01-01T00:00:00Z").toEpochMilli();
   private static final int LIMIT = 4;
 
-  /** The last ten-day bucket is number 438. Hourly buckets follow the home after one hour. */
+  /**
+   * The last ten-day bucket is number 438. Hourly buckets follow the initial bucket after one hour.
+   */
   private static final ChannelLayout LAYOUT =
       new ChannelLayout(
           new StorageFormat(START_MILLIS, false),
           List.of(new Change(START_MILLIS + 3_600_000, Width.HOUR, 1)),
           LayoutScale.REAL);
 
-  /** 439 to 441 hold copies in format 1. HOME + 70 starts no bucket. */
+  /** 439 to 441 hold copies in format 1. INITIAL + 70 starts no bucket. */
   private static final NavigableSet<Integer> INDEX =
       new TreeSet<>(
           List.of(

@@ -15,7 +15,7 @@ final class BucketTest {
 
   private static final dev.weir.topology.ChannelId CHANNEL = new dev.weir.topology.ChannelId(7);
 
-  /** Format 1 judges a bucket by its end, whatever the id. */
+  /** Format 1 classifies a bucket by its end, whatever the id. */
   private static final MessageId ID = MessageId.MIN;
 
   @Test
@@ -60,9 +60,12 @@ final class BucketTest {
         .isGreaterThanOrEqualTo(IndexedBucketCache.TRUSTED_AFTER_END.multipliedBy(2));
   }
 
-  /** The cached layout may lack the change that has ended the home, which cleanup then removes. */
+  /**
+   * The cached layout may lack the change that has ended the initial bucket, which cleanup then
+   * removes.
+   */
   @Test
-  void knownHome_isTrustedOnlyForRecentIds() {
+  void knownInitialBucket_isTrustedOnlyForRecentIds() {
     SettableClock wall = CqlStores.wall();
     IndexedBucketCache known = new IndexedBucketCache(10, wall);
     Bucket initialBucket = new Bucket(Bucket.INITIAL, 0, Long.MAX_VALUE);

@@ -44,7 +44,7 @@ public interface BulkContract {
   }
 
   @Test
-  default void appendAll_datesEachMessageForItself() {
+  default void appendAll_timestampsEachMessageForItself() {
     MessageId early = subject().idAgo(Duration.ofMinutes(50), 0);
     MessageId late = subject().idAgo(Duration.ofMinutes(5), 0);
     subject().delete(early, late.unixMicros() - 1);

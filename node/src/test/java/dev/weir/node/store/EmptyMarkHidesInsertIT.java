@@ -89,10 +89,10 @@ final class EmptyMarkHidesInsertIT {
    * <ol>
    *   <li>a read finds the bucket empty
    *   <li>an append writes a message and its index entry
-   *   <li>cleanup deletes the entry, dated at the read's start
+   *   <li>cleanup deletes the entry, with the timestamp of the read's start
    * </ol>
    *
-   * Dated at step 3, the deletion would hide the message permanently.
+   * With the timestamp of step 3, the deletion would hide the message permanently.
    */
   @Test
   void insertBetweenReadAndMark_staysVisible() {
@@ -165,7 +165,7 @@ final class EmptyMarkHidesInsertIT {
 
   /** Control for the tests above: a later deletion timestamp does hide the bucket. */
   @Test
-  void markDatedAfterTheInsert_wouldHideIt() {
+  void markTimestampedAfterTheInsert_wouldHideIt() {
     MessageId recent = subject.append(subject.idAgo(Duration.ofHours(1), 0));
     MessageId hidden = subject.append(subject.idAgo(Duration.ofDays(100), 0));
     long tooLate = WALL.millis() + Duration.ofMinutes(10).toMillis();

@@ -112,7 +112,7 @@ final class Format2StatementsIT {
   }
 
   @Test
-  void channelFromBeforeTheUpgrade_costsWhatItDidUntilItsHomeFillsAPage() {
+  void channelFromBeforeTheUpgrade_costsWhatItDidUntilItsInitialBucketFillsAPage() {
     List<MessageId> old = subject.at(format1).appendSome(3, Duration.ofDays(800));
     assertThat(newestCosting(3, subject)).isEqualTo(old.reversed());
     assertThat(newestCosting(2, subject)).isEqualTo(old.reversed());

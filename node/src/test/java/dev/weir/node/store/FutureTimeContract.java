@@ -16,8 +16,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Writes dated in the future are rejected, because they would hide later ones. The allowed drift is
- * 60 s.
+ * Writes with a future timestamp are rejected, because they would hide later ones. The allowed
+ * drift is 60 s.
  */
 public interface FutureTimeContract {
 
@@ -48,7 +48,7 @@ public interface FutureTimeContract {
   }
 
   @Test
-  default void writesDatedInTheFuture_areRefusedAndChangeNothing() {
+  default void writesWithAFutureTimestamp_areRefusedAndChangeNothing() {
     MessageId id = subject().append(subject().idAgo(Duration.ofMinutes(5), 1));
     long doomed = subject().wall().micros() + BEYOND.toMillis() * 1_000;
     var channel = subject().channel();

@@ -16,7 +16,9 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A channel outgrows its home under real appends, with the size bound lowered to 400 kB. */
+/**
+ * A channel outgrows its initial bucket under real appends, with the size bound lowered to 400 kB.
+ */
 @Tag("store")
 final class GrowingChannelIT {
 
@@ -41,7 +43,7 @@ final class GrowingChannelIT {
       StoreFixture subject = new StoreFixture(first, wall, System::nanoTime);
       List<MessageId> ids = new ArrayList<>();
       for (int minute = 0; minute < 500; minute++) {
-        // The owner changes before the home is half full, so no node has seen all of it.
+        // The owner changes before the initial bucket is half full, so no node has seen all of it.
         StoreFixture owner = minute < 100 ? subject.at(second) : subject;
         ids.add(owner.append(subject.idAgo(Duration.ZERO, 0), BODY));
         wall.advance(Duration.ofMinutes(1));

@@ -81,10 +81,10 @@ final class TombstoneOverwhelmIT {
         .containsExactly(ids.getFirst());
   }
 
-  /** The home reaches to 2084, and its head row lies above all tombstones. */
+  /** The initial bucket reaches to 2084, and its head row lies above all tombstones. */
   @Test
   @Order(1)
-  void homeFullOfTombstones_isStillReadAndWritten() {
+  void initialBucketFullOfTombstones_isStillReadAndWritten() {
     StorageFormat format = CqlStores.upgraded(WALL, Duration.ofDays(400));
     try (CqlStore first = CqlStores.open(database(), WALL, StoreEvents.NONE, format);
         CqlStore second = CqlStores.open(database(), WALL, StoreEvents.NONE, format)) {
@@ -124,7 +124,7 @@ final class TombstoneOverwhelmIT {
     assertThat(pages).isBetween(2, 20);
   }
 
-  /** Remembered split points spare the next request the failures. */
+  /** Remembered split points save the next request the failures. */
   @Test
   @Order(3)
   void laterReads_doNotFailAgain() {

@@ -147,7 +147,7 @@ public interface UpsertContract {
 
   /** With database-assigned timestamps, this deletion would lose against the append. */
   @Test
-  default void deletionDatedLongAgo_deletesWhatWasWrittenNow() {
+  default void deletionWithAnOldTimestamp_deletesWhatWasWrittenNow() {
     MessageId id = subject().append(StoreFixture.idAt("2020-02-02T02:02:02Z", 3));
     subject().delete(id, id.unixMicros() + 1);
     assertThat(subject().get(id)).isEmpty();

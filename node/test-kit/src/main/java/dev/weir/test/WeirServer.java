@@ -104,7 +104,7 @@ public class WeirServer extends ServerExtension {
     return plan.regions();
   }
 
-  /** Returns the configuration of a client at home in this region, with failover to the others. */
+  /** Returns the configuration of a client in this region, with failover to the others. */
   public ClientConfig clientConfig(String region) {
     plan.require(region);
     start();

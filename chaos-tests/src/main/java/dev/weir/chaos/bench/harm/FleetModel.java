@@ -10,9 +10,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * A database of any size, whose work costs the machine nothing. A partition has its replicas on
- * three neighbouring nodes. Each shard serves its queue in order, and a statement ends when two
- * replicas have answered.
+ * A queueing model of a database cluster, the fleet. Timers replace its work, so one machine can
+ * model any size. A partition has its replicas on three neighbouring nodes. Each shard serves its
+ * queue in order, and a statement ends when two replicas have answered.
  */
 final class FleetModel {
 

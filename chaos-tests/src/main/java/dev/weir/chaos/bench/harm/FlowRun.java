@@ -15,8 +15,8 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * The callers of one flow on one path, and what they get. Equal seeds give all paths the same
- * arrivals.
+ * Sends the statements of one {@link Flow} on one path, direct or through Weir, and records their
+ * outcomes. Equal seeds give all paths the same arrivals.
  */
 final class FlowRun {
 

@@ -16,7 +16,10 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
-/** Runs workloads directly and through a node process at once. Each side has a fleet of its own. */
+/**
+ * Runs workloads directly and through a node process at once. Each side has a {@link FleetModel} of
+ * its own.
+ */
 public final class HarmTrial {
 
   private static final int NODES = 24;

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
 
-/** The loads and faults. Most leave the database nearly idle, so any harm is Weir's. */
+/**
+ * The loads and faults of the harm benchmark. Most leave the database nearly idle, so any harm is
+ * Weir's.
+ */
 public enum Workload {
   /** Local reads, writes, lightweight transactions, batches and unprepared reads. */
   POINTS(

@@ -1,5 +1,6 @@
 /**
- * Workloads that a protection could make worse, each beside the direct path to a modelled fleet.
+ * Workloads that a protection could make worse, each beside the direct path to a modelled database
+ * cluster, the fleet.
  *
  * <p>Start at {@link dev.weir.chaos.bench.harm.Workload}. The model and the callers run on one
  * thread, in real or virtual time. {@link dev.weir.chaos.bench.harm.HarmTrial} runs them over

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  */
 public final class JitActivity {
 
-  /** Above this share of all CPU time, compilation is still in progress. */
+  /** Above this fraction of all CPU time, compilation is still in progress. */
   private static final double BUSY = 0.05;
 
   private JitActivity() {}

@@ -7,9 +7,10 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
 
 /**
- * A 90 % confidence interval. A verdict rests on one end. The sign test's end is wrong in at most
- * one run of twenty. The bootstrap only approaches that rate, and is too narrow with few rounds.
- * Both methods take the rounds as independent, and assume no distribution.
+ * A 90 % confidence interval. A target counts as met or missed only if the whole interval lies on
+ * one side of it. The sign test's end is wrong in at most one run of twenty. The bootstrap only
+ * approaches that rate, and is too narrow with few rounds. Both methods take the rounds as
+ * independent, and assume no distribution.
  */
 public record Interval(double low, double high) {
 

@@ -79,7 +79,7 @@ public record MeasuredRatio(
         target);
   }
 
-  /** Wraps a value that is measured once. It is judged as it stands. */
+  /** Wraps a value that is measured once. The value itself is compared with the target. */
   public static MeasuredRatio single(String id, String meaning, double value, Threshold target) {
     Optional<Interval> point = Optional.of(new Interval(value, value));
     return new MeasuredRatio(id, meaning, List.of(value), value, point, target);

@@ -40,7 +40,7 @@ public final class BareDriver implements AutoCloseable {
   public enum Format {
     /** In buckets of ten days. */
     ONE(1, "messages"),
-    /** In the channel's home partition, which no benchmark's channel outgrows. */
+    /** In the channel's initial bucket, which no benchmark's channel outgrows. */
     TWO(2, "messages_2");
 
     private final int number;

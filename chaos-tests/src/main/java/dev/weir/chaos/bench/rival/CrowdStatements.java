@@ -77,7 +77,7 @@ public final class CrowdStatements {
         .thenAccept(rows -> ChatApplication.requireRows(channel, rows, limit));
   }
 
-  /** Edits a stored message under a condition that holds. */
+  /** Edits a stored message with a lightweight transaction that applies. */
   public CompletionStage<Integer> editIf(Transport via, long channel, long id, String content) {
     return via.execute(condition.bind(content, channel, id).setIdempotent(false));
   }

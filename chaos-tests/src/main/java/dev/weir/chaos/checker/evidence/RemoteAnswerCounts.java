@@ -4,6 +4,6 @@ package dev.weir.chaos.checker.evidence;
  * Answers while all regions were equally slow, so that failover could not help (I17).
  *
  * @param where the callers
- * @param away answers from outside the caller's home region
+ * @param away answers from outside the caller's local region
  */
 public record RemoteAnswerCounts(String where, long answers, long away) implements Observation {}

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
  * A period with exactly one active fault (I19).
  *
  * @param name such as {@code F1 eu-2}
- * @param untouched by home region, the channels whose owner, database and network path are
+ * @param untouched by local region, the channels whose owner, database and network path are
  *     unaffected; a missing region is wholly affected
  */
 public record SingleFaultPeriod(String name, Period period, Map<Integer, Set<Integer>> untouched)
@@ -22,7 +22,7 @@ public record SingleFaultPeriod(String name, Period period, Map<Integer, Set<Int
                     Map.Entry::getKey, entry -> Set.copyOf(entry.getValue())));
   }
 
-  /** Whether the channel is unaffected for sessions of this home region. */
+  /** Whether the channel is unaffected for sessions of this local region. */
   public boolean spares(int localRegion, int channel) {
     return untouched.getOrDefault(localRegion, Set.of()).contains(channel);
   }

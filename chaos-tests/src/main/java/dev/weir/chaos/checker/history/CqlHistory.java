@@ -20,7 +20,10 @@ public final class CqlHistory {
     return List.copyOf(calls);
   }
 
-  /** Notes that the region may go home from this time on. The earliest time counts. */
+  /**
+   * Notes that the region may return to its local database from this time on. The earliest time
+   * counts.
+   */
   public synchronized void markRestored(long nanos) {
     restoredNanos = Math.min(restoredNanos, nanos);
   }

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * @param answered successful operations
  * @param failed operations that failed or have an unknown outcome
  * @param degraded degraded answers
- * @param away answers from outside the session's home region
+ * @param away answers from outside the session's local region
  * @param p50Millis median latency, including failures; 0 without operations
  * @param failures counts by error code
  */
@@ -108,7 +108,7 @@ public record OperationStats(
     return answered + failed;
   }
 
-  /** The fraction of answers from outside the home region. */
+  /** The fraction of answers from outside the local region. */
   public double awayFraction() {
     return answered == 0 ? 0 : away / (double) answered;
   }

@@ -8,14 +8,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Statistics of a history per second and home region.
+ * Statistics of a history per second and local region.
  *
  * @param seconds sorted by time, then region; seconds without operations are omitted
  */
 public record OperationTimeline(List<Second> seconds) {
 
   /**
-   * One second of one home region.
+   * One second of one local region.
    *
    * @param second counted from 0; negative before the start
    * @param localRegion the region's number

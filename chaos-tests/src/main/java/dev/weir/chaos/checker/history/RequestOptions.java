@@ -6,7 +6,7 @@ import dev.weir.messages.ReadLevel;
 /**
  * The options with which an operation was sent.
  *
- * @param localRegion the session's home region
+ * @param localRegion the session's local region
  * @param level for reads
  * @param durability for writes
  * @param timeoutMicros from start to deadline; {@value #NO_TIMEOUT} if unknown

@@ -13,8 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A CQL proxy that fails a configurable share of statements and forwards the rest unchanged. Nodes
- * must be started with {@link #NODE_FLAG}.
+ * A CQL proxy that fails a configurable fraction of statements and forwards the rest unchanged.
+ * Nodes must be started with {@link #NODE_FLAG}.
  */
 public final class DatabaseFaultProxy implements AutoCloseable {
 
@@ -64,17 +64,17 @@ public final class DatabaseFaultProxy implements AutoCloseable {
     return proxy.address();
   }
 
-  /** Fails this share (0 to 1) of prepared statements with errors of all kinds. */
+  /** Fails this fraction (0 to 1) of prepared statements with errors of all kinds. */
   public void injectErrors(double part) {
     fraction = part;
   }
 
-  /** Fails this share (0 to 1) of prepared statements with UNAVAILABLE. */
+  /** Fails this fraction (0 to 1) of prepared statements with UNAVAILABLE. */
   public void refuse(double part) {
     refusedFraction = part;
   }
 
-  /** Drops this share (0 to 1) of the responses to writes. */
+  /** Drops this fraction (0 to 1) of the responses to writes. */
   public void lose(double part) {
     lostFraction = part;
   }

@@ -4,13 +4,13 @@ import dev.weir.messages.WeirException;
 import java.time.Duration;
 
 /**
- * The conditions of one direction of a link. Shares range from 0 to 1.
+ * The conditions of one direction of a link. Fractions range from 0 to 1.
  *
  * @param latency delay of every packet
  * @param jitter maximum extra delay, uniformly distributed; preserves order
- * @param loss share of packets dropped
- * @param duplicates share delivered twice
- * @param reordered share held back for up to 10 ms while later packets pass
+ * @param loss fraction of packets dropped
+ * @param duplicates fraction delivered twice
+ * @param reordered fraction delayed for up to 10 ms while later packets pass
  * @param bytesPerSecond bandwidth, or 0 for unlimited; packets that would queue over 200 ms are
  *     dropped
  * @param cut drops all packets, including those in transit

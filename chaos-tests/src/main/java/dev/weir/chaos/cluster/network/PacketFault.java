@@ -8,7 +8,7 @@ public enum PacketFault {
   /** Dropped because the link was cut before delivery. */
   CUT,
   DUPLICATED,
-  /** Held back so that later packets could overtake it. */
+  /** Delayed so that later packets could overtake it. */
   REORDERED,
   /** Dropped because a queue was full. */
   OVERFLOWED

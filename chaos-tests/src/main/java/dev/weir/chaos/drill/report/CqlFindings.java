@@ -18,7 +18,7 @@ import java.util.function.Predicate;
  * @param callers the phases of {@code reads}, {@code writes} and {@code locks}, and the same with
  *     the suffix {@code without Weir}
  * @param swept whether every register and counter was read in the end
- * @param stuck whether the drill tried to bring the traffic home, and failed
+ * @param stuck whether the drill tried to return the traffic to the local region, and failed
  * @param failures the driver's first error for each key of {@code callers}
  */
 public record CqlFindings(

@@ -54,7 +54,7 @@ public record DrillRecording(
   public static final String DURING = "during";
   public static final String AFTER = "after";
 
-  /** Selects a home region's operations that a single region can serve. */
+  /** Selects a local region's operations that a single region can serve. */
   public static Predicate<Operation> callersOf(int region) {
     return each -> each.terms().localRegion() == region && OperationStats.needsOneRegion(each);
   }

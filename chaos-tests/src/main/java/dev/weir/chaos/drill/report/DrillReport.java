@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param reasons why the drill did not pass; empty if it did
  * @param spanSeconds start and end of the healing, in seconds since the fault
  * @param bars the result of each objective
- * @param returnMillis time from the end of the healing until the home region served its callers
+ * @param returnMillis time from the end of the healing until the local region served its callers
  *     again
  * @param usage node counters by phase
  * @param openings circuit breakers opened since the fault

@@ -59,7 +59,7 @@ public record NodeRequestCounts(
     return asked == 0 ? 0 : databaseReads / (double) asked;
   }
 
-  /** Returns the share of reads that needed no query of their own, 0 to 1. */
+  /** Returns the fraction of reads that needed no query of their own, 0 to 1. */
   public double coalesced() {
     return asked == 0 ? 0 : Math.max(0, 1 - amplification());
   }

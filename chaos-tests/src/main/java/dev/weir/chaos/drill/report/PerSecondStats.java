@@ -4,7 +4,7 @@ package dev.weir.chaos.drill.report;
  * One second of one region's requests, for plotting.
  *
  * @param second time since the fault; negative before it
- * @param region the callers' home region
+ * @param region the callers' local region
  * @param goodput answered requests
  * @param away requests answered from a remote region's database
  */

@@ -7,10 +7,12 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** Finds when a home region served its callers again, and whether they returned gradually. */
+/** Finds when a local region served its callers again, and whether they returned gradually. */
 public final class ReturnDetector {
 
-  /** A region is back when at most this share of a window's answers comes from remote regions. */
+  /**
+   * A region is back when at most this fraction of a window's answers comes from remote regions.
+   */
   private static final double BACK = 0.02;
 
   private static final double MIN_MIXED_FRACTION = 0.1;
@@ -28,7 +30,7 @@ public final class ReturnDetector {
   }
 
   /**
-   * Returns the start of the first second in which the home region gave nearly all answers; empty
+   * Returns the start of the first second in which the local region gave nearly all answers; empty
    * if there is none before {@code untilNanos}.
    */
   public OptionalLong at(long fromNanos, long untilNanos) {
@@ -41,8 +43,8 @@ public final class ReturnDetector {
   }
 
   /**
-   * Counts the half seconds in which both the home region and a remote region gave over 10 % of the
-   * answers.
+   * Counts the half seconds in which both the local region and a remote region gave over 10 % of
+   * the answers.
    */
   public int steps(long fromNanos, long untilNanos) {
     int steps = 0;

@@ -42,7 +42,7 @@ public final class DrillKeys {
       KEYS.duration("objectives.p99", "500ms", "1ms", "1m")
           .help("Maximum p99 from the recovery until the heal.");
   static final ConfigKey<Double> STALE =
-      percent("objectives.stale", "100", "Maximum share of degraded answers.");
+      percent("objectives.stale", "100", "Maximum percentage of degraded answers.");
 
   static final ConfigKey<Integer> SESSIONS =
       KEYS.number("load.sessions", 30, 2, 10_000, "")
@@ -53,14 +53,14 @@ public final class DrillKeys {
   static final ConfigKey<Integer> CHANNELS =
       KEYS.number("load.channels", 40, 1, 10_000, "").help("Channels that the sessions share.");
   static final ConfigKey<Double> STRONG =
-      percent("load.strong", "0", "Share of reads at level STRONG.");
+      percent("load.strong", "0", "Percentage of reads at level STRONG.");
   static final ConfigKey<Double> EVENTUAL =
-      percent("load.eventual", "0", "Share of reads at level EVENTUAL.");
+      percent("load.eventual", "0", "Percentage of reads at level EVENTUAL.");
   static final ConfigKey<Boolean> CROSS_REGION =
       KEYS.flag("load.cross-region-sessions", true)
           .help("Whether sessions adopt session tokens from other regions.");
   static final ConfigKey<Double> EVERY_REGION =
-      percent("load.every-region", "0", "Share of writes with durability EVERY_REGION.");
+      percent("load.every-region", "0", "Percentage of writes with durability EVERY_REGION.");
   static final ConfigKey<Integer> HOT_READS =
       KEYS.number("load.hot-reads", 0, 0, 100_000, "")
           .help("Reads per second of one channel in each region, during a surge.");
@@ -86,7 +86,7 @@ public final class DrillKeys {
       KEYS.duration("baseline", "5s", "1s", "1d").help("Measuring time before the fault.");
   static final ConfigKey<List<Integer>> STEPS =
       KEYS.parsed("steps", "1,25,75,100", "percentages that rise, 1 to 100", DrillKeys::parseSteps)
-          .help("Share of requests that each step of an evacuation moves.");
+          .help("Percentage of requests that each step of an evacuation moves.");
   static final ConfigKey<Duration> STEP =
       KEYS.duration("step", "5s", "1s", "1d").help("How long each step but the last lasts.");
   static final ConfigKey<Duration> HOLD =

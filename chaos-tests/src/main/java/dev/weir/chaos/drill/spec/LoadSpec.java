@@ -9,9 +9,9 @@ import java.time.Duration;
  * @param think a session's pause after each answer
  * @param channels channels that the sessions share
  * @param crossRegionSessions whether sessions adopt session tokens from other regions
- * @param strongPercent share of reads at level STRONG
- * @param eventualPercent share of reads at level EVENTUAL
- * @param everyRegionPercent share of writes with durability EVERY_REGION
+ * @param strongPercent percentage of reads at level STRONG
+ * @param eventualPercent percentage of reads at level EVENTUAL
+ * @param everyRegionPercent percentage of writes with durability EVERY_REGION
  * @param hotReads reads per second of one channel, in each region
  * @param scrollers readers of one channel in the affected region, each at its own cursor
  * @param surge maximum extra requests per second in the affected region

@@ -10,7 +10,7 @@ import java.time.Duration;
  *     writes must never be missing
  * @param errorPercent maximum error rate from the fault until the heal
  * @param p99 maximum p99 from the recovery until the heal
- * @param stalePercent maximum share of degraded answers
+ * @param stalePercent maximum percentage of degraded answers
  */
 public record Objectives(
     Duration rto, Duration rpo, double errorPercent, Duration p99, double stalePercent) {}

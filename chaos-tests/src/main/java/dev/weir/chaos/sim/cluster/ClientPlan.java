@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * Settings of the simulated clients.
  *
- * @param perRegion clients per home region
+ * @param perRegion clients per local region
  * @param timeout per request
  * @param suspectAfter see {@link dev.weir.client.ClientConfig.Connecting}
  * @param tries see {@link dev.weir.client.ClientConfig.Limits}

@@ -20,6 +20,6 @@ public enum RunTrait {
   LATE_APPENDS,
   /** Imports claim the same channels concurrently. */
   RIVAL_IMPORTS,
-  /** A crowd of sessions acts at the same instants, so that reads share requests in the clients. */
+  /** A crowd of sessions acts at the same instants, so that reads coalesce in the clients. */
   IN_STEP
 }

@@ -19,7 +19,7 @@ public final class SimClient {
    * Starts a client.
    *
    * @param name unique in the run; seeds the client's random stream
-   * @param contacts contact points of the home region, in the order to try
+   * @param contacts contact points of the local region, in the order to try
    */
   SimClient(SimCluster cluster, int region, String name, SimHost host, List<NodeAddress> contacts) {
     this.region = region;
@@ -63,7 +63,7 @@ public final class SimClient {
         plan.suspectAfter());
   }
 
-  /** The home region. */
+  /** The local region. */
   public int region() {
     return region;
   }

@@ -2,7 +2,7 @@ package dev.weir.chaos.sim.cql;
 
 import java.util.Locale;
 
-/** What must hold in every run. */
+/** The invariants that every run of the CQL simulation checks. */
 enum Check {
   /** Each request gets exactly one answer, unless the endpoint withholds it by design. */
   ONE_ANSWER,

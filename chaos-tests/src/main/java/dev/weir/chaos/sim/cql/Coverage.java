@@ -1,6 +1,9 @@
 package dev.weir.chaos.sim.cql;
 
-/** The paths that a sweep must take, because a check on a path without requests proves nothing. */
+/**
+ * The code paths that a sweep over many seeds must reach, because a check on a path without
+ * requests proves nothing.
+ */
 public enum Coverage {
   /** A read got the rows of another read's query. */
   COALESCED,

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * The shape of a deployment.
+ * The layout and settings of a simulated deployment.
  *
  * @param scylla whether the database behaves as ScyllaDB, or as Cassandra
  * @param loops the event loops of each endpoint

@@ -10,8 +10,9 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * The tables of the storage format, verdicts and samples, each as a single copy for all regions.
- * Also notes what the run has exercised.
+ * Simulates Weir's metadata tables: the storage format, the verdicts (commit or abort) on changes
+ * of bucket width, and the channels' samples. Each is a single copy for all regions. Also notes
+ * what the run has exercised.
  */
 public final class KeyspaceTables {
 

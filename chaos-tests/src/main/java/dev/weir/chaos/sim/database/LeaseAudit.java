@@ -9,8 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Checks each change of a region's leases (I8). Two leases of one slot never overlap. An eighth's
- * lease ends within a period in which its number is divided, and a new one also starts in it.
+ * Checks each change of a region's worker leases, because overlapping leases could produce
+ * duplicate message ids (I8). Two leases of one worker number, or of one eighth of it, never
+ * overlap. An eighth's lease must end while its number is divided into eighths. A new lease must
+ * also start in that period.
  */
 final class LeaseAudit {
 

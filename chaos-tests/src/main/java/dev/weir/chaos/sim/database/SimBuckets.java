@@ -33,8 +33,8 @@ import java.util.random.RandomGenerator;
 /**
  * A node's messages in one storage format. The production {@link Layouts} picks each row's bucket.
  *
- * <p>Few simulated channels grow enough to need a change. In a scaled run, nodes therefore also
- * propose random widths for the channels to which they append.
+ * <p>Few simulated channels grow enough to need another bucket width. In a scaled run, nodes
+ * therefore also propose random widths for the channels to which they append.
  */
 final class SimBuckets {
 
@@ -53,7 +53,7 @@ final class SimBuckets {
   private final Layouts layouts;
   private long nextProposalNanos;
 
-  /** What one read of a home bucket returns. */
+  /** What one read of a channel's initial bucket returns. */
   private record Home(Map<Change, Boolean> log, Page page) {}
 
   SimBuckets(

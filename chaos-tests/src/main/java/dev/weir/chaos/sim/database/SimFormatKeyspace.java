@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** The steps of a change of format. Each takes no time, and needs every replica to be reachable. */
+/**
+ * Simulates the database steps of a change of storage format. Each takes no time, and needs every
+ * replica to be reachable.
+ */
 final class SimFormatKeyspace implements FormatKeyspace {
 
   private final SimDatabase database;

@@ -6,7 +6,7 @@ package dev.weir.chaos.sim.database;
  * @param format2 runs that stored messages in format 2
  * @param mixed runs in which nodes served requests in both formats, around a change of format
  * @param changedFormat runs whose upgrade or downgrade was completed
- * @param widthChanges committed changes of width
+ * @param widthChanges committed changes of bucket width
  * @param inDoubt runs in which a request failed for lack of a verdict on such a change
  */
 public record StorageCounts(

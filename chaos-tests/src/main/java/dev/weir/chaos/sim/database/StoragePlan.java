@@ -7,8 +7,8 @@ import java.time.Duration;
 /**
  * The storage formats of a run.
  *
- * @param scale a shrunken one lets widths change within seconds, but tolerates only small clock
- *     errors
+ * @param scale a shrunken one lets bucket widths change within seconds, but tolerates only small
+ *     clock errors
  * @param changeAfter when the operator starts to change the format, counted from the load's start
  */
 public record StoragePlan(Course course, LayoutScale scale, Duration changeAfter) {

@@ -17,8 +17,9 @@ import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
 /**
- * The applications' data, and the checks of every answer that reaches a caller. All hints are lost,
- * so only a repair or a catch-up brings the refuge's writes home.
+ * Models the applications' data in the local and the failover region, and checks every answer that
+ * reaches a caller. All hints are lost, so only a repair or a catch-up brings the failover region's
+ * writes to the local region.
  */
 final class DataCentres {
 
@@ -32,16 +33,16 @@ final class DataCentres {
   private final Set<Long> remoteLocks = new HashSet<>();
   private final Set<Long> granted = new HashSet<>();
 
-  /** For each key, the numbers of its latest writes at the refuge alone. */
+  /** For each key, the numbers of its latest writes in the failover region alone. */
   private final long[] written = new long[KEYS];
 
   private final long[] acknowledged = new long[KEYS];
   private final long[] repaired = new long[KEYS];
 
-  /** Since when all nodes run, and reach the refuge. */
+  /** Since when all nodes run, and reach the failover region. */
   private long calmNanos = Long.MAX_VALUE;
 
-  /** Whether a node has taken the region for lost since the last condition at home. */
+  /** Whether a node has taken the region for lost since the last LWT in the local region. */
   private boolean mayMove;
 
   private int nodesThatKnowLost;
@@ -62,7 +63,7 @@ final class DataCentres {
   }
 
   /**
-   * Reads all keys and writes one in this stance. Run the result if the caller gets an answer
+   * Reads all keys and writes one in this routing mode. Run the result if the caller gets an answer
    * without a mark.
    */
   Runnable readAndWrite(RoutingMode routingMode, int key) {
@@ -73,7 +74,7 @@ final class DataCentres {
             && IntStream.range(0, KEYS).anyMatch(each -> acknowledged[each] > repaired[each]);
     return () -> {
       acknowledged[key] = Math.max(acknowledged[key], write);
-      check(Invariant.CQL_STALE, stale, "a read at home misses a write of the outage");
+      check(Invariant.CQL_STALE, stale, "a local read misses a write of the outage");
       if (routingMode != RoutingMode.BOTH) {
         RoutingMode rival = routingMode == RoutingMode.HOME ? RoutingMode.AWAY : RoutingMode.HOME;
         check(
@@ -83,8 +84,8 @@ final class DataCentres {
   }
 
   /**
-   * Tries to take a lock. Run the result if the caller gets the answer. Locks from home always
-   * reach the refuge, because {@code declare-lost} waives the others.
+   * Tries to take a lock. Run the result if the caller gets the answer. Locks from the local region
+   * always reach the failover region, because {@code declare-lost} waives the others.
    */
   Runnable takeLock(long lock, ModeLease modeLease) {
     long startNanos = events.nanos();
@@ -100,7 +101,7 @@ final class DataCentres {
           Invariant.CQL_LOCK,
           overlaps(modeLease.lwtRegion(), rival, startNanos),
           "two regions grant locks");
-      check(Invariant.CQL_LOCK, !atLocal && !mayMove, "conditions leave a region that is not lost");
+      check(Invariant.CQL_LOCK, !atLocal && !mayMove, "LWTs leave a region that is not lost");
       mayMove = atLocal ? nodesThatKnowLost > 0 : mayMove;
     };
   }
@@ -131,8 +132,8 @@ final class DataCentres {
     }
   }
 
-  private boolean overlaps(Enum<?> place, Enum<?> rival, long startNanos) {
-    lastAnswerNanos.put(place, events.nanos());
+  private boolean overlaps(Enum<?> mode, Enum<?> rival, long startNanos) {
+    lastAnswerNanos.put(mode, events.nanos());
     return lastAnswerNanos.getOrDefault(rival, 0L) > startNanos;
   }
 

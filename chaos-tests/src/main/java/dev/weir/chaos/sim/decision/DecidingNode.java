@@ -24,9 +24,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node around the production {@link RegionLock} and {@link CatchUp}. Its breaker and its
- * knowledge of the overrides lag behind at random. Statements succeed whatever the breaker says, as
- * on a slow database.
+ * A simulated node that decides on failover with the production {@link RegionLock} and {@link
+ * CatchUp}. Its breaker and its knowledge of the overrides lag behind at random. Statements succeed
+ * whatever the breaker says, as on a slow database.
  */
 final class DecidingNode {
 
@@ -180,7 +180,10 @@ final class DecidingNode {
     after(sleepNanos, lock, () -> tick(lock));
   }
 
-  /** Follows the rules of the production failover stage for terms, leases and the journal. */
+  /**
+   * Follows the rules of the production failover stage for mode leases, claim leases and the
+   * journal.
+   */
   private void serve(RegionLock lock) {
     ModeLease modeLease = lock.enter(true);
     if (modeLease.routingMode() == RoutingMode.WAITING) {

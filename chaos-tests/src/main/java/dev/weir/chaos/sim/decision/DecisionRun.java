@@ -22,11 +22,12 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * One seed's run of a region's decision. Half of the seeds have no operator who repairs. In the
- * others, one repairs only after a declared loss or an older node's outage.
+ * Simulates, for one seed, how a region's nodes agree to fail over and to return. Half of the seeds
+ * have no operator who repairs. In the others, an operator repairs only after a declared loss or an
+ * outage that involves a node of an older release.
  *
  * <pre>
- *   one node loses the database ─► random faults ─► heal ─► home ─► outage ─► away ─► home
+ *   one node loses the database ─► random faults ─► heal ─► local ─► outage ─► failover ─► local
  * </pre>
  */
 public final class DecisionRun {

@@ -23,8 +23,9 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * The claims on three replicas, with quorum reads that repair what they return. While the refuge is
- * flaky, messages are lost or arrive up to 20 s late.
+ * Simulates the table of claims, in which each node records where it runs {@code LOCAL_*}
+ * statements. The table has three replicas, and quorum reads repair what they return. While the
+ * failover region is flaky, messages are lost or arrive up to 20 s late.
  */
 final class SimClaimReplicas {
 

@@ -19,7 +19,8 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * The journals in the failover region. A write that fails may still take effect, up to 20 s later.
+ * Simulates the journals in the failover region, which list the partitions to repair after an
+ * outage. A write that fails may still take effect, up to 20 s later.
  */
 final class SimJournal {
 

@@ -21,8 +21,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Mixes bulk appends dated over six weeks, bulk deletions and all kinds of page reads. It is
- * sequential and the channel's only writer, so it knows what each page must show.
+ * Mixes bulk appends whose timestamps span six weeks, bulk deletions and all kinds of page reads.
+ * It is sequential and the channel's only writer, so it knows what each page must show.
  */
 final class BulkWriter extends Probe {
 

@@ -16,7 +16,7 @@ import java.time.Duration;
 
 /**
  * Readers of one process that ask for one page at the same instant, each with its own deadline.
- * Their reads must share a request (I22), and each must end by its deadline (I13).
+ * Their reads must coalesce into one request (I22), and each must end by its deadline (I13).
  */
 final class ImpatientReaders extends Probe {
 

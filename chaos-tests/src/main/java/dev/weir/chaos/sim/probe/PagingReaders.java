@@ -34,7 +34,10 @@ final class PagingReaders extends Probe {
   private static final int PAGERS = 8;
   private static final int FOLLOWERS = 6;
 
-  /** More than a node reads in one query, so paging readers and followers share no page. */
+  /**
+   * More than a node reads in one query, so the reads of paging readers and followers never
+   * coalesce.
+   */
   private static final int OLD_MESSAGES = 1_600;
 
   private static final int SMALL_PAGE = 3;

@@ -26,7 +26,7 @@ abstract class Probe {
   /** A private stream, so that other probes do not change this probe's draws. */
   final SplittableRandom random;
 
-  /** The home region of the probe's clients. */
+  /** The local region of the probe's clients. */
   final int region;
 
   private long pending;

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 
 /**
  * Callers that write and read registers and counters, and compete for locks. Each has one call in
- * flight, and one job, so that a waiting write or lock holds no read back.
+ * flight, and one job, so that a waiting write or lock delays no read.
  *
  * <p>A key has one writer, which soon leaves it for good. So no later write hides a lost one. One
  * thread starts the callers; any thread may stop them.
@@ -61,7 +61,7 @@ public final class CqlLoad implements AutoCloseable {
     this.seeds = new SplittableRandom(run);
   }
 
-  /** Starts two callers of each job. A condition costs several writes, so lockers pause longer. */
+  /** Starts two callers of each job. An LWT costs several writes, so lockers pause longer. */
   public void start(Duration think) {
     startWriters(2, think);
     startReaders(2, think);

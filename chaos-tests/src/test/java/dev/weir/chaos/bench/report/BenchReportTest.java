@@ -56,7 +56,7 @@ class BenchReportTest {
   }
 
   @Test
-  void comparison_readsAnOlderReport_andJudgesByItsTarget(@TempDir Path folder) throws IOException {
+  void comparison_readsAnOlderReport_andAppliesItsTarget(@TempDir Path folder) throws IOException {
     Path older =
         write(
             folder,

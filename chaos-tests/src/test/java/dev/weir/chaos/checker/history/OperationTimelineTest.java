@@ -71,7 +71,7 @@ class OperationTimelineTest {
   }
 
   @Test
-  void timeline_hasALineForEachSecondAndHome() {
+  void timeline_hasALineForEachSecondAndRegion() {
     add(1, 1_500, 1_510, AWAY);
     add(0, 1_200, 1_210, HOME);
     add(0, 900, 910, HOME);

@@ -31,7 +31,7 @@ public final class ScyllaTablets {
   private static final TupleType PLACE = DataTypes.tupleOf(DataTypes.UUID, DataTypes.INT);
   private static final int WIDTH_BITS = Long.SIZE - Integer.numberOfTrailingZeros(COUNT);
 
-  /** The place of a tablet's only replica. */
+  /** The location of a tablet's only replica. */
   public record Replica(UUID host, int shard) {}
 
   private final String keyspace;

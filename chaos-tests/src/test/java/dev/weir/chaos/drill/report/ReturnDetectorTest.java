@@ -12,14 +12,14 @@ import dev.weir.chaos.checker.history.TimeSpan;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Uses one operation every 10 ms, answered by the home region or a remote one. */
+/** Uses one operation every 10 ms, answered by the local region or a remote one. */
 class ReturnDetectorTest {
 
   private final RecordedHistory history = new RecordedHistory();
   private final ReturnDetector localRegion = new ReturnDetector(history, 0);
 
   @Test
-  void back_fromTheFirstSecondOn_thatIsAllOfHome() {
+  void back_fromTheFirstSecondOn_thatIsAllLocal() {
     answers(0, 2_000, 0);
     answers(2_000, 3_000, 50);
     answers(3_000, 5_000, 100);

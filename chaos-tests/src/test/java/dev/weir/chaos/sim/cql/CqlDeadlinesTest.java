@@ -142,7 +142,7 @@ class CqlDeadlinesTest {
   @ParameterizedTest
   @EnumSource(
       names = {"DATABASE_NODE_KILLED", "DATABASE_NODE_FROZEN", "DATABASE_NODE_CUT_FROM_PEERS"})
-  void sickDatabaseNode_delaysNoReadBeyondASecond_andGetsItsShareBack(Outage outage) {
+  void sickDatabaseNode_delaysNoReadBeyondASecond_andIsReadmitted(Outage outage) {
     start(Map.of("rack", "rack0"));
     begin(outage, 0);
     assertServed(reads(load(ofSeconds(2))), ofSeconds(1));

@@ -51,7 +51,7 @@ class BugZooTest {
 
   @Test
   void bugs_areNoticed() throws IOException, ReflectiveOperationException {
-    // A run of the decision alone would log every change of stance.
+    // A run of the decision alone would log every change of routing mode.
     ((Logger) LoggerFactory.getLogger("dev.weir")).setLevel(Level.ERROR);
     DetectingSeeds recorded = DetectingSeeds.read();
     List<PlantedBug> bugs = selected();

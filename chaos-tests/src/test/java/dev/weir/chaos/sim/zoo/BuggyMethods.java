@@ -51,7 +51,7 @@ public final class BuggyMethods {
     return call;
   }
 
-  /** Leaves a forwarded call unmarked, like a first hop. */
+  /** Leaves a forwarded call unmarked, like a call from a client. */
   public static Call asItWas(Call call) {
     return call;
   }

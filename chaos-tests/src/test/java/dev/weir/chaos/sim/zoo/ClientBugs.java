@@ -84,7 +84,7 @@ final class ClientBugs {
             .in(MESSAGES + "HybridClock", "observe(long)", returns(ReplacementValue.none())),
         PlantedBug.of(
                 "wall-clock",
-                "Writes are dated by the machine's clock alone.",
+                "Writes take their timestamps from the machine's clock alone.",
                 "I1",
                 "I3",
                 "I4",

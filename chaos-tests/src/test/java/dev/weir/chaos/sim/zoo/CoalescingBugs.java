@@ -37,10 +37,7 @@ public final class CoalescingBugs {
                 "requestOf",
                 callGoesTo("Flight.query", CoalescingBugs.class, "withoutSharedTokens")),
         PlantedBug.of(
-                "strong-read-shared",
-                "A STRONG read shares the request of SESSION reads.",
-                "I3",
-                "I20")
+                "strong-read-shared", "A STRONG read is coalesced with SESSION reads.", "I3", "I20")
             .in(FLIGHTS, "mayShare", callGoesTo("Ask.level", CoalescingBugs.class, "weaker"))
             .in(FLIGHT + "$Key", "of", callGoesTo("Ask.level", CoalescingBugs.class, "weaker")),
         PlantedBug.of(

@@ -108,7 +108,7 @@ final class DatabaseBugs {
                     ReplacementValue.constant(ErrorCode.class, "UNAVAILABLE"))),
         PlantedBug.of(
                 "future-accepted",
-                "A write dated far in the future is accepted and hides later writes.",
+                "A write with a timestamp far in the future is accepted and hides later writes.",
                 "I1",
                 "I3",
                 "I4",

@@ -32,7 +32,7 @@ final class DecisionBugs {
     return List.of(
         PlantedBug.of("return-at-once", "A region returns without a repair.", STALE)
             .in(CLAIMS, "allowLocal", callGives("Claims.needsRepair", ReplacementValue.of(false))),
-        PlantedBug.of("node-leaves-alone", "A node leaves while another is at home.", STALE)
+        PlantedBug.of("node-leaves-alone", "A node fails over while another stays local.", STALE)
             .in(CLAIMS, "allowAway", returns(ReplacementValue.of(true))),
         PlantedBug.of("relapse-ignored", "A repair counts for a later outage too.", STALE)
             .in(LOCK, "markRepaired", callGives("OptionalInt.equals", ReplacementValue.of(true))),
@@ -54,16 +54,16 @@ final class DecisionBugs {
                 callGives("List.stream", ReplacementValue.made(Stream.class, "empty"))),
         PlantedBug.of("term-not-revoked", "Answers outlive the right to give them.", STALE)
             .in(DECISION + "ModeLease", "revoke", returns(ReplacementValue.none())),
-        PlantedBug.of("absence-dies-with-node", "A retired claim loses its absence.", STALE)
+        PlantedBug.of("absence-dies-with-node", "A retired claim loses its outage.", STALE)
             .in(DECISION + "Claim", "retired", fieldGives("Claim.outage", ReplacementValue.none())),
         PlantedBug.of(
                 "unconfirmed-claim-counts", "A claim counts though its write failed.", STALE, TWICE)
             .in(LOCK, "learn", fieldGives("RegionLock.stored", ReplacementValue.of(true)), 2),
-        PlantedBug.of("conditions-in-two-places", "Each node moves its conditions alone.", TWICE)
+        PlantedBug.of("conditions-in-two-places", "Each node moves its LWTs alone.", TWICE)
             .in(CLAIMS, "allowLwt", returns(ReplacementValue.of(true))),
-        PlantedBug.of("conditions-return-early", "Conditions return before the repair.", TWICE)
+        PlantedBug.of("conditions-return-early", "LWTs return before the repair.", TWICE)
             .in(CLAIMS, "haveMovedLwt", returns(ReplacementValue.of(false))),
-        PlantedBug.of("conditions-leave-unasked", "Conditions leave without declare-lost.", TWICE)
+        PlantedBug.of("conditions-leave-unasked", "LWTs fail over without declare-lost.", TWICE)
             .in(LOCK, "wantedLwtRegion", callGives("Orders.lost", ReplacementValue.of(true))),
         PlantedBug.of("old-claim-stays", "A restarted node leaves its old claim in place.", "I12")
             .in(LOCK, "tidy", returns(ReplacementValue.none())));

@@ -18,7 +18,7 @@ record RareBug(String name, String testClass, String testMethod) {
         new RareBug(
             "absence-dies-with-node",
             "node.operations.RegionDecisionTest",
-            "nodeThatCrashesWhileAway_leavesTheRegionBehind"),
+            "nodeThatCrashesWhileAway_leavesTheRegionInNeedOfRepair"),
         new RareBug(
             "clock-left-behind",
             "node.ClockLeftBehindTest",
@@ -30,7 +30,7 @@ record RareBug(String name, String testClass, String testMethod) {
         new RareBug(
             "forwarded-again",
             "node.ownership.route.OwnerRoutingTest",
-            "forwardedRequest_makesNoSecondHop"),
+            "forwardedRequest_isNotForwardedAgain"),
         new RareBug(
             "forwarded-waits-elsewhere",
             "node.coalesce.TailReadDeadlockTest",
@@ -38,7 +38,7 @@ record RareBug(String name, String testClass, String testMethod) {
         new RareBug(
             "future-accepted",
             "node.store.memory.InMemoryStoreTest",
-            "writesDatedInTheFuture_areRefusedAndChangeNothing"),
+            "writesWithAFutureTimestamp_areRefusedAndChangeNothing"),
         new RareBug(
             "in-flight-without-limit",
             "node.admission.InFlightLimitHandlerTest",

@@ -45,7 +45,7 @@ public final class ReleasedBugMethods {
     }
   }
 
-  /** Dates a range deletion at the current time, regardless of its bound. */
+  /** Sets a range deletion's timestamp to the current time, regardless of its bound. */
   public static long now(Object channel, MessageId bound) {
     return ((WeirClient) ReflectiveAccess.field(channel, "client")).nextMicros();
   }

@@ -21,7 +21,7 @@ final class ReleasedBugs {
     return List.of(
         PlantedBug.of(
                 "clock-follows-writes",
-                "Each write advances the node's clock, so fast appends are dated ahead.",
+                "Each write advances the node's clock, so fast appends get future timestamps.",
                 "I21")
             .in(ADMISSION, "handle", bodyIs(ReleasedBugMethods.class, "passAndFollow")),
         PlantedBug.of(
@@ -58,7 +58,7 @@ final class ReleasedBugs {
                 returns(ReplacementValue.none())),
         PlantedBug.of(
                 "now-is-too-late",
-                "A deletion of everything before now is dated now, and refused.",
+                "A deletion of everything before now gets the current timestamp, and is refused.",
                 "I23")
             .in(CLIENT + "Channel", "deletionTime", bodyIs(ReleasedBugMethods.class, "now")));
   }

@@ -14,7 +14,7 @@ import java.util.List;
 /**
  * The cluster and tools available to a fault.
  *
- * @param client a client with home region eu
+ * @param client a client with local region eu
  * @param crowd extra readers, whose operations are not recorded
  */
 public record FaultContext(

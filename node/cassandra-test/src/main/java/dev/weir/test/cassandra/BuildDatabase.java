@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Lets all test JVMs of a build meet at one Cassandra.
+ * Lets all test JVMs of a build use one Cassandra.
  *
  * <p>Each database has a directory in the cache, named after the process that owns it. Its
  * supervisor locks {@link #ALIVE} there, and names an entry of {@link #PORT} after its port once

@@ -49,7 +49,7 @@ final class DuplicateFinder {
       List<PendingMessage> conflicts) {}
 
   /**
-   * Finds the empty ones among newly claimed channels in bulk, which spares {@link #compare} a
+   * Finds the empty ones among newly claimed channels in bulk, which saves {@link #compare} a
    * request for each. Blocks.
    */
   void findEmptyChannels(Collection<ChannelBatch> batches) {

@@ -10,7 +10,8 @@ import java.util.zip.CRC32C;
 
 /**
  * Gives ids to entries that arrive sorted by channel and time. An entry without a snowflake gets a
- * positional id: its time, {@link MessageId#IMPORT_WORKER}, and its place within the millisecond.
+ * positional id: its time, {@link MessageId#IMPORT_WORKER}, and its position within the
+ * millisecond.
  */
 final class MessageIdAssigner {
 

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 
 /**
- * Entries as bytes for {@link ExternalSort}. The bytes sort by channel, time and place in the
+ * Entries as bytes for {@link ExternalSort}. The bytes sort by channel, time and position in the
  * source.
  *
  * <p>Within a millisecond, basic lines come first. Some releases reject all other lines, and a

@@ -20,8 +20,8 @@ import java.util.concurrent.CancellationException;
 import java.util.stream.Stream;
 
 /**
- * Keeps a copier for each table, and builds it again when a schema changes. Thread-safe, but one
- * thread calls {@link #refresh}.
+ * Keeps a {@code TableCopier} for each table, and builds it again when a schema changes.
+ * Thread-safe, but one thread calls {@link #refresh}.
  */
 final class Copiers {
 

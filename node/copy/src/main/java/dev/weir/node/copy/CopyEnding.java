@@ -14,7 +14,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The two ways in which a running copy ends. Each method returns the present record, and blocks.
+ * Ends a running copy, for {@code weir copy stop} and {@code weir copy finish}. Each method returns
+ * the present record, and blocks.
  */
 record CopyEnding(CopyHost host, CopyTables tables, CopyStatus status) {
 
@@ -91,7 +92,7 @@ record CopyEnding(CopyHost host, CopyTables tables, CopyStatus status) {
                 each -> each.heartbeat().number() > beats.getOrDefault(each.incarnation(), 0L) + 1);
   }
 
-  /** Returns the last roster. A node that does not answer in time has turned its reads back. */
+  /** Returns the last roster. A node that does not answer in time has shifted its reads back. */
   private Roster await(CopyRecord record, Predicate<Roster> condition) {
     return await(record.id(), ReadShifter.MAX_POLL_AGE, condition);
   }

@@ -167,7 +167,7 @@ public final class CopyOperations {
       if (record.state() == State.STOPPED || !record.id().equals(seen.id())) {
         throw Problems.refused("the last plan was stopped or replaced; run weir copy plan FILE");
       }
-      // The history's wait for the nodes counts from here.
+      // The backfill's wait for the nodes counts from here.
       return (record.state() == State.PLANNED
               ? CopyRecord.planned(record.id(), record.plan(), host.millis())
               : record)
@@ -193,7 +193,7 @@ public final class CopyOperations {
         throw Problems.refused("the copy is paused; run weir copy start");
       }
       if (!record.proof().history().ended()) {
-        throw Problems.refused("the history has not ended; see weir copy status --watch");
+        throw Problems.refused("the backfill has not ended; see weir copy status --watch");
       }
       return record.withProof(proof -> proof.comparing(host.millis()));
     });
@@ -205,7 +205,7 @@ public final class CopyOperations {
     }
     return changeActive(record -> {
       if (CopySpec.of(record.plan()).into().isPresent()) {
-        throw Problems.refused("CQL reads cannot turn to Weir's tables; use Weir's client");
+        throw Problems.refused("CQL reads cannot shift to Weir's tables; use Weir's client");
       }
       Optional<String> doubt = record.proof().doubt();
       if (doubt.isPresent()) {

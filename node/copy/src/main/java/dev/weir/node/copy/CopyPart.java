@@ -1,6 +1,9 @@
 package dev.weir.node.copy;
 
-/** A node's part in one copy. Not thread-safe; methods block. */
+/**
+ * What a node does for one copy: it works on its own region's copy, or reports its writes to
+ * another region's. Not thread-safe; methods block.
+ */
 sealed interface CopyPart permits CopyRun, RemoteCopyWatch {
 
   /**

@@ -211,7 +211,8 @@ final class CopyPlanner {
   }
 
   /**
-   * The mirror sends no conditions, so a refusal would show only after the application has moved.
+   * The mirror sends no lightweight transactions, so a refusal would show only after the
+   * application has moved.
    *
    * @return why the answer is unknown
    */

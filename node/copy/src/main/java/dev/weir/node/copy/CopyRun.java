@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This node's part in one copy: its mirror, its heartbeat and its threads. The copy has no leader.
- * Each node draws the same conclusions from the same rows, and the first records them.
+ * Each node polls the copy's state tables, and the first node that finds a change due records it.
  *
  * <p>Not thread-safe; methods block.
  */

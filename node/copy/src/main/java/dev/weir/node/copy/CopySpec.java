@@ -14,7 +14,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The operator's file. It has either {@code to} or {@code into}.
+ * The parsed file of {@code weir copy plan}, which says what to copy and where. It has either
+ * {@code to} or {@code into}.
  *
  * @param json the file in a normal form
  * @param tables {@code keyspace.table}, without quotes; also {@code keyspace.*}, until a plan has

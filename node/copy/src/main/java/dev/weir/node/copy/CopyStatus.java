@@ -99,7 +99,7 @@ record CopyStatus(CopyHost host, CopyTables tables) {
     if (latest.stage() == Pass.Stage.WAITING && late && !awaited.isEmpty()) {
       problems.add(
           "the %s waits until these nodes mirror and report: %s"
-              .formatted(latest.copies() ? "history" : "comparison", String.join(", ", awaited)));
+              .formatted(latest.copies() ? "backfill" : "comparison", String.join(", ", awaited)));
     }
     return problems;
   }

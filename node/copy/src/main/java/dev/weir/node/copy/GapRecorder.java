@@ -12,7 +12,8 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Records the gaps that a node's poll finds. Each method returns the present record. Not
+ * Records a gap when the target may lack unknown writes, for example because a node has stopped its
+ * heartbeat. A gap voids earlier comparisons. Each method returns the present record. Not
  * thread-safe; methods block.
  */
 final class GapRecorder {

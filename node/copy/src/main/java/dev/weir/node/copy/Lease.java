@@ -7,8 +7,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * This node's right to work: the record of its latest poll, for {@link #TERM} from that poll's
- * start. Thread-safe, but one thread renews it.
+ * Stops the work of a node that is cut off, before other nodes take its ranges. Each successful
+ * poll of the copy's record allows work for {@link #TERM} from that poll's start. Thread-safe, but
+ * one thread renews it.
  */
 final class Lease {
 

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
-/** Reads all nodes' logs of missed keys, and deletes what every node has passed. Blocks. */
+/**
+ * Reads all nodes' logs of missed keys, and deletes the entries that every node has processed.
+ * Blocks.
+ */
 record LogReader(RunParts run, RepairAssignment assignments) {
 
   private static final int MAX_ROUND_KEYS = 10_000;
@@ -32,7 +35,7 @@ record LogReader(RunParts run, RepairAssignment assignments) {
    */
   record Batch(List<MissedKey> keys, Map<UUID, Long> ends, boolean complete, long foreign) {
 
-    /** Whether the logs hold nothing else behind this node's cursors. */
+    /** Whether the logs hold nothing else beyond this node's cursors. */
     boolean isAllOwn() {
       return complete && foreign == 0;
     }

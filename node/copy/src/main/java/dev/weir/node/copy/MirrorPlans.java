@@ -24,7 +24,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Keeps the endpoint's mirror in step with the source's schema and the target. Thread-safe. */
+/**
+ * Tells the CQL endpoint which tables to mirror to which target, and updates that plan when the
+ * source's schema or the target changes. Thread-safe.
+ */
 final class MirrorPlans {
 
   private static final CqlIdentifier DEFAULT_TTL =

@@ -6,7 +6,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Holds each missed key once, until the next flush. Thread-safe and free of I/O. */
+/**
+ * Buffers and deduplicates the keys of writes that were not mirrored, until they are flushed to the
+ * node's log. Thread-safe and free of I/O.
+ */
 final class MissedKeyBuffer {
 
   /** About 80,000 short keys. */

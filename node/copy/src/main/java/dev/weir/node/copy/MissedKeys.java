@@ -17,8 +17,9 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Takes what this node's endpoint could not mirror, and appends it to the node's log in the source.
- * Thread-safe. The endpoint's calls do not block; the others do.
+ * Logs the keys of the writes that this node's endpoint could not mirror, so that {@link Repairs}
+ * copies their rows later. The log is a table in the source. Thread-safe. The endpoint's calls do
+ * not block; the others do.
  */
 final class MissedKeys implements MirrorPlan.MissedWrites {
 

@@ -68,8 +68,8 @@ final class NodeMessageCopy implements MessageStore {
 
   /**
    * Bulk requests pass admission control, where they have the lowest priority. The others go to the
-   * store: in the pipeline they would rank with the application's, and a read could share an
-   * earlier query.
+   * store: in the pipeline they would rank with the application's, and a read could be coalesced
+   * with an earlier query.
    */
   @Override
   public <A extends Answer> CompletionStage<A> ask(Request<A> request, Call call) {

@@ -4,7 +4,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import java.util.Objects;
 
-/** Words for what goes wrong in a copy. */
+/** Builds a copy's refusals, and shortens error messages to fit into a heartbeat. */
 final class Problems {
 
   /** Problems travel in every heartbeat, and the driver's errors may list every database node. */

@@ -31,7 +31,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes ranges, and copies or compares them. All of a node's workers call {@link #step}. */
+/**
+ * Claims free token ranges, and copies or compares them. All of a node's workers call {@link
+ * #step}.
+ */
 final class RangeWork {
 
   private static final Logger log = LoggerFactory.getLogger(RangeWork.class);

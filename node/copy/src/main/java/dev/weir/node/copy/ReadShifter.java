@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Sets the share of the reads that this node's endpoint sends to the target. It never waits for a
- * database, so it also turns the reads back while the poll hangs. Thread-safe.
+ * Sets the percentage of the reads that this node's endpoint sends to the target. It never waits
+ * for a database, so it also shifts the reads back while the poll hangs. Thread-safe.
  */
 final class ReadShifter {
 
   /** A node whose poll is older may have missed a gap, or the operator's way back. */
   static final Duration MAX_POLL_AGE = Duration.ofSeconds(5);
 
-  /** The share in force, and why it is below the operator's. */
+  /** The percentage of reads that go to the target, and why it is below the operator's. */
   record Share(int percent, Optional<String> held) {}
 
   private final RunParts run;
@@ -71,7 +71,7 @@ final class ReadShifter {
         .or(run.copiers()::problem);
   }
 
-  /** Turns the reads back for good. */
+  /** Shifts the reads back for good. */
   synchronized void close() {
     closed = true;
     shiftReads(0);

@@ -13,7 +13,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Divides the repairs among the open nodes, into equal parts of the ring. It does no I/O.
+ * Assigns an equal part of the token ring to each open node, that is, each node that still takes
+ * part in the copy. A node repairs the missed keys in its part. It does no I/O.
  *
  * <p>Each node announces a division in its heartbeat, and changes it only between two rounds. It
  * repairs only while all open nodes announce the same one. So no two nodes repair one partition.

@@ -13,8 +13,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Decides which repairs a batch of missed keys needs, and what is left afterwards. Thread-safe and
- * free of I/O.
+ * Decides which repairs a batch of missed keys needs, and which keys need a retry or a recheck
+ * afterwards. Thread-safe and free of I/O.
  */
 final class RepairRound {
 

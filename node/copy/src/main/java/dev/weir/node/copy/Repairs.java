@@ -27,7 +27,8 @@ import java.util.concurrent.Executors;
 import java.util.function.Predicate;
 
 /**
- * Repairs the missed keys of this node's tokens. One thread calls {@link #step}.
+ * Copies the rows of the writes that the mirror has missed, for this node's part of the token ring.
+ * One thread calls {@link #step}.
  *
  * <p>A round reads keys, repairs them, appends what is left to this node's own log, and only then
  * moves its cursors. So a crash at any point repeats repairs, but loses none.
@@ -133,7 +134,7 @@ final class Repairs {
   }
 
   /**
-   * Returns whether any repair ran. A page of the history could bring back a row that a repair has
+   * Returns whether any repair ran. A page of the backfill could bring back a row that a repair has
    * deleted, so a repair counts only if no node has copied its range meanwhile.
    */
   private boolean repairAll(RepairRound round, Runnable guard) {

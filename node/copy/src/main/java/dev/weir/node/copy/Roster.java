@@ -12,7 +12,10 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The participants of a copy at one moment, and what follows from them. */
+/**
+ * The latest heartbeats of all nodes in a copy. They tell the backlog of repairs, and whether reads
+ * may shift to the target.
+ */
 record Roster(List<Participant> all) {
 
   /** The target answers no reads while a missed write is older than this. */
@@ -81,7 +84,7 @@ record Roster(List<Participant> all) {
     return Stream.concat(behind, outsiders(members).stream()).distinct().sorted().toList();
   }
 
-  /** Says why no node may turn reads now. */
+  /** Says why no node may shift reads now. */
   Optional<String> whyReadsStay(CopyRecord record, long nowMillis) {
     // A time far in the future comes from a wrong clock, and says nothing.
     boolean lags =
@@ -96,7 +99,7 @@ record Roster(List<Participant> all) {
                 .filter(_ -> lags));
   }
 
-  /** Returns the open nodes' share of turned reads that is farthest from {@code wanted}. */
+  /** Returns the open nodes' percentage of shifted reads that is farthest from {@code wanted}. */
   int effectivePercent(int wanted) {
     return open().stream()
         .map(each -> each.heartbeat().readPercent())

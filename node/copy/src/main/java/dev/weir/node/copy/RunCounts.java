@@ -5,7 +5,10 @@ import dev.weir.node.cql.mirror.MirrorCounts;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** Counts from the start of one copy, because the node's own counts span all. Not thread-safe. */
+/**
+ * Gives the node's counters relative to the start of one copy, because the counters run on across
+ * copies. Not thread-safe.
+ */
 final class RunCounts {
 
   /** The rate is a mean over this many heartbeats. */

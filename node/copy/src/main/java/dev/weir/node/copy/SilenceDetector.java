@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * Finds the participants whose heartbeat stands still. It compares no clocks of different nodes.
- * Not thread-safe.
+ * Finds the participants whose heartbeat has stopped. It compares no clocks of different nodes. Not
+ * thread-safe.
  */
 final class SilenceDetector {
 

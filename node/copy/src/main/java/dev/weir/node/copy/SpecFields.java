@@ -9,7 +9,8 @@ import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 
 /**
- * One level of the operator's file. Every error names its key.
+ * Reads the keys at one nesting level of the file of {@code weir copy plan}. Every error names its
+ * key.
  *
  * @param prefix the path of this level, such as {@code to.tls.}
  */

@@ -63,7 +63,7 @@ final class TablePlanner {
     } else if (spec.into().isPresent()) {
       if (!isRunning && !rules.overwrites() && host.messages().hasChannels()) {
         refuse(
-            "Weir has messages, and the history overwrites one that has a row's channel and id. If"
+            "Weir has messages, and the backfill overwrites one that has a row's channel and id. If"
                 + " that may happen, pass --overwrite");
       }
     } else if (target.isPresent()) {
@@ -138,7 +138,7 @@ final class TablePlanner {
         });
     if (hasMasks(shape)) {
       note(
-          "has masked columns; database.username needs UNMASK, and turned reads show the values to"
+          "has masked columns; database.username needs UNMASK, and shifted reads show the values to"
               + " every user");
     }
     if (!shape.obstacles().isEmpty()) {

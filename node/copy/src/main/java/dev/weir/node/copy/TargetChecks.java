@@ -106,7 +106,9 @@ final class TargetChecks {
     }
   }
 
-  /** Returns a write whose condition never holds; empty if the table allows none. */
+  /**
+   * Returns a lightweight transaction whose condition never holds; empty if the table allows none.
+   */
   static Optional<String> futileLwt(TableShape table) {
     if (table.primaryKey().stream().anyMatch(column -> anyValue(column.type()).isEmpty())) {
       return Optional.empty();

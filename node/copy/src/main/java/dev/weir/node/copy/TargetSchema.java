@@ -30,7 +30,8 @@ final class TargetSchema {
             CqlIdentifier.fromInternal(name).asCql(false),
             datacenter,
             Math.min(nodes, USUAL_REPLICAS),
-            // With tablets, ScyllaDB refuses conditions before 2025.4, and counters before 2026.1.
+            // With tablets, ScyllaDB refuses lightweight transactions before 2025.4, and counters
+            // before 2026.1.
             hasTablets ? "\n    AND tablets = {'enabled': false}" : "");
   }
 

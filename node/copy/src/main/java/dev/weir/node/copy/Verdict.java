@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides whether it is safe to leave the source. It does no I/O.
+ * Decides whether the application can switch to the target without losing a write. It does no I/O.
  *
  * @param record read after both rosters, so that it has every gap that their heartbeats imply
  * @param watchers the nodes of other regions

@@ -39,7 +39,7 @@ final class WeakWrites {
   /**
    * Follows the record, and returns the present one.
    *
-   * @param delaysBackfill whether the history waits for this node, so that no repair can run
+   * @param delaysBackfill whether the backfill waits for this node, so that no repair can run
    * @param announce records that the copy has such writes
    */
   CopyRecord follow(

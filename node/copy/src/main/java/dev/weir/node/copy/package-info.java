@@ -1,6 +1,7 @@
 /**
- * Moves live tables to a second database, and proves the result. {@code docs/design/copy.md} states
- * the rules.
+ * Moves live tables to a second database, and verifies the result. The mirror sends live writes to
+ * both databases, the backfill copies the existing rows, and repairs copy the rows of writes that
+ * the mirror has missed. {@code docs/design/copy.md} states the rules.
  *
  * <pre>
  *   operator ─► CopyOperations ─► CopyRecord ◄─ CopyPoller ─► CopyRun ─┬─► Mirror ─► MissedKeys

@@ -122,7 +122,7 @@ final class CopiedTable implements RangeProgress, AutoCloseable {
     session.execute(cql);
   }
 
-  /** A message's place in the table. Buckets last a day, so they differ from Weir's. */
+  /** A message's key in the table. Buckets last a day, so they differ from Weir's. */
   record Key(long channel, int bucket, MessageId id) {
     String where() {
       return " WHERE channel_id = %s AND bucket = %s AND message_id = %s"

@@ -52,7 +52,7 @@ class CopyIntoWeirIT {
   @AutoClose private final Node node = startNode();
 
   @Test
-  void historyAndLiveWrites_reachWeirsReaders() {
+  void backfillAndLiveWrites_reachWeirsReaders() {
     long old = MessageId.floor(Instant.parse("2019-01-01T00:00:00Z").toEpochMilli()).value();
     try (CqlSession application = connect(node.cqlAddress().orElseThrow())) {
       application.execute(

@@ -44,17 +44,17 @@ class RosterTest {
   }
 
   @Test
-  void reads_turnOnlyWhileProven_andRepairsKeepUp() {
+  void reads_shiftOnlyWhileProven_andRepairsKeepUp() {
     Roster roster = new Roster(List.of(node("a", 1, 1, 0, 0), node("b", 1, 1, 0, 50_000)));
     CopyRecord proven = Nodes.PROVEN;
     assertThat(roster.whyReadsStay(proven, 60_000)).isEmpty();
     assertThat(roster.whyReadsStay(proven, 60_001)).contains("the repairs are over 10 s behind");
     assertThat(roster.whyReadsStay(proven, 30_000)).as("a clock that was ahead").isPresent();
-    assertThat(roster.whyReadsStay(STARTED, 50_000)).contains("the history has not ended");
+    assertThat(roster.whyReadsStay(STARTED, 50_000)).contains("the backfill has not ended");
   }
 
   @Test
-  void effectiveShare_isTheSlowestNodes_inBothDirections() {
+  void effectivePercent_isTheSlowestNodes_inBothDirections() {
     Roster roster =
         new Roster(
             List.of(

@@ -51,7 +51,7 @@ class VerdictTest {
 
   @Test
   void eachDoubtAboutTheProof_isAReason() {
-    assertThat(reasons(Nodes.STARTED, CALM)).contains("the history has not ended");
+    assertThat(reasons(Nodes.STARTED, CALM)).contains("the backfill has not ended");
     assertThat(reasons(PROVEN.in(State.PAUSED), CALM)).contains("paused");
     assertThat(reasons(PROVEN.withProof(it -> it.comparing(0)), CALM)).contains("has not ended");
     assertThat(reasons(PROVEN.withPlan(new Plan("", List.of(), 0)), CALM)).contains("older");

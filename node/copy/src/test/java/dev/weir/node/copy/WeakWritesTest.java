@@ -28,7 +28,7 @@ class WeakWritesTest {
   }
 
   @Test
-  void writesBeforeTheHistory_areMirroredWithoutABreak() {
+  void writesBeforeTheBackfill_areMirroredWithoutABreak() {
     var _ = poll(Nodes.STARTED, true, NOW);
     assertThat(weak.admit()).isTrue();
 

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * @param java11 the home of a JDK 11 that runs Cassandra; empty for this process's JDK
  */
 public record CassandraInstallation(Path jars, Path cache, Optional<Path> java11) {
-  /** The system property that names Weir's home: the checkout or the unpacked archive. */
+  /** The system property that names Weir's directory: the checkout or the unpacked archive. */
   public static final String HOME_PROPERTY = "weir.home";
 
   private static final String CACHE = "cassandra-launcher";
@@ -32,7 +32,8 @@ public record CassandraInstallation(Path jars, Path cache, Optional<Path> java11
   }
 
   /**
-   * The installation under Weir's home, which the system property {@value #HOME_PROPERTY} names.
+   * The installation under Weir's directory, which the system property {@value #HOME_PROPERTY}
+   * names.
    */
   public static CassandraInstallation located() {
     String home = System.getProperty(HOME_PROPERTY);

@@ -34,7 +34,7 @@ public final class EmbeddedCassandra implements AutoCloseable {
     this.launcher = launcher;
   }
 
-  /** Starts a database with the jars under Weir's home. */
+  /** Starts a database with the jars under Weir's directory. */
   public static EmbeddedCassandra start(DatabaseSpec spec) {
     return start(spec, CassandraInstallation.located());
   }

@@ -30,8 +30,8 @@ import org.apache.cassandra.security.ThreadAwareSecurityManager;
  * The small jar that starts a member with {@code java -jar}.
  *
  * <p>Its manifest supplies Cassandra's class path and opens the modules that Cassandra needs. It
- * holds the child's main class and the security manager's stand-in, which must precede Cassandra's
- * own class. The JVM's start-up cache also requires a class path without directories.
+ * holds the child's main class and the security manager's replacement, which must precede
+ * Cassandra's own class. The JVM's start-up cache also requires a class path without directories.
  *
  * @param path the jar
  * @param key changes with the JDK, Cassandra's jars and the classes in this jar

@@ -1,5 +1,5 @@
 /**
- * A stand-in for one class of Apache Cassandra 5.0, which cannot be loaded on a JDK without a
+ * A replacement for one class of Apache Cassandra 5.0, which cannot be loaded on a JDK without a
  * security manager.
  *
  * <p>JDK 24 removed the security manager; Cassandra's {@code ThreadAwareSecurityManager} extends

@@ -45,7 +45,7 @@ final class LauncherJarTest {
   }
 
   @Test
-  void jar_holdsTheChildAndTheStandInWithEveryNestedClass() throws IOException {
+  void jar_holdsTheChildAndTheReplacementWithEveryNestedClass() throws IOException {
     try (var jar = new JarFile(LauncherJar.provide(installation).path().toFile())) {
       assertThat(jar.stream().map(ZipEntry::getName))
           .containsExactlyInAnyOrder(

@@ -11,7 +11,10 @@ import dev.weir.node.foundation.requests.RequestSpan;
 import java.util.List;
 import java.util.Optional;
 
-/** The times and the span of a query that reads share. Other threads read it only after its end. */
+/**
+ * The times and the trace span of a query that serves coalesced reads. Other threads read it only
+ * after its end.
+ */
 public final class CoalescedQuery extends StatementProgress {
   private final ReadCoalescer.Flight<?> flight;
   private final DriverRequest leader;

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Estimates which reads would have joined a query, while every read really runs its own. An
- * imagined shared query lasts until the real query of its last waiter ends, because the two would
- * have started at about the same time. Thread-safe.
+ * imagined coalesced query lasts until the real query of its last waiter ends, because the two
+ * would have started at about the same time. Thread-safe.
  */
 final class CoalescingEstimate {
   /**

@@ -28,13 +28,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs shareable reads through the {@link ReadCoalescer}, hands out their answers, and counts them.
- * Thread-safe.
+ * Runs coalescable reads through the {@link ReadCoalescer}, hands out their answers, and counts
+ * them. Thread-safe.
  */
 public final class CoalescingStep {
 
   /**
-   * A shareable read. Its functions run on {@code loop}.
+   * A coalescable read. Its functions run on {@code loop}.
    *
    * @param counts null for a peer's read, which that peer counts
    * @param next runs the read in its login's pool

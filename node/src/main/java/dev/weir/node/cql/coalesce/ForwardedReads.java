@@ -5,8 +5,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Remembers which reads have lately come from peers, so that this node's own drivers can share
- * their queries. A wrong answer costs only a query, so a fixed table of hashes serves. Thread-safe.
+ * Remembers which reads have lately come from peers, so that the reads of this node's own drivers
+ * can coalesce with them. A wrong answer costs only a query, so a fixed table of hashes serves.
+ * Thread-safe.
  */
 final class ForwardedReads {
   private static final int SLOTS = 4_096;
@@ -17,7 +18,7 @@ final class ForwardedReads {
   /** Each holds a key's hash, and the second of its arrival. */
   private final AtomicLongArray slots = new AtomicLongArray(SLOTS);
 
-  /** Spares a node without hops a cache miss for each read. */
+  /** Saves a CPU cache miss for each read on a node that gets no forwarded reads. */
   private volatile boolean used;
 
   ForwardedReads(Ticker ticker) {

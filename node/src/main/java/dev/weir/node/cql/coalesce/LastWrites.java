@@ -9,8 +9,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * When a write through this node has last ended, for {@code max-age}. A fixed table of times
- * serves, because a collision costs only a query. Thread-safe.
+ * Records when each partition was last written through this node, so that a read with {@code
+ * max-age} gets no answer from before that write. A fixed table of times serves, because a
+ * collision costs only a query. Thread-safe.
  */
 final class LastWrites {
 

@@ -14,7 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The rule of sharing: <b>a read never shares a query that started before the read arrived.</b>
+ * Answers identical reads with one query. The rule: <b>a read never joins a query that started
+ * before the read arrived.</b>
  *
  * <p>Reads that arrive while a query runs wait. When it ends, one new query serves them all.
  * Joining the running query would be wrong, because writers need not go through Weir:
@@ -25,15 +26,16 @@ import java.util.concurrent.atomic.AtomicLong;
  *   <li>The writer reads, joins the query, and misses its own write.
  * </ol>
  *
- * <p>A query that takes more than twice the usual time gets a successor beside it. A successor's
- * answer also serves the reads of the earlier queries, since they all arrived before it started.
+ * <p>A query that takes more than twice the usual time gets a successor: the next query starts
+ * while it still runs. A successor's answer also serves the reads of the earlier queries, since
+ * they all arrived before it started.
  *
  * <p>A statement that is slow on an idle database, such as a read across regions, gets its
  * successor after a quarter of that time. It does so only while its queries take no longer than on
  * the idle database.
  *
- * <p>A query that waits in admission control has not started. It gets no successor, and takes all
- * waiting reads along when it starts.
+ * <p>A query that waits in admission control has not started. It gets no successor, and serves all
+ * reads that wait when it starts.
  *
  * <p>The one exception is a read with {@code max-age}, which names the earliest start that it
  * accepts. It takes the key's last answer or its running query, if that started in time. It never

@@ -7,16 +7,20 @@ import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** Equal for two reads exactly if one answer is right for both. */
+/**
+ * The key by which reads coalesce. Two reads have equal keys exactly if one answer is right for
+ * both.
+ */
 public final class ReadKey {
   /**
    * The state of a connection that affects its answers.
    *
    * @param login names the pool, and so the credentials and the options that change results
    * @param keyspace empty before the first USE
-   * @param forwarded whether the query serves a peer, and so takes no hop and no copy's target
+   * @param forwarded whether the query serves a peer, and so goes neither to another peer nor to a
+   *     copy's target
    * @param regional whether it serves another region, and so never fails over
-   * @param rules those that hold its query back or keep its answer
+   * @param rules those that throttle its query or keep its answer
    */
   public record Scope(
       String login, String keyspace, boolean forwarded, boolean regional, List<ActiveRule> rules) {}

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
 /**
- * Estimates what sharing would save if the database were slower. It applies the rule of {@link
+ * Estimates what coalescing would save if the database were slower. It applies the rule of {@link
  * ReadCoalescer} to the real arrivals of each read, with queries that take a multiple of that
  * read's recent average.
  *

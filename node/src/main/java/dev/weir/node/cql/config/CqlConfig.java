@@ -73,8 +73,8 @@ public record CqlConfig(
   private static final ConfigKey<CoalescingMode> COALESCING =
       KEYS.oneOf("cql.share", CoalescingMode.ON)
           .help(
-              "Whether identical reads share a query. With measure, every read goes to the"
-                  + " database, and the node counts those that would have shared.");
+              "Whether identical reads coalesce into one query. With measure, every read goes to"
+                  + " the database, and the node counts those that would have coalesced.");
   private static final ConfigKey<Protect> PROTECT =
       KEYS.oneOf("cql.protect", Protect.ON)
           .help(
@@ -94,7 +94,7 @@ public record CqlConfig(
               "KEYSPACE.TABLE, KEYSPACE.TABLE, …, or nothing",
               CqlConfig::parseTables)
           .help(
-              "The tables whose reads may share. If empty, all tables. Other tables stay"
+              "The tables whose reads may coalesce. If empty, all tables. Other tables stay"
                   + " accessible.");
   private static final ConfigKey<Integer> CONNECTIONS =
       KEYS.number("cql.connections", 4_096, 1, 100_000, "connections")
@@ -107,7 +107,7 @@ public record CqlConfig(
   private static final ConfigKey<Integer> IN_FLIGHT =
       KEYS.number("cql.in-flight", 4_096, 1, 16_384, "requests")
           .help(
-              "The most requests of one connection that run or wait for a shared query. At this"
+              "The most requests of one connection that run or wait for a coalesced query. At this"
                   + " limit the node stops reading from the connection.");
   private static final ConfigKey<Integer> REQUEST_SIZE =
       KEYS.number("cql.request-size", 16, 1, 256, "MiB")

@@ -26,7 +26,7 @@ public enum DriverKind {
    * connection.
    */
   SCYLLA_GO,
-  /** Another Weir node, whose connection carries the hops of many drivers. */
+  /** Another Weir node, whose connection carries the forwarded requests of many drivers. */
   PEER,
   /** Sends no name, as old versions of gocql do. */
   UNNAMED,

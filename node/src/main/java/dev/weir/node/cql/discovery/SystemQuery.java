@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 
 /**
  * A SELECT on {@code system.local} or a peers table. The database has accepted it, so its syntax is
- * valid. Understands columns, aliases, {@code count}, conditions with {@code =} and {@code IN}, and
- * LIMIT.
+ * valid. Understands columns, aliases, {@code count}, restrictions with {@code =} and {@code IN},
+ * and LIMIT.
  */
 final class SystemQuery {
   static final String COUNT = "count()";
@@ -35,7 +35,10 @@ final class SystemQuery {
   private final List<StatementFrame.Value> values;
   private int markers;
 
-  /** The names in JSON, expressions and conditions; also {@code *} for {@code SELECT JSON *}. */
+  /**
+   * The names in JSON, expressions and WHERE restrictions; also {@code *} for {@code SELECT JSON
+   * *}.
+   */
   private final Set<String> evaluated = new HashSet<>();
 
   SystemQuery(String text, List<StatementFrame.Value> values) {

@@ -148,7 +148,7 @@ public final class SystemTables {
   }
 
   private Frame peers(
-      SystemQuery query, Rows shape, DatabaseView view, Frame request, DriverKind driver) {
+      SystemQuery query, Rows template, DatabaseView view, Frame request, DriverKind driver) {
     CqlTopology current = topology.get();
     List<Map<String, ByteBuffer>> rows = new ArrayList<>();
     List<CqlMember> peers = new ArrayList<>(current.peers());
@@ -172,7 +172,8 @@ public final class SystemTables {
       first.put(SystemQuery.COUNT, Cells.ofCount(rows.size()));
       rows = List.of(first);
     }
-    return encode(request.version(), shape, rows, (row, column) -> row.get(query.sourceOf(column)));
+    return encode(
+        request.version(), template, rows, (row, column) -> row.get(query.sourceOf(column)));
   }
 
   private static Frame unsupported(Frame request) {
@@ -249,13 +250,13 @@ public final class SystemTables {
         });
   }
 
-  /** Encodes all rows as one page, with the columns of {@code shape}. */
+  /** Encodes all rows as one page, with the columns of {@code template}. */
   private static <R> Frame encode(
       int version,
-      Rows shape,
+      Rows template,
       Collection<R> rows,
       BiFunction<R, ColumnSpec, @Nullable ByteBuffer> cell) {
-    List<ColumnSpec> columns = shape.getMetadata().columnSpecs;
+    List<ColumnSpec> columns = template.getMetadata().columnSpecs;
     Queue<List<ByteBuffer>> data = new ArrayDeque<>();
     for (R row : rows) {
       List<ByteBuffer> cells = new ArrayList<>();

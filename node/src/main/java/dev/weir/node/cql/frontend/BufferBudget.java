@@ -92,7 +92,8 @@ public final class BufferBudget {
   }
 
   /**
-   * Whether a connection may be read while it sends, so that the next shared query fills meanwhile.
+   * Whether a connection may be read while it sends, so that the next coalesced query fills
+   * meanwhile.
    */
   public boolean toleratesBacklog(long backlogBytes) {
     return backlogBytes == 0 || (!isLagging(backlogBytes) && usedBytes() < limit / 2);

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ticks the connections of one event loop in groups. With a timer for each, idle connections would
- * wake the loop more often than requests do. Runs on that loop.
+ * Runs the periodic checks of one event loop's driver connections, in groups. With a timer for
+ * each, idle connections would wake the loop more often than requests do. Runs on that loop.
  */
 public final class ConnectionTimers {
   /** Bounds the time that a request waits behind one group's ticks. */

@@ -28,13 +28,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the endpoint from being an open door into a node that authenticates its clients. A driver
+ * Decides which drivers may use the CQL endpoint of a node that authenticates its clients. A driver
  * needs a login that the database has checked, or a client certificate. It always needs the
  * certificate if the node shows one to the database, because the driver would otherwise act under
  * the node's identity.
  *
- * <p>Only a node's certificate may mark a connection as a hop. A peer asks for the nodes'
- * authorities by a TLS server name, because the drivers may have their own.
+ * <p>Only a node's certificate may mark a connection as one that forwards requests. A peer asks for
+ * the nodes' authorities by a TLS server name, because the drivers may have their own.
  */
 public final class DriverAccess {
   private static final Logger log = LoggerFactory.getLogger(DriverAccess.class);

@@ -48,7 +48,7 @@ public final class DriverRequest extends StatementProgress implements AnsweredRe
   private boolean redirected;
   private volatile boolean withdrawn;
 
-  /** Whether admission control has held it, and so tells its start. */
+  /** Whether admission control has queued the request, and so reports its start. */
   private boolean queued;
 
   private @Nullable WeirException failure;
@@ -74,7 +74,9 @@ public final class DriverRequest extends StatementProgress implements AnsweredRe
     this.connection = connection;
   }
 
-  /** Returns the driver's request behind an inspected one, also while that leads a shared query. */
+  /**
+   * Returns the driver's request behind an inspected one, also while that leads a coalesced query.
+   */
   public static DriverRequest of(CqlRequest request) {
     return (DriverRequest) request.progress().leader();
   }
@@ -193,7 +195,7 @@ public final class DriverRequest extends StatementProgress implements AnsweredRe
   public void end(@Nullable WeirException outcome, long nowNanos, RequestObservers observers) {
     failure = outcome;
     if (inspected != null && waiter() == null && !queued) {
-      // A shared read has the times of its flight.
+      // A coalesced read has the times of the query that has answered it.
       onStarted(startedNanos);
     }
     onEnded(nowNanos);

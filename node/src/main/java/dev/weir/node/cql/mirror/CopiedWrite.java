@@ -150,7 +150,7 @@ record CopiedWrite(List<Change> changes, boolean understood, boolean repeatable,
   void reportKnownRowsTo(
       MirrorPlan.MissedWrites missed, RequestStatements request, Frame answer, boolean mayArrive) {
     boolean failed = answer.opcode() != Opcode.RESULT;
-    // One condition decides on a whole batch.
+    // One LWT statement decides whether the whole batch applies.
     boolean conditional =
         changes.stream().anyMatch(change -> change.statement().access().clauses().conditional());
     boolean tellsMarkers = understood && (failed || isApplied(answer));
@@ -182,7 +182,7 @@ record CopiedWrite(List<Change> changes, boolean understood, boolean repeatable,
         <= StatementKeys.CLOCK_MARGIN.toMillis();
   }
 
-  /** Only a condition answers with rows. Their first column is {@code [applied]}. */
+  /** Only an LWT answers with rows. Their first column is {@code [applied]}. */
   private static boolean isApplied(Frame result) {
     if (result.resultKind() != ResultKind.ROWS) {
       return true;

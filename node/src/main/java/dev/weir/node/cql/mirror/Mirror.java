@@ -15,7 +15,10 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Switches the mirroring of a node's writes and the turning of its reads. Thread-safe. */
+/**
+ * Controls a node's part in a table copy: which writes it repeats on the target database, and which
+ * reads it shifts there. Thread-safe.
+ */
 public final class Mirror {
   private static final DatabasePools.Limits TARGET_LIMITS =
       new DatabasePools.Limits(Duration.ofSeconds(5), 16 << 20, 2_048, true);
@@ -83,7 +86,7 @@ public final class Mirror {
     before.ifPresent(CopyTarget::close);
   }
 
-  /** Lets the target answer the reads of this share of the partitions, 0 to 100. */
+  /** Lets the target answer the reads of this percentage of the partitions, 0 to 100. */
   public void shiftReads(int percent) {
     shiftedPercent = percent;
   }

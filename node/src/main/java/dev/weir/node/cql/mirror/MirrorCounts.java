@@ -8,7 +8,7 @@ package dev.weir.node.cql.mirror;
  * @param dropped the writes that failed at either database, or met a full queue
  * @param queued the writes that await the target's answer
  * @param targetReads the reads that the target answered
- * @param fallbackReads the turned reads that the source answered, because the target failed or was
+ * @param fallbackReads the shifted reads that the source answered, because the target failed or was
  *     slow
  * @param underWay the writes to copied tables that await the source's answer
  */

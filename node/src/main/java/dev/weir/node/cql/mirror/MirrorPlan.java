@@ -15,7 +15,7 @@ import java.util.function.Function;
  *
  * @param tables by {@code keyspace.table}, without quotes
  * @param target empty if no frame can be repeated, so that every write is missed
- * @param wall dates the writes' arrival
+ * @param wall gives the time of a write's arrival
  */
 public record MirrorPlan(
     Map<String, Table> tables, Optional<Target> target, MissedWrites missed, InstantSource wall) {

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  * of doubt, so the driver never gets an error of the target. Runs on the connection's event loop.
  */
 public final class ShiftedReads {
-  /** After this time, the source answers a turned read. */
+  /** After this time, the source answers a shifted read. */
   private static final Duration PATIENCE = Duration.ofMillis(250);
 
   /** The target sees only the copy's login, so the source confirms a driver's right this often. */
@@ -45,7 +45,7 @@ public final class ShiftedReads {
     this.hasLogin = hasLogin;
   }
 
-  /** Answers a turned read from the target, and passes any other request to the source. */
+  /** Answers a shifted read from the target, and passes any other request to the source. */
   public void read(CqlRequest request, CqlHandler source, Consumer<Frame> respond) {
     if (mirror.shiftedPercent() == 0
         || !request.isCoalescable()
@@ -75,7 +75,8 @@ public final class ShiftedReads {
   }
 
   /**
-   * Returns the target if the read names one partition, which is turned and has no write under way.
+   * Returns the target if the read names one partition, which is shifted and has no write under
+   * way.
    */
   private Optional<CopyTarget> targetFor(
       Mirror.Active active, RowAccess access, RequestStatements read) {

@@ -9,16 +9,16 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * The writes of this node that the source has and the target may lack. They bound the queue to the
- * target, and keep the reads of their partitions at the source.
+ * Tracks this node's writes that a copy's source has and its target may lack. They bound the queue
+ * to the target, and keep the reads of their partitions at the source.
  *
- * <p>Partitions share a fixed number of slots, so a read may stay at the source without need.
- * Thread-safe.
+ * <p>Partitions are hashed to a fixed number of slots, so a read may stay at the source without
+ * need. Thread-safe.
  */
 final class UnfinishedWrites {
   private static final int SLOTS = 1 << 14;
 
-  /** The slot of the writes whose partition is unknown. It holds back all reads. */
+  /** The slot of the writes whose partition is unknown. It keeps all reads at the source. */
   static final int ANY_PARTITION = SLOTS;
 
   private static final int QUEUE_BYTES = 16 << 20;
@@ -26,7 +26,10 @@ final class UnfinishedWrites {
   /** Each write counts as at least this large, so the queue holds at most 8,192. */
   private static final int MIN_WRITE_BYTES = 2_048;
 
-  /** Within this time a missed write is repaired, or the copy has turned all reads back. */
+  /**
+   * Within this time a missed write is repaired, or the copy has shifted all reads back to the
+   * source.
+   */
   static final Duration REPAIR_TIME = Duration.ofSeconds(30);
 
   private final Ticker ticker;

@@ -3,11 +3,11 @@ package dev.weir.node.cql.missed;
 import java.util.Optional;
 
 /**
- * What a repair has to know about the writes under one key.
+ * Describes the writes to one key that a copy's target may lack, so that the copy can repair them.
  *
  * @param belowQuorum whether a single replica of the source may hold a write
  * @param unsettled whether either database may still apply a write
- * @param openCondition whether a conditional write has an unknown outcome; a serial read ends it
+ * @param openCondition whether an LWT has an unknown outcome; a serial read ends it
  * @param lateMicros the newest write time that the target may still apply; or {@link #NOT_LATE}
  * @param marker that of the latest INSERT which the source has applied, or may have, to the key's
  *     one row

@@ -11,7 +11,7 @@ final class BoundValues extends AbstractList<StatementFrame.Value> {
   private final boolean named;
   private final int[] positions;
 
-  /** Moves the reader behind the values. */
+  /** Moves the reader past the values. */
   BoundValues(BodyReader reader, boolean named) {
     this.body = reader;
     this.named = named;

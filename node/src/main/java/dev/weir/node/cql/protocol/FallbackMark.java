@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Marks an answer that the region's guarantee does not cover. The mark is an entry of the custom
- * payload, because drivers log every warning.
+ * Marks an answer that may miss its consistency level's guarantee, because a region was
+ * unreachable. The mark is an entry of the custom payload, because drivers log every warning.
  *
  * <p>An answer with warnings gets the mark as a warning instead. Java drivers with native-protocol
  * 1.5.1 cannot decode an answer that has both. Version 3 has neither.

@@ -12,12 +12,15 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What two Weir nodes add to CQL on the hop to a partition's owner, or to another region. The
- * database sees none of it.
+ * The protocol extensions with which a Weir node forwards a request to a partition's owner, or to
+ * another region. The database sees none of them.
  */
 public final class ForwardFrames {
 
-  /** In SUPPORTED, a node offers to serve hops. In STARTUP, a node marks its connection. */
+  /**
+   * In SUPPORTED, a node offers to serve forwarded requests. In STARTUP, a node marks its
+   * connection.
+   */
   public static final String OPTION = "WEIR_HOP";
 
   /**
@@ -32,7 +35,7 @@ public final class ForwardFrames {
   private static final String CALLER = "weir-caller";
   private static final int MAX_NAME = 128;
 
-  /** An answer's flag that CQL leaves unused: the read has shared another read's query. */
+  /** An answer's flag that CQL leaves unused: the read was coalesced with another read. */
   private static final int JOINED = 0x80;
 
   /** Another such flag: the owner throttles the partition. */
@@ -96,7 +99,7 @@ public final class ForwardFrames {
   /**
    * Undoes {@link #wrap}.
    *
-   * @param link stands in if the request names no caller
+   * @param link the caller to use if the request names no caller
    * @throws MalformedFrameException if the payload is truncated
    */
   public static Unwrapped unwrap(Frame request, Caller link) {

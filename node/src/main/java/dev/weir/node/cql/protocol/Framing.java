@@ -85,9 +85,9 @@ enum Framing {
   }
 
   /**
-   * Starts an LZ4 block of one literal run, which costs a shared answer no compression per waiter.
-   * The Python driver takes a segment that is marked as uncompressed for 2 bytes shorter than it
-   * is.
+   * Starts an LZ4 block of one literal run, which costs a coalesced answer no compression per
+   * waiter. The Python driver takes a segment that is marked as uncompressed for 2 bytes shorter
+   * than it is.
    */
   private ByteBuf beginLiterals(ByteBufAllocator allocator, int length, boolean selfContained) {
     int runBytes = 2 + Math.floorDiv(length - TOKEN_RUN, RUN_STEP);

@@ -90,7 +90,7 @@ public final class RequestStatements {
     return ByteBuffer.wrap(frame.body()).getChar(flagsAt - Short.BYTES);
   }
 
-  /** The level of its conditions. */
+  /** The serial consistency level, which LWTs use. */
   public int serialConsistency() {
     return (frame.body()[flagsAt] & StatementFrame.SERIAL_CONSISTENCY) == 0
         ? ConsistencyLevel.SERIAL
@@ -132,7 +132,7 @@ public final class RequestStatements {
         : OptionalLong.empty();
   }
 
-  /** False if the database would date the writes by its own clock. */
+  /** False if the database would set the writes' timestamp from its own clock. */
   public boolean hasTimestamp() {
     return (frame.body()[flagsAt] & StatementFrame.TIMESTAMP) != 0;
   }

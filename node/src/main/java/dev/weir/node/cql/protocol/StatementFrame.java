@@ -64,7 +64,9 @@ public final class StatementFrame {
     timestampAt = skipParameters(reader, flags & ~VALUES);
   }
 
-  /** Skips the parameters of version 4 that follow the flags, and returns the timestamp's place. */
+  /**
+   * Skips the parameters of version 4 that follow the flags, and returns the timestamp's position.
+   */
   static int skipParameters(BodyReader reader, int flags) {
     var _ = readValues(reader, flags);
     reader.skip((flags & PAGE_SIZE) != 0 ? Integer.BYTES : 0);

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What the statements of an overdue request say about its timeout.
+ * The facts that the endpoint needs to time a request out as the database would.
  *
  * @param clause the duration of ScyllaDB's USING TIMEOUT; the longest one in a batch
  * @param writeType the type that the database names when such a write times out

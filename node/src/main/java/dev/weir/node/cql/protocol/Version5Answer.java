@@ -35,7 +35,7 @@ final class Version5Answer {
 
   /**
    * The id of a statement that is prepared without columns. It never changes, because the columns
-   * of a condition differ from one answer to the next.
+   * of an LWT differ from one answer to the next.
    */
   private static final ByteBuffer NO_COLUMNS = ByteBuffer.allocate(ID_BYTES);
 

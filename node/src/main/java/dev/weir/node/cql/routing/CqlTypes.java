@@ -12,7 +12,7 @@ import com.datastax.oss.driver.api.core.type.VectorType;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Takes nested types apart, and spells them. */
+/** Lists the types within a nested CQL type, and writes a type as CQL text. */
 public final class CqlTypes {
 
   private CqlTypes() {}

@@ -22,7 +22,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Where one statement has its partition key. A textual batch goes by its first statement.
+ * Says which bound values or literals of a statement form its partition key. A textual batch goes
+ * by its first statement.
  *
  * @param columns the table's partition key when the plan was made; empty if it was unknown
  * @param components one for each key column; empty unless the statement names its partitions

@@ -96,7 +96,7 @@ public record PartitionKey(String table, String statement, List<Component> compo
   }
 
   /**
-   * Returns a hash of 64 bits, which stands for a shareable read's {@link #of key} in a report's
+   * Returns a hash of 64 bits, which stands for a coalescable read's {@link #of key} in a report's
    * counts. It copies nothing, because every read pays for it.
    */
   public static long fingerprintOf(
@@ -144,8 +144,8 @@ public record PartitionKey(String table, String statement, List<Component> compo
   }
 
   /**
-   * Replaces a read's text with its shape, and adds the key that its literals give. It parses the
-   * text, so only reports call it.
+   * Replaces a read's text with its fingerprint, and adds the key that its literals give. It parses
+   * the text, so only reports call it.
    */
   public PartitionKey withoutLiterals(Ring ring) {
     if (statement.isEmpty()) {

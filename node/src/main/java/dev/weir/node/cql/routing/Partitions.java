@@ -81,7 +81,7 @@ public final class Partitions {
     boolean conditional =
         plan.conditional()
             || isSerial(statements)
-            || (statements.parts().size() > 1 && hasLaterCondition(statements, request));
+            || (statements.parts().size() > 1 && hasLaterLwt(statements, request));
     return Optional.of(new Partition(plan.keyspace(), plan.table(), token, conditional));
   }
 
@@ -227,7 +227,7 @@ public final class Partitions {
     return level == ConsistencyLevel.SERIAL || level == ConsistencyLevel.LOCAL_SERIAL;
   }
 
-  private boolean hasLaterCondition(RequestStatements statements, CqlRequest request) {
+  private boolean hasLaterLwt(RequestStatements statements, CqlRequest request) {
     for (Part part : statements.parts().subList(1, statements.parts().size())) {
       // IF is a reserved word, so a text needs no parsing.
       if (part.id().isPresent()

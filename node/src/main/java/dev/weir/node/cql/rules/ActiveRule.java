@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * A rule in force at this node. It keeps its counts and its places when a rule with the same id
+ * A rule in force at this node. It keeps its counts and its permits when a rule with the same id
  * replaces it.
  */
 public final class ActiveRule {

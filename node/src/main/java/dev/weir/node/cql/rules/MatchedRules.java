@@ -8,10 +8,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What all rules of one request add up to. The strictest of each kind wins, and every limit holds.
+ * The combined effect of all rules that match one request. The strictest of each kind wins, and
+ * every limit applies.
  *
  * @param rules sorted by id, without dry runs
- * @param limits the smallest first, so that a statement that waits there holds no place of a wider
+ * @param limits the smallest first, so that a statement that waits there holds no permit of a wider
  *     one
  * @param coalescing empty if the settings decide
  * @param maxAgeNanos 0 without that rule
@@ -27,7 +28,7 @@ public record MatchedRules(
     long timeoutNanos,
     Basis basis) {
 
-  /** The version of the rules and the caller that a ruling was made for. */
+  /** The version of the rules, and the caller, at the time of the match. */
   public record Basis(long version, List<String> callerNames) {
     private static final Basis NONE = new Basis(0, List.of());
   }
@@ -94,7 +95,7 @@ public record MatchedRules(
         : new MatchedRules(List.of(), Optional.empty(), List.of(), coalescing, 0, 0, Basis.NONE);
   }
 
-  /** The rules that two reads must have in common to share a query. */
+  /** The rules that two reads must have in common to coalesce. */
   public List<ActiveRule> scope() {
     return maxAgeNanos > 0 || timeoutNanos > 0 ? rules : limits;
   }

@@ -6,7 +6,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * One thing to do with some statements. The constructor throws {@code INVALID_ARGUMENT}.
+ * An operator's rule: an {@link Action}, such as a limit or a block, for the statements of a {@link
+ * Target}. The constructor throws {@code INVALID_ARGUMENT}.
  *
  * @param dryRun whether it only counts its statements
  * @param reason the operator's words, which a refused caller reads; may be empty

@@ -18,15 +18,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Files each rule under the narrowest part of its target, so that a request pays only for rules
- * that may fit it. Immutable.
+ * Indexes each rule by the narrowest part of its target, so that a request pays only for rules that
+ * may fit it. Immutable.
  */
 final class RuleIndex {
 
   /**
    * A rule, as it stands under the present schema.
    *
-   * @param alone the ruling of a request that fits no other rule
+   * @param alone the result for a request that fits no other rule
    */
   record Entry(ActiveRule active, Target target, Optional<String> problem, MatchedRules alone) {}
 

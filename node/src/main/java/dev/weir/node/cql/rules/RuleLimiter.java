@@ -5,7 +5,10 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 
-/** A node's part of a rule's limit. Statements get its places in order of arrival. Thread-safe. */
+/**
+ * Enforces this node's part of a rule's concurrency limit. Statements get permits in order of
+ * arrival. Thread-safe.
+ */
 public final class RuleLimiter {
 
   static final int MAX_WAITING = 1_024;

@@ -85,7 +85,7 @@ public final class Rules {
     resize();
   }
 
-  /** The endpoints divide each limit. Each keeps one place, or its drivers would starve. */
+  /** The endpoints divide each limit. Each keeps one permit, or its drivers would starve. */
   private void resize() {
     for (ActiveRule each : limits) {
       if (each.rule.action() instanceof Action.Limit(int most)) {
@@ -134,12 +134,12 @@ public final class Rules {
         : matchedRules.withBasis(new MatchedRules.Basis(current.version(), callerNames));
   }
 
-  /** Whether the rules have changed since a ruling with limits. */
+  /** Whether the rules have changed since a match that found limits. */
   public boolean isOutdated(MatchedRules matchedRules) {
     return !matchedRules.limits().isEmpty() && matchedRules.basis().version() != index.version();
   }
 
-  /** Replaces an {@link #isOutdated outdated} ruling. Only the request's new rules count it. */
+  /** Replaces an {@link #isOutdated outdated} match. Only the request's new rules count it. */
   public MatchedRules matchRulesAgain(
       MatchedRules earlier, Fingerprint fingerprint, List<Partition> partitions) {
     MatchedRules matchedRules =

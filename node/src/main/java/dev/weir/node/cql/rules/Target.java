@@ -12,11 +12,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The statements of a rule: those that fit each part that is not empty. The constructor throws
- * {@code INVALID_ARGUMENT}.
+ * Selects the statements that a rule applies to. A statement must match each part that is not
+ * empty. The constructor throws {@code INVALID_ARGUMENT}.
  *
  * @param table {@code keyspace.table} as reports show it, without quotes
- * @param statement the id of a {@link Shape}
+ * @param statement the id of a {@link dev.weir.node.cql.statements.Fingerprint}
  * @param partition the key as reports show it, such as {@code ('shop', 42)}
  * @param caller a driver's address, its application's name, or both as reports show them
  */

@@ -14,11 +14,11 @@ import java.util.regex.Pattern;
  * A driver's request, with what the endpoint knows about it.
  *
  * @param statement that of a QUERY or EXECUTE; for any other frame, only its kind and a batch's
- *     shape are set
+ *     fingerprint are set
  * @param keyspace the connection's keyspace; may be empty
  * @param parameters present for a QUERY or EXECUTE
  * @param prepared present for an EXECUTE
- * @param progress that of the request, or of the shared query that it leads
+ * @param progress that of the request, or of the coalesced query that it leads
  * @param partition empty until it has been looked for, and if it cannot be told
  */
 public record CqlRequest(
@@ -96,7 +96,7 @@ public record CqlRequest(
             partition);
   }
 
-  /** Returns the same request as the leader of a shared query. */
+  /** Returns the same request as the leader of a coalesced query. */
   public CqlRequest leading(StatementProgress flight) {
     return new CqlRequest(frame, statement, keyspace, parameters, prepared, flight, partition);
   }

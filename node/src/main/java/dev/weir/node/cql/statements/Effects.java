@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * What failover has to know about the statements of a request. Unlike a copy, it judges them
+ * What failover has to know about the statements of a request. Unlike a copy, it classifies them
  * without the table's schema, which a node may lack while its database is down.
  *
  * @param keyspaces empty if a text is not understood

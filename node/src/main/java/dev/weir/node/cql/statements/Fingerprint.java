@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * A statement without its values, comments and spacing. Statistics and rules go by it.
+ * A statement without its values, comments and spacing. Statistics and rules identify a statement
+ * by its fingerprint.
  *
  * @param id the same on all nodes and in all builds, because stored rules name it
  * @param text at most {@value #MAX_TEXT} characters. It may hold a value until the database has
@@ -31,7 +32,7 @@ public record Fingerprint(
     text = text.length() > MAX_TEXT ? text.substring(0, MAX_TEXT - 1) + "…" : text;
   }
 
-  /** Batches of the same statements have one shape, whatever their order and number. */
+  /** Batches of the same statements have one fingerprint, whatever their order and number. */
   public static Fingerprint ofBatch(List<Fingerprint> statements) {
     List<Fingerprint> parts =
         statements.stream()
@@ -47,7 +48,7 @@ public record Fingerprint(
   }
 
   /**
-   * Returns the shape's text for a read that the database may not have parsed.
+   * Returns the fingerprint's text for a read that the database may not have parsed.
    *
    * @param complete false if {@code start} may be cut
    */

@@ -41,8 +41,7 @@ public final class PreparedStatements {
    * @param keyspace the connection's keyspace at PREPARE, on which the id can depend
    * @param partitionKey the variables that make up the partition key; empty if unknown
    * @param alterable whether ALTER can change the result's columns or their types
-   * @param alteration the latest change of columns or variables that this node has seen under this
-   *     id
+   * @param alteration the latest change of columns that this node has seen under this id
    */
   public record Entry(
       Statement statement,
@@ -59,7 +58,7 @@ public final class PreparedStatements {
     }
   }
 
-  /** Stands for one change of a statement's shape. Only its identity matters. */
+  /** Stands for one change of a statement's columns. Only its identity matters. */
   public static final class Alteration {
     private Alteration() {}
   }

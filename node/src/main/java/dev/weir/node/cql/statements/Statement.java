@@ -6,13 +6,13 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * What the text of a statement tells about it. In doubt, a statement is not shareable.
+ * What the text of a statement tells about it. In doubt, a statement is not coalescable.
  *
  * @param text empty if it is longer than {@value #MAX_TEXT} characters
  * @param table {@code keyspace.table} of a SELECT; otherwise empty
  * @param coalescable whether it is a SELECT whose answer depends only on replicated data
  * @param wildcard whether it is a {@code SELECT *}, whose columns change with the table's
- * @param hash of a shareable read's table and the start of its text; otherwise 0
+ * @param hash of a coalescable read's table and the start of its text; otherwise 0
  */
 public record Statement(
     String text,
@@ -35,7 +35,7 @@ public record Statement(
           system_replicated_keys system_cluster_metadata system_accord system_accord_debug
           """);
 
-  /** The keywords and pure functions that may precede a parenthesis in a shareable read. */
+  /** The keywords and pure functions that may precede a parenthesis in a coalescable read. */
   private static final Set<String> PURE =
       words(
           """

@@ -2,7 +2,7 @@ package dev.weir.node.cql.statements;
 
 import dev.weir.node.foundation.requests.RequestProgress;
 
-/** The progress of a driver's request, or of a query that reads share. Any thread may call. */
+/** The progress of a driver's request, or of a coalesced query. Any thread may call. */
 public abstract class StatementProgress extends RequestProgress {
 
   private volatile boolean congested;

@@ -2,7 +2,7 @@
  * What the endpoint knows about CQL statements. Start at {@link
  * dev.weir.node.cql.statements.Statement}.
  *
- * <p>There is no grammar here; the database judges the syntax. Any thread may call.
+ * <p>There is no grammar here; the database checks the syntax. Any thread may call.
  */
 @NullMarked
 package dev.weir.node.cql.statements;

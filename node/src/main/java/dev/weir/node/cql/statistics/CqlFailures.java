@@ -24,8 +24,9 @@ import dev.weir.node.foundation.requests.Outcome;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives CQL's errors the codes of Weir, which decide what burns the error budget. The texts are
- * fixed, because the database's texts quote values. No failure is thrown, so one instance serves.
+ * Maps CQL errors to Weir's error codes, which decide whether a failure counts against the error
+ * budget. The texts are fixed, because the database's texts quote values. No failure is thrown, so
+ * one instance serves.
  */
 public final class CqlFailures {
   public static final WeirException MALFORMED =

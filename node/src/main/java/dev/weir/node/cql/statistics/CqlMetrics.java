@@ -32,7 +32,7 @@ public final class CqlMetrics {
   public static final Metric READS =
       METRICS.counter("weir.cql.reads").help("SELECT statements, except those on system tables.");
   private static final Metric COALESCABLE =
-      METRICS.counter("weir.cql.reads.shareable").help("Reads that were allowed to share a query.");
+      METRICS.counter("weir.cql.reads.shareable").help("Reads that were allowed to coalesce.");
   public static final Metric JOINED =
       METRICS
           .counter("weir.cql.reads.joined")

@@ -6,7 +6,7 @@ import java.util.List;
  * What one node's endpoint has seen since its start.
  *
  * @param coalescing the value of {@code cql.share}; with {@code off}, only {@code reads} is counted
- * @param coalescable the reads that were allowed to share
+ * @param coalescable the reads that were allowed to coalesce
  * @param joined the reads that needed no query of their own; an estimate with {@code measure}
  * @param partitions the most-read partitions first
  */
@@ -18,9 +18,10 @@ public record CqlReport(
     long joined,
     List<Partition> partitions) {
   /**
-   * A partition's shareable reads.
+   * A partition's coalescable reads.
    *
-   * @param key the partition key, or the statement's shape if the key is not among its variables
+   * @param key the partition key, or the statement's fingerprint if the key is not among its
+   *     variables
    * @param coalescedByRule whether its latest saving was real although {@code cql.share} is not
    *     {@code on}
    */

@@ -35,7 +35,7 @@ public final class HotPartitions {
   }
 
   /**
-   * Counts a shareable read, and returns its partition's counts.
+   * Counts a coalescable read, and returns its partition's counts.
    *
    * @param variables the partition key's variables; empty if unknown
    */

@@ -3,7 +3,7 @@ package dev.weir.node.cql.statistics;
 /** Where a request's answer has come from. */
 public enum Source {
   OWN_QUERY,
-  /** Its own query, but with sharing on it would have needed none. */
+  /** Its own query, but with coalescing on it would have needed none. */
   MEASURED,
   /** Another read's query, which started after it arrived. */
   SHARED,

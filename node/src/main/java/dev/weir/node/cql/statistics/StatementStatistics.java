@@ -20,8 +20,8 @@ import java.util.stream.Stream;
  * Counts the requests of the last 10 to 15 s by their {@link Fingerprint}. A short window lets a
  * new statement rise at once.
  *
- * <p>A full slice keeps the statements with the most database time, and sums up the others. So a
- * flood of distinct texts cannot push a slow statement out.
+ * <p>The window consists of time slices. A full slice keeps the statements with the most database
+ * time, and sums up the others. So a flood of distinct texts cannot push a slow statement out.
  */
 public final class StatementStatistics {
 

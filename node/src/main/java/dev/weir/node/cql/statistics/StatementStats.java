@@ -76,7 +76,7 @@ final class StatementStats {
     }
   }
 
-  /** Returns an empty tally that knows the text, which a blocked statement could not learn. */
+  /** Returns empty counts that keep the text, which a blocked statement could not learn. */
   synchronized StatementStats successor() {
     StatementStats next = new StatementStats();
     next.text = text;

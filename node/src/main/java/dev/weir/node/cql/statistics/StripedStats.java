@@ -11,7 +11,7 @@ final class StripedStats {
 
   private final Map<Long, StatementStats> stripes = new ConcurrentHashMap<>();
 
-  /** Returns the current thread's tally. */
+  /** Returns the current thread's counts. */
   StatementStats own() {
     Long thread = Thread.currentThread().threadId();
     StatementStats known = stripes.get(thread);

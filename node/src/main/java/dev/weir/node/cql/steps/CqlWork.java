@@ -39,8 +39,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A statement on its way through the stages that both ports share. They call from any thread; the
- * statement is sent and answered on its connection's event loop.
+ * A CQL statement on its way through owner routing, failover and admission control. These stages
+ * call from any thread; the statement is sent and answered on its connection's event loop.
  */
 public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
 
@@ -290,7 +290,8 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
                   sender,
                   answer);
           if (!answer.isDone()) {
-            // If the peer turns it away, a second try would cost it its place in the queue here.
+            // If the peer refuses the request, a second try would cost its position in the queue
+            // here.
             owner = null;
           }
         });

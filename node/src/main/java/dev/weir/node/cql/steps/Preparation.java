@@ -21,7 +21,10 @@ import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Keeps one connection's driver and the endpoint agreed on their prepared statements. */
+/**
+ * Runs one driver connection's PREPARE requests, and finds the statements of its prepared ids. The
+ * driver must prepare a statement again if this node does not know it, or if it has changed.
+ */
 public final class Preparation {
   /** Another keyspace's PREPARE of the same text can make a second one ambiguous too. */
   private static final int MAX_PREPARES = 4;

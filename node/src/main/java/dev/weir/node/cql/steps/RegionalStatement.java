@@ -27,7 +27,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** A statement that {@code cql.failover} lets leave the region. */
+/**
+ * A statement that may run in another region, because {@code cql.failover} covers its consistency
+ * level.
+ */
 public final class RegionalStatement extends CqlWork implements RegionalWork<Frame> {
 
   private final OtherRegions regions;
@@ -157,7 +160,7 @@ public final class RegionalStatement extends CqlWork implements RegionalWork<Fra
     var statements = new RequestStatements(request.frame());
     int level =
         !isWrite() && regions.isScylla() ? ConsistencyLevel.ALL : ConsistencyLevel.EACH_QUORUM;
-    // A lock must be in both regions before its conditions move again.
+    // An LWT's write must be in both regions before LWTs move to the other region.
     boolean lock =
         reach == Reach.LWT && isWrite() && statements.consistency() != ConsistencyLevel.ALL;
     return lock || isLocal(statements.consistency())

@@ -109,7 +109,7 @@ public final class RuleSteps {
         });
   }
 
-  /** Holds a place of each limit while the statement runs. */
+  /** Holds a permit of each limit while the statement runs. */
   public void limit(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
     if (DriverRequest.of(request).matchedRules().limits().isEmpty()) {
       next.handle(request, respond);
@@ -118,7 +118,7 @@ public final class RuleSteps {
     }
   }
 
-  /** Takes the places of its limits in their order, and returns them exactly once. */
+  /** Takes the permits of its limits in their order, and returns them exactly once. */
   private final class LimitedStatement {
     private final CqlRequest request;
     private final CqlHandler next;
@@ -161,14 +161,16 @@ public final class RuleSteps {
           context
               .rules()
               .matchRulesAgain(matchedRules, request.statement().fingerprint(), partitions);
-      // Statements that took their places in different orders could wait for each other.
+      // Statements that took their permits in different orders could wait for each other.
       List<ActiveRule> limits = matchedRules.limits();
       while (held.size() > limits.size() || !held.equals(limits.subList(0, held.size()))) {
         held.removeLast().limiter().release();
       }
     }
 
-    /** A shared query may serve other callers, so a caller's block ends it as its limit would. */
+    /**
+     * A coalesced query may serve other callers, so a caller's block ends it as its limit would.
+     */
     private void block(ActiveRule rule) {
       if (rule.namesCaller()
           && request.progress() instanceof CoalescedQuery query

@@ -15,23 +15,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A local database node, with its breaker and its load. While the breaker is open the node is
- * <i>left</i>: it gets probes, and the requests that no other node serves as well. Thread-safe.
+ * A local database node, with its circuit breaker and its load. While the breaker is open the node
+ * is <i>ejected</i>: it gets probes, and the requests that no other node serves as well.
+ * Thread-safe.
  */
 final class Coordinator {
 
   private static final Logger log = LoggerFactory.getLogger(Coordinator.class);
 
-  /** The breaker opens at the share of failures that the retry budget can just hide. */
+  /** The breaker opens at the failure rate that the retry budget can just hide. */
   private static final ProbingBreaker.Threshold THRESHOLD =
       new ProbingBreaker.Threshold(10, 50, 16);
 
-  private static final Duration FIRST_REST = Duration.ofSeconds(1);
-  private static final Duration MAX_REST = Duration.ofSeconds(4);
+  private static final Duration FIRST_COOL_DOWN = Duration.ofSeconds(1);
+  private static final Duration MAX_COOL_DOWN = Duration.ofSeconds(4);
 
   private static final Duration CONTROL_NODE_PATIENCE = Duration.ofSeconds(10);
 
-  /** A node that is taken back gets an eighth of its requests, and twice as many each second. */
+  /** A readmitted node gets an eighth of its requests, and twice as many each second. */
   private static final int RAMP_STEPS = 3;
 
   /** A node is slow above this average, if the others' median is at most a fifth of its own. */
@@ -71,7 +72,7 @@ final class Coordinator {
     this.noun = noun;
     this.node = node;
     this.ticker = ticker;
-    breaker = new ProbingBreaker(ticker, THRESHOLD, FIRST_REST, MAX_REST);
+    breaker = new ProbingBreaker(ticker, THRESHOLD, FIRST_COOL_DOWN, MAX_COOL_DOWN);
     heardNanos = ticker.nanos();
     readNanos = ticker.nanos();
   }
@@ -111,13 +112,15 @@ final class Coordinator {
     return isReachable() && !isEjected();
   }
 
-  /** A change of the home node makes drivers reload the schema, so a short rest causes none. */
+  /**
+   * A change of the control node makes drivers reload the schema, so a short cool-down causes none.
+   */
   boolean mayBeControlNode() {
     return isReachable()
         && (!isEjected() || ticker.nanos() - closedNanos < CONTROL_NODE_PATIENCE.toNanos());
   }
 
-  /** Whether a node that is being taken back should go without this request. */
+  /** Whether a node that is being readmitted should go without this request. */
   boolean isBypassed(RandomGenerator random) {
     int steps = stepsLeft.get();
     return steps > 0 && random.nextInt(1 << steps) > 0;
@@ -131,7 +134,7 @@ final class Coordinator {
     if (read) {
       readNanos = ticker.nanos();
     }
-    return (read || ticker.nanos() - readNanos > FIRST_REST.toNanos()) && breaker.tryAcquire();
+    return (read || ticker.nanos() - readNanos > FIRST_COOL_DOWN.toNanos()) && breaker.tryAcquire();
   }
 
   void onSuccess(boolean probe) {
@@ -206,7 +209,7 @@ final class Coordinator {
     return averageNanos > SLOW.toNanos();
   }
 
-  /** Whether a request shows that a node that was left as slow has not recovered. */
+  /** Whether a request shows that a node that was ejected as slow has not recovered. */
   boolean isStillSlow(long nanos) {
     return isEjected() && nanos > slowNanos;
   }

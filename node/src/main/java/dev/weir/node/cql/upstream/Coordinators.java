@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The local database nodes, and the choice among them. Thread-safe. */
+/** Chooses the local database node that coordinates a request. Thread-safe. */
 final class Coordinators {
 
   // What speaks against a node. Each outweighs all below it.
@@ -147,8 +147,8 @@ final class Coordinators {
   }
 
   /**
-   * Returns the best candidate, or another node if each candidate is tried or unreachable. A
-   * replica that is left comes before a node without the data, which would have to ask it.
+   * Returns the best candidate, or another node if each candidate is tried or unreachable. An
+   * ejected replica comes before a node without the data, which would have to ask it.
    */
   @Nullable Coordinator choose(
       UpstreamRequest request,

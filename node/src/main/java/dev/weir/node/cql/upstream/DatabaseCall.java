@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>A write that is not idempotent is never sent again once a database node has it,</b> unless
  * that node lacks its prepared statement. Any write moves to another node while it is unsent, and
- * an idempotent one also moves once after a refusal or a loss. A read is also repeated once: after
- * a loss, after an error that may be its coordinator's, or beside a late attempt.
+ * an idempotent one also moves once after a refusal or a lost connection. A read is also repeated
+ * once: after a lost connection, after an error that may be its coordinator's, or as a hedge beside
+ * a slow attempt.
  *
  * <p>A repeated request counts against a node only if another node then serves it, because the
  * statement may be at fault. Runs on the event loop that creates it.
@@ -49,7 +50,7 @@ public final class DatabaseCall extends DatabasePools.Running {
 
   /**
    * After these errors, another coordinator may succeed. A write times out on healthy ones too, if
-   * conditions compete or the leader of a counter is frozen.
+   * LWTs compete or the leader of a counter is frozen.
    */
   private static final Set<Integer> NODE_ERRORS =
       Set.of(
@@ -128,7 +129,7 @@ public final class DatabaseCall extends DatabasePools.Running {
    */
   public void start(Consumer<Outcome<Frame>> respond) {
     open(respond);
-    if (isHopeless()) {
+    if (shouldFailOver()) {
       giveUp(false, NONE_ANSWERS);
       return;
     }
@@ -159,7 +160,7 @@ public final class DatabaseCall extends DatabasePools.Running {
    * Whether a request of the session should end as not run, so that another region can serve it.
    * The failover stage moves the statements that may move, and the others wait.
    */
-  private boolean isHopeless() {
+  private boolean shouldFailOver() {
     return request.forControlNode()
         && request.kind().isRepeatable()
         && pools.isReplaceable()
@@ -429,12 +430,12 @@ public final class DatabaseCall extends DatabasePools.Running {
     if (request.kind() == RequestKind.SESSION
         && latest.connection.isQueued()
         && latest.node().isReachable()) {
-      // In a storm of logins, a driver keeps its place for as long as it is willing to wait.
+      // In a storm of logins, a driver stays in the queue for as long as it is willing to wait.
       startedNanos = pools.nanos();
     }
     if (!request.mayBeSent() && latest.withdraw()) {
       refuse(NOT_TAKEN);
-    } else if (isHopeless()) {
+    } else if (shouldFailOver()) {
       giveUp(false, NONE_ANSWERS);
     } else if (pools.isClosed() || isOverdue()) {
       timeOut(latest);

@@ -45,7 +45,7 @@ final class DatabaseConnector implements AutoCloseable {
   /** A firewall may drop the packets for the shard-aware port. */
   private static final Duration SHARD_PORT_TIMEOUT = Duration.ofMillis(500);
 
-  private static final Duration SHARD_PORT_REST = Duration.ofMinutes(1);
+  private static final Duration SHARD_PORT_COOL_DOWN = Duration.ofMinutes(1);
 
   private final Database database;
   private final EventLoops loops;
@@ -64,7 +64,7 @@ final class DatabaseConnector implements AutoCloseable {
         Caffeine.newBuilder()
             .executor(Runnable::run)
             .ticker(ticker::nanos)
-            .expireAfterWrite(SHARD_PORT_REST)
+            .expireAfterWrite(SHARD_PORT_COOL_DOWN)
             .build();
   }
 

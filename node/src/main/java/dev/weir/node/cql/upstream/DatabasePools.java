@@ -179,8 +179,8 @@ public final class DatabasePools implements AutoCloseable {
   }
 
   /**
-   * While another region can stand in, no login or PREPARE waits for a database that {@link
-   * #isCutOff}.
+   * While another region is available for failover, no login or PREPARE waits for a database that
+   * {@link #isCutOff}.
    */
   void setReplaceable(boolean now) {
     replaceable = now;
@@ -359,7 +359,7 @@ public final class DatabasePools implements AutoCloseable {
     return admitted.size();
   }
 
-  /** The number of local database nodes that are down or left. */
+  /** The number of local database nodes that are down or ejected. */
   public long nodesEjected() {
     return coordinators.all().stream().filter(node -> !node.isHealthy()).count();
   }

@@ -15,8 +15,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings the database's events to one driver. They come from the control node, because the driver
- * reads the changed schema there. Runs on the driver connection's event loop.
+ * Brings the database's events to one driver. They come from the control node, which is the
+ * database node where the driver reads the changed schema. Runs on the driver connection's event
+ * loop.
  */
 final class EventSubscription {
 

@@ -12,11 +12,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request's way to another Weir node. A hop to an owner uses only a connection that is ready,
- * so a missing node costs no time. A hop to another region waits for a connection, and tries
- * further endpoints unless a write may have run.
+ * Forwards one request to another Weir node. Forwarding to an owner uses only a connection that is
+ * ready, so a missing node costs no time. Forwarding to another region waits for a connection, and
+ * tries further endpoints unless a write may have run.
  *
- * <p>A hop has no timeout and no hedge, because its request may wait long in the other node's
+ * <p>A forwarded request has no timeout and no hedge, because it may wait long in the other node's
  * queue. That node answers each request within its own timeouts, and heartbeats tell whether it is
  * alive. Runs on the event loop that creates it.
  */
@@ -84,7 +84,7 @@ final class Forward extends DatabasePools.Running {
     return pool.pools.coordinators().find(peer).map(List::of).orElse(List.of());
   }
 
-  /** All nodes prefer the same endpoint for a partition, where their reads can share a query. */
+  /** All nodes prefer the same endpoint for a partition, where their reads can coalesce. */
   static void toRegion(
       LoginPool pool, UpstreamRequest request, CompletableFuture<Outcome<Frame>> answer) {
     var forward = new Forward(pool, pool.pools.coordinators().all(), request, answer);
@@ -190,7 +190,10 @@ final class Forward extends DatabasePools.Running {
     }
   }
 
-  /** USE and PREPARE take round trips at any endpoint of a region, so only a slow login is left. */
+  /**
+   * USE and PREPARE take round trips at any endpoint of a region, so only a slow login is a reason
+   * to try another endpoint.
+   */
   private boolean isLate(Attempt current) {
     return current.ageNanos() > UNSENT.toNanos()
         && (!regional

@@ -77,7 +77,8 @@ final class Handshake {
     supported = Optional.of(answer);
     Map<String, List<String>> options = MessageCodec.decode(answer, Supported.class).options;
     if (pools.link() == Link.PEER && !options.containsKey(ForwardFrames.OPTION)) {
-      socket.close("it serves no hop, because it is older or its cql.protect is not on");
+      socket.close(
+          "it accepts no forwarded requests, because it is older or its cql.protect is not on");
       return;
     }
     String datacenter = node.node().datacenter();

@@ -2,11 +2,14 @@ package dev.weir.node.cql.upstream;
 
 import java.time.Duration;
 
-/** What a set of pools leads to, and how long its nodes may be silent. */
+/**
+ * The kind of server that a pool connects to: a database node, a peer, or a Weir node of another
+ * region. Each kind has its own heartbeat timeouts.
+ */
 enum Link {
   DATABASE("database node", 500, 750, 750),
 
-  /** A hop has no hedge, so this leaves its read half of the drivers' timeout of 2 s. */
+  /** A forwarded read has no hedge, so these timeouts leave it half of the drivers' 2 s. */
   PEER("the CQL endpoint of", 100, 550, 550),
 
   /** Allows for round trips of 400 ms. With TLS, a connection's first answer takes three. */
@@ -18,7 +21,7 @@ enum Link {
   /** Requests that see no byte for this long trigger a heartbeat. */
   final Duration suspicious;
 
-  /** A node that ignores a heartbeat for this long is left. */
+  /** A node that ignores a heartbeat for this long is ejected. */
   final Duration frozen;
 
   /** The same for the first answer on a new connection. */

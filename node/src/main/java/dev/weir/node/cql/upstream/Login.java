@@ -44,7 +44,10 @@ public record Login(int version, List<Frame> steps, boolean complete) {
     return new Login(version, steps.stream().map(step -> marked(step, link)).toList(), complete);
   }
 
-  /** Gives a STARTUP for a Weir node the mark of a hop, in place of one application's name. */
+  /**
+   * Marks a STARTUP for a Weir node as that of a forwarding connection, and drops the application's
+   * name.
+   */
   static Frame marked(Frame step, Link link) {
     if (link == Link.DATABASE || step.opcode() != Opcode.STARTUP) {
       return step;

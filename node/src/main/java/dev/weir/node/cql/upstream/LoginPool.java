@@ -27,8 +27,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections of one login, by database node, keyspace and lane. It opens each when a request
- * needs it. While it may open none, it makes do with those that it has. Thread-safe.
+ * The connections of one login, by database node, keyspace and lane. A lane is a ScyllaDB shard, or
+ * one of several connections to a Cassandra node. The pool opens a connection when a request needs
+ * it. While it may open no further one, it uses the existing ones. Thread-safe.
  */
 public final class LoginPool {
 
@@ -124,7 +125,8 @@ public final class LoginPool {
         return each;
       }
     }
-    // A hop can go elsewhere. A call without a connection would close its driver's.
+    // A forwarded request can go elsewhere. A database call without a connection would close its
+    // driver's connection.
     return open(
         group,
         lane,

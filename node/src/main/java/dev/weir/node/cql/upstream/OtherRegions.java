@@ -36,7 +36,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLEngine;
 
-/** The other regions' CQL endpoints, the pools that lead there, and what they hold. Thread-safe. */
+/**
+ * Keeps the connection pools to the other regions' CQL endpoints, and knows which keyspaces have
+ * replicas there. Thread-safe.
+ */
 public final class OtherRegions implements AutoCloseable {
 
   private static final String KEYSPACES =

@@ -16,13 +16,16 @@ import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pools that lead to other Weir nodes of one region, whose endpoints stand in the place of
- * database nodes. They start at the first hop, so a node without one runs no timer for them.
- * Thread-safe.
+ * The connection pools for forwarding to the Weir nodes of one region. The pools treat those nodes'
+ * CQL endpoints as database nodes. They start with the first forwarded request, so a node that
+ * never forwards runs no timer for them. Thread-safe.
  */
 public final class PeerPools implements AutoCloseable {
 
-  /** For the reads of drivers' sessions in another region. The pipeline charges a hop's retries. */
+  /**
+   * For the reads of drivers' sessions in another region. The pipeline charges the retries of
+   * forwarded requests.
+   */
   private static final int SESSION_RETRIES = 100;
 
   private final DatabasePools database;

@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 
 /**
- * The ids that one database node gives statements, where they differ from the drivers' ids. They
+ * Maps the drivers' prepared statement ids to those of one database node, where they differ. They
  * differ between versions of Cassandra, and on a copy's target. Thread-safe.
  */
 final class PreparedIds {

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The exchanges in flight on one connection. Each gets the lowest free stream, from 1 on. */
+/**
+ * Assigns stream ids to the requests in flight on one connection. Each gets the lowest free stream,
+ * from 1 on.
+ */
 final class Streams {
   private final BitSet used = new BitSet();
   private @Nullable Exchange[] exchanges = new Exchange[2];

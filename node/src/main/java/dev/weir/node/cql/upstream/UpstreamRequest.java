@@ -65,7 +65,10 @@ public record UpstreamRequest(
     return partition.isPresent() && !isConditional();
   }
 
-  /** A driver that is gone may have sent a newer write. Other drivers may share its read. */
+  /**
+   * A driver that is gone may have sent a newer write. Other drivers may wait for its coalesced
+   * read.
+   */
   boolean mayBeSent() {
     return kind == RequestKind.READ || !(sender.isGone() || sender.isOverdue());
   }

@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does what an operator would do after an outage: it notes the outage's number, repairs, and
- * reports the number. It repairs only the partitions that the journals name.
+ * Repairs the local database after an outage, because it lacks the writes that ran in the failover
+ * region. Like an operator, it notes the outage's number, repairs, and reports that number as
+ * repaired. It repairs only the partitions that the journals name.
  *
  * <p>One node of the region does the work. Two that do it at once only waste reads, so the choice
  * needs no agreement.

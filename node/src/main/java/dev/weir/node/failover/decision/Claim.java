@@ -1,14 +1,16 @@
 package dev.weir.node.failover.decision;
 
 /**
- * One process's row of the lock.
+ * One process's row in {@code region_claims}. It tells the other nodes where the process runs, or
+ * wants to run, {@code LOCAL_*} statements.
  *
  * @param holder a random number of the process
  * @param version rises with each write, and is its timestamp. Its high bits are flags, which an
  *     older node takes for part of the number
- * @param outage the latest version up to which the process may have served at the refuge, or 0
- * @param moved the same for conditions that committed only there
- * @param repaired the latest absence that has been repaired, or 0
+ * @param outage the latest version up to which the process may have served at the failover region,
+ *     or 0
+ * @param moved the same for LWTs that committed only there
+ * @param repaired the latest outage that has been repaired, or 0
  */
 public record Claim(
     long holder,
@@ -20,7 +22,7 @@ public record Claim(
     long moved,
     long repaired) {
 
-  /** The flag of a claim whose stance expires. */
+  /** The flag of a claim whose routing mode expires. */
   static final long LEASED = 1L << 32;
 
   /** The flag of a process whose journal names all its unrepaired writes. */

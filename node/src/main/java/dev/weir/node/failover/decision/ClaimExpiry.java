@@ -23,7 +23,9 @@ final class ClaimExpiry {
   /** When the first read that showed each version had ended. */
   private Map<Version, Long> seenNanos = Map.of();
 
-  /** Returns the claims of a read between these times, the expired ones without their stance. */
+  /**
+   * Returns the claims of a read between these times, the expired ones without their routing mode.
+   */
   Claims apply(Claims read, long startNanos, long endNanos) {
     Map<Version, Long> latest = new HashMap<>();
     for (Claim claim : read.all()) {

@@ -4,8 +4,8 @@ import dev.weir.messages.Ticker;
 import java.time.Duration;
 
 /**
- * One uninterrupted period in which the other nodes respect this node's stance. A lease that has
- * lapsed is never valid again. Any thread may check it.
+ * One uninterrupted period in which the other nodes respect this node's routing mode. A lease that
+ * has lapsed is never valid again. Any thread may check it.
  */
 final class ClaimLease {
 

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A region's claims, on a quorum of the refuge's database. Does not block. A failed write may take
- * effect at any later time.
+ * A region's claims, on a quorum of the failover region's database. Does not block. A failed write
+ * may take effect at any later time.
  */
 public interface ClaimTable {
 
@@ -14,7 +14,7 @@ public interface ClaimTable {
   /** Stores all but {@link Claim#repaired}, unless the row has a higher version. */
   CompletionStage<?> write(Claim claim);
 
-  /** Raises each row's {@link Claim#repaired} to the given claim's absence, atomically. */
+  /** Raises each row's {@link Claim#repaired} to the given claim's outage, atomically. */
   CompletionStage<?> markRepaired(List<Claim> claims);
 
   /** Deletes a row for good. */

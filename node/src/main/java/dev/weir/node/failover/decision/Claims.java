@@ -22,8 +22,8 @@ public record Claims(List<Claim> all) {
   }
 
   /**
-   * Returns nine digits that name the unrepaired absences. Empty while a node is away, because a
-   * repair that starts then misses its later writes.
+   * Returns nine digits that name the unrepaired outages. Empty while a node is in the mode AWAY,
+   * because a repair that starts then misses its later writes.
    */
   public OptionalInt outage() {
     if (!needsRepair() || has(RoutingMode.AWAY)) {
@@ -58,7 +58,7 @@ public record Claims(List<Claim> all) {
     return !has(RoutingMode.AWAY) && !needsRepair();
   }
 
-  /** A BOTH claim shows that the database serves, so the region need not fall further behind. */
+  /** A BOTH claim shows that the database serves, so the region need not miss further writes. */
   boolean allowAway() {
     return !has(RoutingMode.HOME) && (!has(RoutingMode.BOTH) || has(RoutingMode.AWAY));
   }
@@ -68,7 +68,7 @@ public record Claims(List<Claim> all) {
         .allMatch(claim -> claim.lwtRegion() == place || claim.lwtRegion() == LwtRegion.NOWHERE);
   }
 
-  /** Whether only the refuge may know some conditional writes. */
+  /** Whether only the failover region may know some LWT writes. */
   public boolean haveMovedLwt() {
     return all.stream().anyMatch(claim -> claim.moved() > claim.repaired());
   }

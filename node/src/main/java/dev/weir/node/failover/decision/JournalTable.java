@@ -4,8 +4,9 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The journals of a region's processes, on a quorum of the failover region's database. Does not
- * block. A failed write may take effect at any later time.
+ * Stores the journals, which list the partitions that a region's nodes have written in the failover
+ * region during an outage. It uses a quorum of the failover region's database. Does not block. A
+ * failed write may take effect at any later time.
  */
 public interface JournalTable {
 
@@ -24,6 +25,6 @@ public interface JournalTable {
   /** Returns a bucket's next entries in order. A page that is not full is the last. */
   CompletionStage<List<JournalEntry>> read(long holder, int bucket, JournalEntry after);
 
-  /** Deletes a bucket's entries up to the claim's absence. Those of a later outage stay. */
+  /** Deletes a bucket's entries up to the claim's outage. Those of a later outage stay. */
   CompletionStage<?> delete(Claim claim, int bucket);
 }

@@ -1,6 +1,9 @@
 package dev.weir.node.failover.decision;
 
-/** Where a node runs {@code LOCAL_SERIAL}. The names are stored. */
+/**
+ * The region where a node runs lightweight transactions (LWTs) at {@code LOCAL_SERIAL}. {@code
+ * HOME} is the local region, and {@code REFUGE} the failover region. The names are stored.
+ */
 public enum LwtRegion {
   HOME,
   REFUGE,

@@ -6,14 +6,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
-/** A period in which a node serves in one way. Counts the statements that rely on it. */
+/**
+ * A period in which a node keeps one {@link RoutingMode} and one {@link LwtRegion}. It counts its
+ * running statements, so that the node can wait for them before it gives the mode up.
+ */
 public final class ModeLease {
 
   /** Remembers the partitions that are written in the failover region alone. */
   @FunctionalInterface
   public interface Journal {
 
-    /** For a term without such writes, or whose region will need a full repair. */
+    /** For a mode lease without such writes, or whose region will need a full repair. */
     Journal NONE = _ -> CompletableFuture.completedFuture(true);
 
     /** A write may be acknowledged only after this has succeeded. */
@@ -50,7 +53,7 @@ public final class ModeLease {
     return routingMode;
   }
 
-  /** Unless the stance names the same place, a condition must commit in every region. */
+  /** Unless the routing mode names the same region, an LWT must commit in every region. */
   public LwtRegion lwtRegion() {
     return lwtRegion;
   }
@@ -66,7 +69,7 @@ public final class ModeLease {
   }
 
   /**
-   * Whether the other nodes may have stopped respecting the stance. Ask after an answer has
+   * Whether the other nodes may have stopped respecting the routing mode. Ask after an answer has
    * arrived.
    */
   public boolean hasLapsed() {
@@ -102,7 +105,7 @@ public final class ModeLease {
     return statements.get() == 0;
   }
 
-  /** Whether a node with these rights may pass the term's answers on. */
+  /** Whether a node with these rights may pass the mode lease's answers on. */
   boolean isCoveredBy(Rights rights) {
     return (routingMode == rights.routingMode() || !routingMode.needsLock() || hasLapsed())
         && (lwtRegion == rights.lwtRegion() || lwtRegion == LwtRegion.NOWHERE);

@@ -5,15 +5,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The current term, and the ended ones that still have statements.
+ * The current {@link ModeLease}, and the ended ones that still have running statements.
  *
- * <p>No statement is overlooked. It counts itself, and then checks that its term is current. A
- * change replaces the term, and then reads the count. Any thread may call {@link #enter} and {@link
- * #current}; the owner's lock guards the rest.
+ * <p>No statement is overlooked. It counts itself, and then checks that its mode lease is current.
+ * A change replaces the mode lease, and then reads the count. Any thread may call {@link #enter}
+ * and {@link #current}; the owner's lock guards the rest.
  */
 final class ModeLeases {
 
-  /** The longest wait for an ended term's statements. */
+  /** The longest wait for an ended mode lease's statements. */
   private static final long DRAIN_NANOS = Duration.ofSeconds(5).toNanos();
 
   private record Ended(ModeLease modeLease, long atNanos) {}
@@ -46,7 +46,10 @@ final class ModeLeases {
     current = next;
   }
 
-  /** Returns whether no statement needs more than {@code kept}. Revokes the terms that overstay. */
+  /**
+   * Returns whether no statement needs more than {@code kept}. Revokes the mode leases that
+   * overstay.
+   */
   boolean drainTo(Rights kept, boolean atOnce, long nowNanos) {
     boolean drained = true;
     for (Ended each : ended) {
@@ -64,7 +67,7 @@ final class ModeLeases {
     return drained;
   }
 
-  /** Revokes the ended terms of this stance. */
+  /** Revokes the ended mode leases of this routing mode. */
   void revoke(RoutingMode routingMode) {
     ended.stream()
         .map(Ended::modeLease)

@@ -4,7 +4,10 @@ import dev.weir.node.failover.overrides.OverrideSet;
 import dev.weir.topology.Region;
 import java.time.Instant;
 
-/** The operators' overrides that bear on a region's decision. */
+/**
+ * The operators' overrides that affect a region's routing mode: an evacuation, or a region declared
+ * lost.
+ */
 public record Orders(boolean evacuated, boolean lost, boolean failoverRegionLost) {
 
   public static final Orders NONE = new Orders(false, false, false);

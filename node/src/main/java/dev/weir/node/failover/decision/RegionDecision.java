@@ -4,12 +4,12 @@ package dev.weir.node.failover.decision;
 public interface RegionDecision {
 
   /**
-   * Counts a statement until {@link ModeLease#leave}. Lock-free. A write that enters an AWAY term
-   * makes the region behind.
+   * Counts a statement until {@link ModeLease#leave}. Lock-free. After a write in the mode AWAY,
+   * the region needs repair.
    */
   ModeLease enter(boolean writes);
 
-  /** Returns the term of new statements, which is a new object after each change. */
+  /** Returns the mode lease of new statements, which is a new object after each change. */
   ModeLease current();
 
   /**

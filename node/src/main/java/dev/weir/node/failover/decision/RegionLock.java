@@ -16,18 +16,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One node's part in the lock whose modes are HOME and AWAY.
+ * Keeps a region's nodes from running {@code LOCAL_*} statements in different regions, where reads
+ * would miss writes. The routing modes HOME (local region) and AWAY (failover region) exclude each
+ * other like the modes of a lock. Each node publishes the {@link Rights} that it wants in its
+ * {@link Claim}.
  *
  * <pre>
- *   to gain a right:  want it ─► write the claim ─► read all ─► still want it ─► hold it ─► term
- *   to give it up:    end the term ─► drain or revoke it ─► drop the right ─► write the claim
+ *   to gain a right:  want it ─► write the claim ─► read all ─► still want it ─► hold it ─► serve
+ *   to give it up:    end the mode lease ─► drain or revoke it ─► drop the right ─► write the claim
  * </pre>
  *
  * <p>A node wants no new right that another claim excludes. It awaits one call of the table at a
  * time, so a read always starts after the write that it confirms. Statements take no monitor.
  *
- * <p>With {@code cql.failover: auto}, the stance lasts only as long as a {@link ClaimLease}. The
- * node renews it by the same write and read.
+ * <p>With {@code cql.failover: auto}, the routing mode lasts only as long as a {@link ClaimLease}.
+ * The node renews it by the same write and read.
  */
 public final class RegionLock implements RegionDecision {
 
@@ -72,7 +75,7 @@ public final class RegionLock implements RegionDecision {
   private boolean healthy;
   private boolean stopped;
 
-  /** Whether the node has lost its database and can reach the refuge. */
+  /** Whether the node has lost its database and can reach the failover region. */
   private boolean leaving;
 
   private long leavingSinceNanos;
@@ -244,14 +247,14 @@ public final class RegionLock implements RegionDecision {
     RoutingMode routingMode = wantedMode();
     boolean away = routingMode == RoutingMode.AWAY && held.routingMode() == RoutingMode.AWAY;
     LwtRegion lwtRegion = wantedLwtRegion(away);
-    // Only a holder marks the conditions as moved, or a stale claim would justify itself.
+    // Only a holder marks the LWTs as moved, or a stale claim would justify itself.
     boolean atFailoverRegion =
         lwtRegion == LwtRegion.REFUGE && held.lwtRegion() == LwtRegion.REFUGE;
     return new Rights(routingMode, lwtRegion, away && atFailoverRegion);
   }
 
   private RoutingMode wantedMode() {
-    // Only the refuge can give HOME back, so the node keeps it until the refuge has answered.
+    // Regaining HOME needs the failover region, so the node keeps HOME until that region answers.
     if ((held.routingMode() == RoutingMode.HOME && !(leaving && fresh))
         || (held.routingMode() == RoutingMode.AWAY && !healthy)) {
       return held.routingMode();
@@ -276,7 +279,7 @@ public final class RegionLock implements RegionDecision {
         : LwtRegion.NOWHERE;
   }
 
-  /** Begins a new term, unless the current one fits these rights. */
+  /** Begins a new mode lease, unless the current one fits these rights. */
   private void serveWith(Rights rights) {
     RoutingMode routingMode = modeWith(rights);
     boolean unmarked =
@@ -309,10 +312,10 @@ public final class RegionLock implements RegionDecision {
     }
     if (!stopped) {
       log.info(
-          "CQL stance {}, conditions {}{}",
+          "CQL routing mode {}, LWT region {}{}",
           Metric.labelValue(routingMode),
           Metric.labelValue(lwtRegion),
-          needsRepair ? "; the region is behind" : "");
+          needsRepair ? "; the region needs repair" : "");
     }
   }
 
@@ -374,7 +377,7 @@ public final class RegionLock implements RegionDecision {
         : POLL_DURING_REPAIR;
   }
 
-  /** An AWAY claim counts as an absence in advance, because its holder may crash. */
+  /** An AWAY claim records an outage in advance, because its holder may crash. */
   private Claim nextClaim() {
     version++;
     return new Claim(
@@ -409,7 +412,7 @@ public final class RegionLock implements RegionDecision {
     tidy(connected().claims());
   }
 
-  /** After a lapse, the node competes for its stance like a new one. */
+  /** After a lapse, the node competes for its routing mode like a new one. */
   private void renewLease() {
     ClaimLease renewed = lease.renewed(writtenNanos);
     if (!renewed.equals(lease)) {
@@ -418,7 +421,7 @@ public final class RegionLock implements RegionDecision {
     lease = renewed;
   }
 
-  /** Keeps the rights that are held, because their terms may still be draining. */
+  /** Keeps the rights that are held, because their mode leases may still be draining. */
   private Rights granted() {
     if (orders.failoverRegionLost()) {
       boolean free = claims.allowLocal() && claims.allowLwt(LwtRegion.HOME);
@@ -475,7 +478,7 @@ public final class RegionLock implements RegionDecision {
 
   private void failed(String reason) {
     if (problem.isEmpty()) {
-      log.warn("cannot reach the region's claims in the refuge: {}", reason);
+      log.warn("cannot reach the region's claims in the failover region: {}", reason);
     }
     problem = Optional.of(reason);
     fresh = false;
@@ -496,7 +499,7 @@ public final class RegionLock implements RegionDecision {
 
   /**
    * Records that a repair or a catch-up has run since {@link Claims#outage} showed this number.
-   * Completes with false if the region is behind for another outage.
+   * Completes with false if the region needs repair for another outage.
    */
   public CompletionStage<Boolean> markRepaired(int number) {
     ClaimTable failoverRegion = connected().claims();

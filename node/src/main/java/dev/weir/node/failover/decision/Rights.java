@@ -1,10 +1,10 @@
 package dev.weir.node.failover.decision;
 
 /**
- * What a node wants, claims or holds of the lock.
+ * The routing mode and the LWT region that a node wants, claims or holds in the {@link RegionLock}.
  *
- * @param moved whether conditions may commit at the refuge alone, which keeps them there until the
- *     repair
+ * @param moved whether LWTs may commit at the failover region alone, which keeps them there until
+ *     the repair
  */
 record Rights(RoutingMode routingMode, LwtRegion lwtRegion, boolean moved) {
 

@@ -9,7 +9,7 @@ public enum RoutingMode {
    * claims nothing.
    */
   WAITING,
-  /** Unchanged, at the refuge. */
+  /** Unchanged, at the failover region. */
   AWAY,
   /** On a quorum of every region, which is safe whatever the other nodes do. */
   BOTH,

@@ -47,7 +47,7 @@ public record RegionOverride(
   public record Serve() implements Action {}
 
   /**
-   * The region's nodes send a growing share of client requests to other regions.
+   * The region's nodes send a growing percentage of client requests to other regions.
    *
    * @param steps 1 to {@value #MAX_STEPS} non-decreasing percentages from 1 to 100
    * @param each the duration of a step, 0 s to 1 h; the last step lasts until the override ends

@@ -28,7 +28,7 @@ public final class CrossRegionLimit {
   private static final int INITIAL_LIMIT = 16;
   private static final int MAX_LIMIT = 512;
 
-  /** Small, because a queued statement holds a slot of admission control. */
+  /** Small, because a queued statement holds a permit of admission control. */
   private static final int MAX_QUEUED = 32;
 
   /** Cassandra's default read timeout; its write timeout is shorter. */

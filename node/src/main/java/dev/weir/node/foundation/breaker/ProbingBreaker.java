@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Opens after too many failures. It then admits one call after each rest, until one succeeds. Each
- * failed call doubles the rest.
+ * A circuit breaker that opens after too many failures. It then admits one call after each
+ * cool-down, until one succeeds. Each failed call doubles the cool-down.
  */
 public final class ProbingBreaker {
 

@@ -1,6 +1,6 @@
 package dev.weir.node.foundation.requests;
 
-/** Hears of each request that the pipeline or the CQL endpoint has answered or failed. */
+/** Is notified of each request that the pipeline or the CQL endpoint has answered or failed. */
 @FunctionalInterface
 public interface AnswerListener {
 

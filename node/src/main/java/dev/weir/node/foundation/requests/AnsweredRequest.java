@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A request of either port at its end. No method reads a clock. */
+/** A completed request, of the native port or the CQL endpoint. No method reads a clock. */
 public interface AnsweredRequest {
   /** The outcome of a request that succeeded. */
   String OK = "ok";

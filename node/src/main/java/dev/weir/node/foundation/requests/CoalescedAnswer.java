@@ -10,7 +10,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One waiter's view of an answer that many waiters get.
+ * One read's part of the answer to a coalesced query.
  *
  * @param whole the common answer
  * @param part the waiter's part of the page; empty for the whole answer

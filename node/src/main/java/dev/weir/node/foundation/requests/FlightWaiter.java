@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A read's place in a flight. Read it only at the read's end. */
+/**
+ * How a coalesced read got its answer: which query (flight) it waited for, and with how many other
+ * reads. Valid only once the read has completed.
+ */
 public interface FlightWaiter {
 
   /** The flight that answered the read, or else the last one it waited for; null if none began. */

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** A request of Weir's own protocol at its end. */
+/** A completed request of Weir's own protocol. */
 public interface NativeRequest extends AnsweredRequest {
   /** The place between two words of a class name. */
   Pattern WORD_BOUNDARY = Pattern.compile("(?<=[a-z])(?=[A-Z])");

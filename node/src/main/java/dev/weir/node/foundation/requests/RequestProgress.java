@@ -9,17 +9,16 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a request or a flight has been on this node. Both are the callers of their calls, so each
- * stage can reach this object. {@link RequestTimes} evaluates it for slow and sampled requests.
+ * Records when a request or a coalesced query (flight) passed each stage of this node. A stage
+ * reaches this object through its call's caller. {@link RequestTimes} evaluates it for slow and
+ * sampled requests.
  *
  * <p>A fast request pays only for a few stores: the stages pass in times that they have read
  * anyway. The fields have no lock. A request that expires may thus miss its flight's latest step.
  */
 public abstract class RequestProgress implements QueuedCaller {
 
-  /**
-   * The stages behind coalescing. A separate object, because a flight's waiters never get there.
-   */
+  /** The stages after coalescing. A separate object, because a flight's waiters never get there. */
   static final class Route {
 
     /** Whether it has reached admission control. */
@@ -55,14 +54,14 @@ public abstract class RequestProgress implements QueuedCaller {
     this.arrivedNanos = arrivedNanos;
   }
 
-  /** The progress behind a call's caller; null for the node's own calls. */
+  /** The progress of a call's caller; null for the node's own calls. */
   public static @Nullable RequestProgress of(Caller caller) {
     return caller instanceof QueuedCaller queued && queued.origin() instanceof RequestProgress known
         ? known
         : null;
   }
 
-  /** The span behind a call's caller; null unless the call is sampled. */
+  /** The span of a call's caller; null unless the call is sampled. */
   public static @Nullable RequestSpan spanOf(Caller caller) {
     RequestProgress progress = of(caller);
     return progress == null ? null : progress.span;
@@ -131,7 +130,7 @@ public abstract class RequestProgress implements QueuedCaller {
     return endNanos;
   }
 
-  /** Its place in a flight; null if it was not coalesced. */
+  /** Its role in a flight; null if it was not coalesced. */
   public final @Nullable FlightWaiter waiter() {
     return waiter;
   }

@@ -8,7 +8,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Sets worker numbers aside for their eighths. Thread-safe.
+ * Reserves a worker number while clients lease eighths of it, so that no process leases the whole
+ * number and generates the same ids. Thread-safe.
  *
  * <p>A divided number is leased to {@link LeaseRow#DIVIDED}, by the same transactions as to any
  * other holder. All nodes act for this holder. An eighth is granted only for a period that a

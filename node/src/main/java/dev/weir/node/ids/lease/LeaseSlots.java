@@ -4,8 +4,8 @@ import dev.weir.messages.EighthGrant;
 import dev.weir.messages.MessageId;
 
 /**
- * Numbers the rows of a {@link LeaseTable}. A worker number is its own slot. The eighths follow,
- * from slot 512.
+ * Numbers the rows of a {@link LeaseTable}; a row's number is its slot. A whole worker number has
+ * the slot of the same number. The eighths follow, from slot 512.
  */
 public final class LeaseSlots {
 

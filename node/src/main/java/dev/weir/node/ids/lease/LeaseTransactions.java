@@ -23,18 +23,18 @@ import java.util.concurrent.CompletionStage;
  * </pre>
  *
  * <p>A grant is [now, now + life), or [since, until) if the holder's row is ahead of the renewal. A
- * holder that releases its slot promises to generate no id dated at or after {@code end}. Two
- * invariants follow for each slot:
+ * holder that releases its slot promises to generate no id with a timestamp at or after {@code
+ * end}. Two invariants follow for each slot:
  *
  * <pre>
  *   time &lt; until    for every id of the current holder
  *   time &lt; since    for every id of all earlier holders
  * </pre>
  *
- * <p>The first holds because ids are dated within grants, and only a release lowers until. The
- * second holds because take sets since = now ≥ until, and since never decreases. A wrong clock can
- * delay, shorten or deny a lease, but cannot cause an overlap. Rows have no TTL, because expiry
- * would lose this order; each slot has at most one.
+ * <p>The first holds because the ids' timestamps lie within grants, and only a release lowers
+ * until. The second holds because take sets since = now ≥ until, and since never decreases. A wrong
+ * clock can delay, shorten or deny a lease, but cannot cause an overlap. Rows have no TTL, because
+ * expiry would lose this order; each slot has at most one.
  *
  * <p>A transaction that timed out may still be applied. The holder then gets that lease when it
  * retries; otherwise the lease expires.

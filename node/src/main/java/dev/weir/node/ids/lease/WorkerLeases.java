@@ -154,7 +154,7 @@ public final class WorkerLeases {
   /**
    * Releases a lease early. Does nothing if it belongs to another holder or region.
    *
-   * @param rest the unused period; the holder generates no id dated within it
+   * @param rest the unused period; the holder generates no id with a timestamp within it
    */
   public CompletionStage<Void> end(UUID holder, WorkerLease rest, Deadline deadline) {
     return end(rest.worker(), holder, rest, deadline);

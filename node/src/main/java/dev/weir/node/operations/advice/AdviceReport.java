@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The response of {@code GET /advice}.
  *
- * @param node the node that judged
+ * @param node the node that evaluated the rules
  * @param needsOperator how many findings are critical or warnings
  * @param advice worst first
  */

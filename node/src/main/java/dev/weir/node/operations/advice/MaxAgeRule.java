@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A {@code max-age} rule in force, which marks the held partitions that it may cover.
+ * A {@code max-age} rule in force, which marks the throttled partitions that it may cover.
  *
  * @param narrowed whether it covers only some statements or callers
  */

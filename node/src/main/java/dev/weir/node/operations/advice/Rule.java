@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** All rules, causes before their effects. Scripts rely on the names. */
+/** The rules of {@code weir advise}, causes before their effects. Scripts rely on the names. */
 public enum Rule {
   DATABASE_UNAVAILABLE(CRITICAL, 2, 10),
   REGION_STALE(CRITICAL, 2, 10),
@@ -79,12 +79,12 @@ public enum Rule {
       case REGION_SPLIT -> "a-region-is-split";
       case REFUGE_UNREACHABLE, ABSENT_NODE_CLAIMS, FAILOVER_SETTING_DIFFERS ->
           "cql-failover-is-blocked";
-      case REGION_BEHIND -> "a-region-is-behind";
+      case REGION_BEHIND -> "a-region-needs-repair";
       case NODE_NOT_READY -> "check-a-node";
       case NODE_WITHOUT_DATABASE -> "one-node-has-lost-its-database";
       case SLOW_DATABASE_NODE, OVERLOAD -> "a-database-is-slow";
       case TOMBSTONE_SCAN -> "reads-scan-tombstones";
-      case HELD_PARTITION -> "a-partition-is-held-back";
+      case HELD_PARTITION -> "a-partition-is-throttled";
       case HEAP_FULL -> "the-heap-is-full";
       case CLOCK_OFFSET -> "a-nodes-clock-is-wrong";
       case CERTIFICATE_EXPIRY -> "a-certificate-expires";

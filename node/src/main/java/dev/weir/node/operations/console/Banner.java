@@ -6,7 +6,7 @@ import dev.weir.node.foundation.config.Settings;
 import java.util.List;
 
 /**
- * What tells one deployment's console from another's.
+ * The deployment's name and colour at the top of the console, from {@code admin.banner}.
  *
  * @param name empty if none is set
  * @param colour a word, because the page has a legible shade of each for light and dark

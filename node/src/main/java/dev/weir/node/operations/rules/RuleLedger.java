@@ -14,8 +14,9 @@ import java.util.stream.Stream;
 /**
  * The latest change of each rule of a region. Copies that are merged with each other converge.
  *
- * <p>A removal stays as an entry, so that an old copy cannot bring its rule back. The oldest
- * removals give way to the {@code horizon}. Its JSON is stored, and other versions read it.
+ * <p>A removal stays as an entry, so that an old copy cannot bring its rule back. To bound its
+ * size, the ledger drops the oldest removals and raises the {@code horizon}. Its JSON is stored,
+ * and other versions read it.
  *
  * @param horizon a rule up to this revision counts as removed unless this ledger has it
  * @param entries by the rule's id

@@ -89,7 +89,7 @@ final class RuleReplica {
     }
     if (held.entry().isEmpty()) {
       throw WeirException.invalid(
-          "rule %s stands in the configuration; remove it from cql.rules and restart the node"
+          "rule %s is set in the configuration; remove it from cql.rules and restart the node"
               .formatted(id));
     }
     adopt(ledger.without(id, wall.instant()));

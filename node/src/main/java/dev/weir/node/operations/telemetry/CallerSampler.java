@@ -54,7 +54,7 @@ final class CallerSampler {
     return window;
   }
 
-  /** The weights of the sampled reads. They give shares; the rates come from exact counts. */
+  /** The weights of the sampled reads. They give proportions; the rates come from exact counts. */
   record Window(Map<ChannelId, Map<CallerIdentity, Long>> weights) {
 
     /** Divides a channel's reads among its callers. */

@@ -15,7 +15,7 @@ public record DatabaseState(Condition condition, String text) {
     UNKNOWN,
     /** It gets all of its region's traffic. */
     HEALTHY,
-    /** It answers again and gets a growing share of the traffic. */
+    /** It answers again and gets a growing percentage of the traffic. */
     RECOVERING,
     /** It is unreachable, lacks replicas or tables, or its breaker is open. */
     DOWN

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * @param slow slow and failed requests, newest first; at most {@value #MAX_SLOW}
  * @param events the timeline, oldest first
  * @param findings what the nodes found out about themselves, worst first
- * @param held the channels and CQL partitions that were held back in the last minute
+ * @param held the channels and CQL partitions that were throttled in the last minute
  * @param cql the statements and rules of each fresh region that reports any
  */
 public record DeploymentSnapshot(

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
  * @param owners the channel's owner in each region that reads it; empty for a partition
  * @param nodes the number of nodes at which clients read it
  * @param callers the busiest first; at most {@value #MAX_CALLERS}
- * @param wouldSave the part of {@code queries} that sharing would save; empty unless a CQL endpoint
- *     measures
+ * @param wouldSave the part of {@code queries} that coalescing would save; empty unless a CQL
+ *     endpoint measures
  */
 public record HotKey(
     Kind kind,
@@ -88,7 +88,10 @@ public record HotKey(
     this(kind, table, key, reads, queries, owners, nodes, callers, Optional.empty());
   }
 
-  /** Returns the share of reads that need no query of their own when sharing is on, 0 to 100. */
+  /**
+   * Returns the percentage of reads that need no query of their own when coalescing is on, 0 to
+   * 100.
+   */
   public int savedPercent() {
     long needed = queries - wouldSave.orElse(0L);
     return reads <= needed ? 0 : (int) (100.0 * (reads - needed) / reads);

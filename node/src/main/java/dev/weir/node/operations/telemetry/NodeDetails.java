@@ -12,8 +12,8 @@ import java.util.Optional;
  * @param limit the adaptive limit of requests at the database
  * @param storageFormat the highest storage format that it can use; empty from an older node
  * @param recordsLateWrites empty from an older node
- * @param stance how it serves {@code LOCAL_*} statements; empty without {@code cql.failover: auto}
- *     or {@code region}
+ * @param stance its routing mode for {@code LOCAL_*} statements; empty without {@code cql.failover:
+ *     auto} or {@code region}
  * @param catchUp the progress in words; empty unless this node runs a catch-up
  */
 public record NodeDetails(

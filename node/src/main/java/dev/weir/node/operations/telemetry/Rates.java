@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param failed errors other than refusals
  * @param refused requests that were shed because of load
  * @param writes answered writes; empty from an older node
- * @param wouldSave the part of {@code databaseReads} that sharing would save; empty unless a CQL
+ * @param wouldSave the part of {@code databaseReads} that coalescing would save; empty unless a CQL
  *     endpoint measures
  */
 public record Rates(

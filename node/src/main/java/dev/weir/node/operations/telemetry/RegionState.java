@@ -43,7 +43,7 @@ public record RegionState(
    * An operator's override.
    *
    * @param lost true if the region is declared lost, false if it is evacuated
-   * @param awayPercent the share of its requests that an evacuation sends elsewhere
+   * @param awayPercent the percentage of its requests that an evacuation sends elsewhere
    * @param endsAtMillis empty if it lasts until an operator ends it
    */
   public record ActiveOverride(

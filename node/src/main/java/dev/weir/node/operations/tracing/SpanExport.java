@@ -42,7 +42,9 @@ final class SpanExport implements SpanExporter {
             .build();
   }
 
-  /** Takes a place in the queue, or counts the span as dropped. The library's queue counts none. */
+  /**
+   * Takes a permit for the queue, or counts the span as dropped. The library's queue counts none.
+   */
   boolean tryReserve() {
     boolean reserved = room.tryAcquire();
     if (!reserved) {

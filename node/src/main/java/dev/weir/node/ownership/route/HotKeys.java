@@ -26,7 +26,7 @@ public final class HotKeys {
   static final Duration COOLING = Duration.ofSeconds(2);
   static final int MAX_KEYS = 1_024;
 
-  private final Throttling held;
+  private final Throttling throttling;
   private final Ticker ticker;
   private final TopChannels rates;
 
@@ -42,10 +42,10 @@ public final class HotKeys {
   /**
    * Creates an empty set.
    *
-   * @param held whether admission control throttles a key, which makes it hot
+   * @param throttling whether admission control throttles a key, which makes it hot
    */
-  public HotKeys(Throttling held, Ticker ticker) {
-    this.held = held;
+  public HotKeys(Throttling throttling, Ticker ticker) {
+    this.throttling = throttling;
     this.ticker = ticker;
     this.rates = new TopChannels(ticker);
   }
@@ -58,7 +58,7 @@ public final class HotKeys {
       return true;
     }
     boolean heats =
-        (count >= HOT_UNANSWERED || isFrequent(key) || held.test(key, false))
+        (count >= HOT_UNANSWERED || isFrequent(key) || throttling.test(key, false))
             && hot.size() < MAX_KEYS;
     if (heats) {
       hot.put(key, ticker.nanos());
@@ -75,7 +75,7 @@ public final class HotKeys {
   }
 
   boolean isThrottledHere(long key, boolean writes) {
-    return held.test(key, writes);
+    return throttling.test(key, writes);
   }
 
   /** Whether the key's writes go to its owner. */

@@ -40,9 +40,10 @@ import java.util.function.Supplier;
  *       may be the only node that has lost the database.
  * </ol>
  *
- * <p>CQL drivers cannot aim at owners, so their statements hop only while their partition is
- * {@linkplain HotKeys hot}. Those that queue here before the owner can take them follow later. Step
- * 4 is left to the driver. A request that is not repeatable never moves on after it may have run.
+ * <p>CQL drivers cannot aim at owners, so their statements are forwarded only while their partition
+ * is {@linkplain HotKeys hot}. Those that queue here before the owner can take them follow later.
+ * Step 4 is left to the driver. A request that is not repeatable never moves on after it may have
+ * run.
  */
 public final class OwnerRouting implements RequestHandler, SharedStage {
 
@@ -72,7 +73,7 @@ public final class OwnerRouting implements RequestHandler, SharedStage {
    * @param budget limits retries on the standby, because a dead database would fail every request
    *     twice
    * @param aboveLimit whether the node exceeds its in-flight limit. A request that returns from
-   *     {@code reentry} may find its place taken, and must then start no further work
+   *     {@code reentry} may find its permit taken, and must then start no further work
    */
   public OwnerRouting(
       NodeId self,

@@ -32,9 +32,9 @@ public interface RoutedWork<T> extends Work<T> {
   boolean isThrottledAtOwner();
 
   /**
-   * Lets it leave a local queue for the owner. If its key is hot and the owner takes hops when its
-   * turn comes, it does not run, and the later stages fail with {@link Outcome.Cause#REDIRECTED}.
-   * That happens at most once, and never after another node has had it.
+   * Lets it leave a local queue for the owner. If its key is hot and the owner accepts forwarded
+   * requests when its turn comes, it does not run, and the later stages fail with {@link
+   * Outcome.Cause#REDIRECTED}. That happens at most once, and never after another node has had it.
    */
   void moveWhenDequeued(NodeId owner, LongPredicate hot);
 }

@@ -1,5 +1,6 @@
 /**
- * Routes requests to their channel's owner in at most one hop, and detects hot channels.
+ * Routes requests to their channel's owner and detects hot channels. A request is forwarded to an
+ * owner at most once.
  *
  * <p>Start at {@link dev.weir.node.ownership.route.OwnerRouting}. Any thread may call; nothing
  * blocks.

@@ -116,7 +116,7 @@ public final class FormatChange {
     }
     if (row.stage() == CLEARING) {
       settle("stop writing format 2");
-      // No index entry is dated later than this. Those of the next upgrade must be.
+      // No index entry has a later timestamp than this. Those of the next upgrade need a later one.
       long clearedMillis = wall.millis() + driftMillis;
       // Also proves that no other change has taken over during the wait.
       store(row.next(CLEARING, Math.max(row.fromMillis(), clearedMillis + driftMillis + 1)));

@@ -61,7 +61,10 @@ public final class FormatGate<M> {
    */
   private record Lease<M>(FormatRow row, M highest, long sinceNanos, long sinceMillis) {}
 
-  /** Why requests wait for the row. All channels need that one partition, so they share reads. */
+  /**
+   * Why requests wait for the row. All channels need that one partition, so their reads are
+   * coalesced.
+   */
   private enum Purpose {
     RENEWAL,
     CONFIRMATION

@@ -8,7 +8,7 @@ import dev.weir.node.store.layout.StorageFormat;
  * @param revision rises by one with each write
  * @param fromMillis the id time at which format 2 starts. In the stages without format 2, the
  *     earliest time at which it may start again
- * @param sinceCreation whether format 2 dates from the keyspace's creation
+ * @param sinceCreation whether format 2 has been in use since the keyspace's creation
  */
 public record FormatRow(long revision, FormatStage stage, long fromMillis, boolean sinceCreation) {
 

@@ -8,10 +8,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes all regions agree on a change before it starts.
+ * Makes all regions agree on a change of a channel's bucket width before it starts. Otherwise two
+ * nodes would look for one message in different partitions.
  *
  * <pre>
- *   1. announce   The proposer stores the change, dated an hour ahead, in every region.
+ *   1. announce   The proposer stores the change, to start in an hour, in every region.
  *   2. decide     If that was done in time, it commits the change in a transaction.
  *   3. publish    It copies the verdict into the log, where one local read finds it.
  * </pre>

@@ -8,7 +8,7 @@ import java.util.Optional;
  * Maps a channel's ids to buckets. The buckets cover all ids without gaps or overlaps:
  *
  * <pre>
- *   ... | ten days | ten d|  home                 | 1 d | 1 d | 1|h|h|h|h| ...
+ *   ... | ten days | ten d|  initial bucket       | 1 d | 1 d | 1|h|h|h|h| ...
  *                         ^ format 2 starts       ^ change      ^ change
  * </pre>
  *
@@ -43,7 +43,7 @@ public final class ChannelLayout {
     return format;
   }
 
-  /** The committed changes, oldest first. Empty while the channel stays in its home bucket. */
+  /** The committed changes, oldest first. Empty while the channel stays in its initial bucket. */
   public List<Change> changes() {
     return changes;
   }

@@ -11,7 +11,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Stores samples of a channel's appends and proposes the widths that {@link WidthPolicy} chooses.
+ * Stores samples of a channel's appends and proposes the bucket widths that {@link WidthPolicy}
+ * chooses.
  *
  * <p>It reviews a channel after each sample. It also does so at the node's first append to a
  * bucket, because a channel that has fallen quiet has few samples and needs wider buckets.

@@ -15,7 +15,7 @@ public record LayoutScale(long minuteMillis, long driftMillis, int sampleBytes) 
 
   private static final int MINUTES_PER_HOUR = 60;
 
-  /** How far ahead a change is dated: one hour. */
+  /** How far ahead a change starts: one hour. */
   public long leadMillis() {
     return 6 * driftMillis;
   }

@@ -6,13 +6,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** The rows behind {@link Layouts}. No method blocks. */
+/** The storage of {@link Layouts}. No method blocks. */
 public interface LayoutTables {
 
-  /** How long the samples of buckets other than the home are kept: twice the widest bucket. */
+  /**
+   * How long the samples of buckets other than the initial bucket are kept: twice the widest
+   * bucket.
+   */
   Duration SAMPLE_LIFETIME = Duration.ofDays(200);
 
-  /** The log in the channel's home bucket. */
+  /** The log in the channel's initial bucket. */
   ChangeLog channel(ChannelId channel);
 
   /**

@@ -169,7 +169,7 @@ public final class Layouts {
     return Math.min(Bucket.millisOf(upToId), nowMillis + scale.aheadMillis());
   }
 
-  /** Dates the read by both clocks, so that a wall clock that was ahead leaves no trace. */
+  /** Timestamps the read by both clocks, so that a wall clock that was ahead leaves no trace. */
   private long finalBeforeMillis(Known entry, long nowMillis) {
     long ageMillis = TimeUnit.NANOSECONDS.toMillis(ticker.nanos() - entry.read().nanos());
     long readMillis = Math.min(entry.read().millis(), nowMillis - ageMillis);

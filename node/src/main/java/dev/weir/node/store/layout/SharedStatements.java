@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
 /**
- * Runs a statement for many requests that need the same row, one run at a time for each key.
+ * Coalesces the statements of requests that need the same row, one run at a time for each key.
  * Requests that arrive during a run share the next one, with the latest of their deadlines.
  * Thread-safe.
  */

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Chooses a channel's width from samples of its appends. All sizes are counts of samples, and each
- * sample stands for 250 kB.
+ * Chooses a channel's bucket width from samples of its appends. All sizes are counts of samples,
+ * and each sample stands for 250 kB.
  *
  * <p>The thresholds lie far apart, so that a steady channel keeps its width: a bucket is ended at
  * 40 MB, a new width aims at 25 MB, and a wider one must have fitted into 12 MB.
@@ -123,7 +123,7 @@ final class WidthPolicy {
     return Optional.of(fitting);
   }
 
-  /** The width after the channel's last one. A channel never returns to its home. */
+  /** The width after the channel's last one. A channel never returns to its initial bucket. */
   private static Optional<Width> wider(ChannelLayout layout) {
     if (layout.changes().isEmpty()) {
       return Optional.empty();

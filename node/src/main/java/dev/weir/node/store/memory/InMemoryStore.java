@@ -62,7 +62,9 @@ public final class InMemoryStore implements Store {
   private final FutureTimestampCheck timestamps;
   private final Ticker ticker;
 
-  /** An empty store that refuses writes dated further ahead than {@code clockDrift}. */
+  /**
+   * An empty store that refuses writes whose timestamp is further ahead than {@code clockDrift}.
+   */
   public InMemoryStore(InstantSource wall, Ticker ticker, Duration clockDrift) {
     this.timestamps = new FutureTimestampCheck(wall, clockDrift);
     this.imports = new InMemoryImports(ticker);

@@ -70,7 +70,7 @@ export function renderTitle(stream) {
   document.title = [badge(level, state).textContent, page && plain(page.banner.name || page.node), 'Weir'].filter(Boolean).join(' · ');
 }
 
-/** The hot or held row that a finding is about. */
+/** The hot or throttled row that a finding is about. */
 const partitionOf = ({ held, hot }, { subject }) =>
   [...held, ...hot].find(row => [row.key, `channel ${row.key}`, `${row.table} ${row.key}`].includes(subject));
 

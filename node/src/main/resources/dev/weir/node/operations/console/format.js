@@ -14,7 +14,7 @@ export const shortCount = value => compact.format(value);
 
 export const percent = share => Number.isFinite(share) ? `${Math.floor(share * 100)} %` : NONE;
 
-/** The share of reads that needed no query of their own. */
+/** The fraction of reads that needed no query of their own. */
 export function saved(reads, queries) {
   if (!(reads > 0)) return NONE;
   const share = Math.max(0, 1 - queries / reads);

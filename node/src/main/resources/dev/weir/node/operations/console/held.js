@@ -23,10 +23,10 @@ export function render(data) {
     { title: 'last', cell: row => row.ago_millis <= CURRENT_MILLIS ? 'now' : `${span(row.ago_millis)} ago` },
     { title: 'wait', style: 'number', cell: row => row.measured ? quiet('would wait') : micros(row.mean_wait_micros) },
     { title: 'refused', style: 'number', cell: row => row.measured ? '–' : count(row.refused) },
-    { title: 'other requests spared', style: 'number minor', cell: row => count(row.spared) },
+    { title: 'bypassed by', style: 'number minor', cell: row => count(row.spared) },
     { title: 'busiest callers', style: 'prose minor', cell: callers },
   ];
-  show(byId('held-title'), allMeasured ? 'Would be held back' : 'Held back');
-  show(part('held', 'body'), held.length > 0 && pager.show(held, page => table('Held partitions', columns, page)));
+  show(byId('held-title'), allMeasured ? 'Would be throttled' : 'Throttled');
+  show(part('held', 'body'), held.length > 0 && pager.show(held, page => table('Throttled partitions', columns, page)));
   showCommands('held', adminCommand('top'));
 }

@@ -16,10 +16,10 @@ export function channel(number, names) {
   return name ? [el('bdi', {}, el('strong', {}, plain(name))), ' ', quiet(number)] : number;
 }
 
-/** Takes a hot or a held row. */
+/** Takes a hot or a throttled row. */
 export const isCql = row => row.cql ?? row.kind === 'PARTITION';
 
-/** The name of a hot or held row, which opens its details. */
+/** The name of a hot or throttled row, which opens its details. */
 export const partitionName = (data, row) => [
   opener(['partition', isCql(row), row.table, row.key], isCql(row) ? plain(`${row.table} ${row.key}`) : channel(plain(row.key), data.names)),
   isCql(row) && partitionTags(data, row.table, row.key)];

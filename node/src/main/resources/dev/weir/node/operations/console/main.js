@@ -75,7 +75,7 @@ byId('blocks').addEventListener('input', requestFrame);
 addEventListener('resize', requestFrame);
 matchMedia('(prefers-color-scheme: dark)').addEventListener('change', requestFrame);
 
-// A hidden tab gives its place to another viewer. It takes one snapshot now and then, for its title.
+// A hidden tab gives its stream to another viewer. It takes one snapshot now and then, for its title.
 document.addEventListener('visibilitychange', () => document.hidden ? stream.stop() : stream.start());
 setInterval(() => document.hidden && stream.state !== 'locked' && stream.start(), HIDDEN_POLL_MILLIS);
 stream.start();

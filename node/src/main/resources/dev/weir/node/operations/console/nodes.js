@@ -6,11 +6,11 @@ import { bytes, count, micros, moment, percent, plain, span, words } from './for
 import { slowList } from './slow.js';
 import { eventList } from './timeline.js';
 
-/** From this share of its heap or its limit, a node is marked. */
+/** From this fraction of its heap or its limit, a node is marked. */
 const NEARLY_FULL = 0.9;
 const LONG_GC_MILLIS = 200;
 const RANKS = { bad: 0, warning: 1, notice: 2, good: 3 };
-const STANCES = new Map([['waiting', 'CQL waits'], ['away', 'CQL away'], ['both', 'CQL in both regions'],
+const ROUTING_MODES = new Map([['waiting', 'CQL waits'], ['away', 'CQL away'], ['both', 'CQL in both regions'],
   ['fallback', 'CQL answers are marked']]);
 const pager = new Pager('nodes', 15);
 
@@ -29,10 +29,10 @@ function state({ status, details }, isCurrent) {
   return ['good', 'ready'];
 }
 
-/** The stance stands beside a warning too, because it often explains the warning. */
-function withStance([level, text, runbook], details) {
-  const stance = details?.catch_up ? `catch-up: ${plain(details.catch_up)}` : STANCES.get(details?.stance);
-  const help = details?.stance === 'fallback' ? 'cql-failover-is-blocked' : 'a-region-is-behind';
+/** The routing mode is shown beside a warning too, because it often explains the warning. */
+function withRoutingMode([level, text, runbook], details) {
+  const stance = details?.catch_up ? `catch-up: ${plain(details.catch_up)}` : ROUTING_MODES.get(details?.stance);
+  const help = details?.stance === 'fallback' ? 'cql-failover-is-blocked' : 'a-region-needs-repair';
   return stance ? [level === 'good' ? 'notice' : level, `${text}, ${stance}`, runbook ?? help] : [level, text, runbook];
 }
 
@@ -67,7 +67,7 @@ const columns = now => [
 function rowOf(node, regions) {
   const isCurrent = regions.some(each => each.region === node.region && each.freshness === 'FRESH');
   const current = isCurrent ? node.details : null;
-  const [level, text, runbook = 'check-a-node'] = withStance(state(node, isCurrent), current);
+  const [level, text, runbook = 'check-a-node'] = withRoutingMode(state(node, isCurrent), current);
   return { ...node, details: current, level, words: text, runbook };
 }
 

@@ -1,4 +1,4 @@
-// The details of a channel or CQL partition that is hot, held back or both.
+// The details of a channel or CQL partition that is hot, throttled or both.
 
 import { command, copyButton } from './commands.js';
 import { el, figures, list, nothing, quiet } from './dom.js';
@@ -16,7 +16,7 @@ export function details(data, cql, table, key) {
   const held = data.held.filter(isIt);
   if (!hot && held.length === 0) return undefined;
   const body = [hot && reads(hot), held.map(hold)];
-  const runbook = held.length > 0 ? 'a-partition-is-held-back' : 'a-partition-is-hot';
+  const runbook = held.length > 0 ? 'a-partition-is-throttled' : 'a-partition-is-hot';
   if (!cql) {
     const explain = command('history', key, '--limit', '1', '--explain', '--contact', data.page[0].contact);
     return {
@@ -58,10 +58,10 @@ const reads = hot => [
 
 const hold = row => [
   el('div', {},
-    el('h3', {}, row.measured ? 'Would be held back ' : 'Held back ', quiet(`in ${row.region}${row.shard ? ` on ${plain(row.shard)}` : ''}, last ${span(row.ago_millis)} ago`)),
+    el('h3', {}, row.measured ? 'Would be throttled ' : 'Throttled ', quiet(`in ${row.region}${row.shard ? ` on ${plain(row.shard)}` : ''}, last ${span(row.ago_millis)} ago`)),
     figures(
       [row.writes ? 'writes' : 'reads', count(row.held)],
       !row.measured && ['wait', micros(row.mean_wait_micros)],
       !row.measured && ['refused', count(row.refused)],
-      ['others spared', count(row.spared)])),
+      ['bypassed by', count(row.spared)])),
   list('Callers of these requests', row.callers, caller => [el('bdi', {}, plain(caller.name)), quiet(count(caller.held))])];

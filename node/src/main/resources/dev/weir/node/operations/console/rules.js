@@ -70,7 +70,7 @@ export const rulesInForce = (data, rows) => list('Rules in force', rows, row => 
 
 /** What a rule can do: a name, its effect, and its options. */
 export const ACTIONS = {
-  share: ['Share its queries', 'Identical reads that overlap get one query. No answer is older.', '--share', 'on'],
+  share: ['Coalesce its reads', 'Identical reads that overlap get one query. No answer is older.', '--share', 'on'],
   reuse: ['Reuse its answers', 'A read may get an answer that is up to 100 ms old.', '--max-age', '100ms'],
   limit: (most, isAboveUsual) => [
     isAboveUsual ? 'Limit its bursts' : 'Limit it',

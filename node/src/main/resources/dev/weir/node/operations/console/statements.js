@@ -16,7 +16,7 @@ const alarming = (level, perMinute) => perMinute > 0 ? badge(level, rate(perMinu
 const saving = row => saved(row.calls, row.calls - row.coalesced - row.would_coalesce);
 const textOf = row => plain(row.text) || `${row.id} (no text until the database accepts it)`;
 
-/** Each row has its share of its region's database time. The sums of the unlisted come last. */
+/** Each row has its fraction of its region's database time. The sums of the unlisted come last. */
 function rowsOf({ statements }) {
   const total = region => sum(statements.filter(row => row.region === region), row => row.statement.database_micros);
   return statements

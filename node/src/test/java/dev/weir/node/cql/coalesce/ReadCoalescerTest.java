@@ -85,7 +85,7 @@ class ReadCoalescerTest {
   }
 
   @Test
-  void heldQuery_servesTheReadsBehindIt_soItOutlivesItsLeader() {
+  void throttledQuery_servesTheReadsBehindIt_soItOutlivesItsLeader() {
     read().gone = true;
     ReadCoalescer.Flight<FakeRead> flight = running.getFirst().flight();
     flight.onQueued();

@@ -164,7 +164,7 @@ class CopiedWriteTest implements MirrorPlan.MissedWrites {
           BEGIN BATCH DELETE FROM other WHERE a = ? \
             DELETE FROM t WHERE a = ? AND "B" = 1 APPLY BATCH                     | false | q/1
           """)
-  void write_isJudged_andReportsItsRows(String text, boolean repeatable, String keys) {
+  void write_isClassified_andReportsItsRows(String text, boolean repeatable, String keys) {
     CopiedWrite write = analyse(text).orElseThrow();
     report(write);
 
@@ -267,7 +267,7 @@ class CopiedWriteTest implements MirrorPlan.MissedWrites {
   }
 
   @Test
-  void damagedStatements_neverThrow_andUnknownRowsHoldBackAllReads() {
+  void damagedStatements_neverThrow_andUnknownRowsKeepAllReadsAtTheSource() {
     List<String> words =
         Arrays.asList(
             ("BEGIN BATCH INSERT INTO t ( a , \"B\" , m ) VALUES ( ? , :b , { 1 : :c } ) ; UPDATE"

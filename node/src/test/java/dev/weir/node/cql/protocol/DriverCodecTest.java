@@ -164,7 +164,7 @@ class DriverCodecTest {
   }
 
   @Test
-  void sharedAnswer_isInMemoryOnce_althoughEachWaiterGetsNewColumns() {
+  void coalescedAnswer_isInMemoryOnce_althoughEachWaiterGetsNewColumns() {
     var driver = new DriverWire(5, "lz4");
     var connection = new CodecConnection(driver.startup());
     connection.receive(

@@ -64,7 +64,7 @@ class EffectsTest {
   }
 
   @Test
-  void batch_hasAllKeyspacesAndConditions() {
+  void batch_hasAllKeyspacesAndLwts() {
     Effects batch =
         of("DELETE FROM t WHERE k = 1").and(of("DELETE FROM b.t WHERE k = 1 IF EXISTS"));
 

@@ -94,7 +94,7 @@ class FingerprintTest {
   }
 
   @Test
-  void statementOnRoles_hasNoShape() {
+  void statementOnRoles_hasNoFingerprint() {
     assertThat(fingerprint("CREATE ROLE secret WITH PASSWORD = 'secret'"))
         .isEqualTo(Fingerprint.NONE);
   }

@@ -39,7 +39,7 @@ class StatementTest {
         "ADD IDENTITY 'i' TO ROLE r | ADMIN | `` | false",
         "; USE other | UNKNOWN | `` | false"
       })
-  void text_tellsKindTableAndSharing(
+  void text_tellsKindTableAndCoalescing(
       String text, RequestKind kind, String table, boolean coalescable) {
     assertThat(Statement.of(text, "chat"))
         .extracting(Statement::kind, Statement::table, Statement::coalescable)
@@ -47,7 +47,7 @@ class StatementTest {
   }
 
   @Test
-  void anyText_isClassified_andOnlySelectsShare() {
+  void anyText_isClassified_andOnlySelectsCoalesce() {
     Random random = new Random(1);
     List<String> parts =
         List.of(

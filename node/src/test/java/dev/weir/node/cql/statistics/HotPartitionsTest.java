@@ -39,7 +39,7 @@ class HotPartitionsTest {
 
   private final HotPartitions partitions = new HotPartitions(new FakeRing());
 
-  /** Every second read shares a query. */
+  /** Every second read is coalesced. */
   private void read(String key, int times) {
     var read =
         new Statement(

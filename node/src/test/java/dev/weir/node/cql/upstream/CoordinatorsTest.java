@@ -130,7 +130,7 @@ class CoordinatorsTest {
   }
 
   @Test
-  void slowNode_isLeftOnlyIfOthersAreFaster_andReturnsInSteps() {
+  void slowNode_isEjectedOnlyIfOthersAreFaster_andReturnsInSteps() {
     runSeconds(200, 150);
     assertThat(node(1).isEjected()).isFalse();
     runSeconds(200, 2);

@@ -22,7 +22,7 @@ class RegionOverrideTest {
 
   @ParameterizedTest
   @CsvSource({
-    // seconds since, share
+    // seconds since, fraction
     "-5, 1",
     "0, 1",
     "29, 1",

@@ -39,7 +39,7 @@ class CrossRegionLimitTest {
   }
 
   @Test
-  void unreachableRegion_holdsFewSlots() {
+  void unreachableRegion_holdsFewPermits() {
     int stuck = 0;
     for (int round = 0; round < 100; round++) {
       int taken = enterAll();
@@ -56,7 +56,7 @@ class CrossRegionLimitTest {
   }
 
   @Test
-  void refusal_freesTheSlotAtOnce() {
+  void refusal_freesThePermitAtOnce() {
     int taken = enterAll();
     for (int i = 0; i < taken; i++) {
       limit.onError();

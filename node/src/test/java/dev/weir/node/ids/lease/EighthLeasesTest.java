@@ -154,7 +154,7 @@ final class EighthLeasesTest {
     assertThat(now(node.lease(holder(), NONE, NEVER)).lease().worker()).isZero();
   }
 
-  /** Otherwise the ids of a slower node's client would be dated ahead. */
+  /** Otherwise the ids of a slower node's client would have future timestamps. */
   @Test
   void numberThatAFastNodeDivided_isLeftAloneUntilItsStart() {
     LeaseTable table = new InMemoryLeases();
@@ -195,7 +195,7 @@ final class EighthLeasesTest {
     private final UUID id = holder();
     private final List<Grant> grants = new ArrayList<>();
 
-    /** Its ids are dated before this. */
+    /** Its ids have timestamps before this. */
     private long endMicros = Long.MAX_VALUE;
 
     void lease(WorkerLeases node, boolean eighth) {

@@ -51,7 +51,7 @@ public final class Alerts {
               .map(Metric::labelValue)
               .toArray(String[]::new));
 
-  /** The share of requests that may fail in 30 days. */
+  /** The fraction of requests that may fail in 30 days. */
   private static final String ERROR_BUDGET = "0.001";
 
   private static final Selector UP = Selector.of(LibraryMetrics.UP);
@@ -119,7 +119,7 @@ public final class Alerts {
                   .formatted(LOCAL_BREAKERS, MEMBERS),
               ofMinutes(1),
               new Response(
-                  "{{ $value }} nodes of {{ $labels.home_region }} have left their database.",
+                  "{{ $value }} nodes of {{ $labels.home_region }} have ejected their database.",
                   "a-database-is-down",
                   ADVISE)),
           new Alert(
@@ -230,13 +230,13 @@ public final class Alerts {
           new Alert(
               "WeirRegionBehind",
               TICKET,
-              "A region has served CQL through its refuge, and has not caught up",
+              "A region has served CQL through its failover region, and has not caught up",
               "max by (home_region) (%s) == 1"
                   .formatted(Selector.of(DecisionOperations.NEEDS_REPAIR)),
               ofMinutes(5),
               new Response(
                   "{{ $labels.home_region }} depends on another region until it is repaired.",
-                  "a-region-is-behind",
+                  "a-region-needs-repair",
                   ADVISE)),
           new Alert(
               "WeirCqlFailoverBlocked",

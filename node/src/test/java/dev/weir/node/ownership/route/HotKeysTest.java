@@ -47,7 +47,7 @@ class HotKeysTest {
   }
 
   @Test
-  void heldKeys_areHot_upToALimit() {
+  void throttledKeys_areHot_upToALimit() {
     assertThat(LongStream.range(-2L * HotKeys.MAX_KEYS, 0).filter(this::ask).count())
         .isEqualTo(HotKeys.MAX_KEYS);
   }

@@ -65,7 +65,7 @@ class OwnerRoutingTest {
   }
 
   @Test
-  void forwardedRequest_makesNoSecondHop() {
+  void forwardedRequest_isNotForwardedAgain() {
     ask(B, table(A, B), CALL.forward());
     ask(C, table(A, B), CALL.forward());
     ask(A, table(A, B), CALL.forward());
@@ -75,7 +75,7 @@ class OwnerRoutingTest {
   }
 
   @Test
-  void twoNodes_thatEachTakeTheOtherForTheOwner_answerInOneHop() {
+  void twoNodes_thatEachTakeTheOtherForTheOwner_forwardOnlyOnce() {
     RangeTable ofA = table(B, A);
     RangeTable ofB = table(A, B);
     List<String> hops = new ArrayList<>();

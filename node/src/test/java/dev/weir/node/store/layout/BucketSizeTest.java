@@ -63,7 +63,7 @@ class BucketSizeTest {
   }
 
   @Test
-  void smallChannel_staysInItsHome() {
+  void smallChannel_staysInItsInitialBucket() {
     append(1, 250, ofHours(1), ofDays(3_650));
 
     assertThat(bytes).containsOnlyKeys(Bucket.INITIAL);
@@ -92,7 +92,7 @@ class BucketSizeTest {
   }
 
   @Test
-  void burst_intoANearlyFullHome_andQuietAfterIt() {
+  void burst_intoANearlyFullInitialBucket_andQuietAfterIt() {
     append(6, 250, ofMinutes(10), ofDays(125));
     assertThat(widths()).isEmpty();
     append(200, 250, ofSeconds(5), ofHours(4));
@@ -122,7 +122,7 @@ class BucketSizeTest {
   }
 
   @Test
-  void importOnASlowNode_datesNoChangeInThePast() {
+  void importOnASlowNode_startsNoChangeInThePast() {
     append(20, 2_500, ofMinutes(10), ofDays(2));
     long newest = world.idNow();
     world.skewMillis = -ofHours(36).toMillis();

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class SharedStatementsTest {
 
   @Test
-  void callerThatLeaves_doesNotCancelTheRunThatOthersShare() {
+  void callerThatLeaves_doesNotCancelTheCoalescedRun() {
     var firstRun = new CompletableFuture<Void>();
     var shared =
         new SharedStatements<String, String>((_, call) ->

@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
     name = "advise",
     header = "Names what is wrong, with the evidence and the next command.",
     description = {
-      "One node judges all regions, from what the nodes tell each other every second. The worst"
+      "One node evaluates all regions, from what the nodes tell each other every second. The worst"
           + " finding comes first. CRITICAL and WARNING are issues; a NOTICE is not. The command"
           + " changes nothing.",
     },

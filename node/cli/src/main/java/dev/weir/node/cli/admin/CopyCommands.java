@@ -149,7 +149,7 @@ public final class CopyCommands extends CommandGroup {
       name = "compare",
       header = "Compares all rows of both databases, with their write times and TTLs.",
       description = {
-        "Waits for the history first. Exits with 0 only if every range is equal. The nodes repair"
+        "Waits for the backfill first. Exits with 0 only if every range is equal. The nodes repair"
             + " the differences that they find, and so delete rows that only the target has. The"
             + " next run looks only at the ranges that were not equal.",
         "",
@@ -164,7 +164,7 @@ public final class CopyCommands extends CommandGroup {
     public int run(CommandContext context) {
       try (RegionAdminClient admin = adminOptions.open(context)) {
         CopyWatcher poller = new CopyWatcher(admin::copy, context);
-        poller.follow(admin.copy(), "history", CopyView::history);
+        poller.follow(admin.copy(), "backfill", CopyView::history);
         CopyView started = admin.changeCopy("/copy/compare");
         CopyView ended = poller.follow(started, "comparison", CopyView::comparison);
         return new CopyPrinter(context.output(), adminOptions).comparison(ended);
@@ -172,10 +172,10 @@ public final class CopyCommands extends CommandGroup {
     }
   }
 
-  /** Turns reads step by step. */
+  /** Shifts reads step by step. */
   @Command(
       name = "turn",
-      header = "Lets the target answer a share of the reads; --reads 0 is the way back.",
+      header = "Shifts a percentage of the reads to the target; --reads 0 shifts them back.",
       description =
           "Needs a comparison that found the databases equal. Watches each step, and returns to 0"
               + " with exit code 1 if the target fails more than a tenth of its reads or falls"
@@ -192,7 +192,7 @@ public final class CopyCommands extends CommandGroup {
         required = true,
         paramLabel = "PERCENT",
         split = ",",
-        description = "The target's share of the reads in each step, from 0 to 100.")
+        description = "The target's percentage of the reads in each step, from 0 to 100.")
     private List<Integer> steps = List.of();
 
     @Option(
@@ -261,7 +261,7 @@ public final class CopyCommands extends CommandGroup {
   /** Pauses ranges and repairs. */
   @Command(
       name = "pause",
-      header = "Pauses the history, comparisons and repairs.",
+      header = "Pauses the backfill, comparisons and repairs.",
       description = "Live writes still reach the target. Resume with weir copy start.",
       footer = "  weir copy pause")
   static final class PauseCommand implements CliCommand {

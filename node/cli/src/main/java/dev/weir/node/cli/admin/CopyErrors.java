@@ -19,7 +19,7 @@ final class CopyErrors {
   static List<String> of(CopyView view) {
     List<String> lines = new ArrayList<>();
     view.comparison().ifPresent(pass -> addFailures(lines, "comparison", pass));
-    view.history().ifPresent(pass -> addFailures(lines, "history", pass));
+    view.history().ifPresent(pass -> addFailures(lines, "backfill", pass));
     view.comparison().ifPresent(pass -> addDifferences(lines, pass));
     lines.addAll(view.problems());
     if (view.gap().filter(CopyView.Gap::voidsComparison).isPresent() && isActive(view)) {

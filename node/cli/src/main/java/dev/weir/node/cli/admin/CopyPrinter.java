@@ -54,7 +54,7 @@ final class CopyPrinter {
       output.line("This plan is not saved.");
     } else {
       output.line(
-          "The history takes about %s to reach %s with %d %s. The plan is saved."
+          "The backfill takes about %s to reach %s with %d %s. The plan is saved."
               .formatted(
                   Durations.format(Duration.ofSeconds(Math.max(1, plan.seconds()))),
                   plan.target(),
@@ -103,7 +103,7 @@ final class CopyPrinter {
       field(view.state(), tables(view.tables()) + " to " + view.target());
     }
     if (CopyErrors.isActive(view)) {
-      field("history", progress(view.history(), "waits until every node mirrors its writes"));
+      field("backfill", progress(view.history(), "waits until every node mirrors its writes"));
       field("comparison", progress(view.comparison(), "none"));
       writes(view.writes());
       reads(view.reads());
@@ -196,14 +196,15 @@ final class CopyPrinter {
     return status;
   }
 
-  /** Reports a step of a turn that went well. Its JSON is a line before the result. */
+  /** Reports a successful step of a read shift. Its JSON is a line before the result. */
   void step(CopyView view, long fromTarget, long fallbacks) {
     errorsFirst(List.of(), view);
     int percent = view.reads().percent();
     if (percent == 0) {
       output.line("  0 %: the source answers all reads");
     } else if (fromTarget == 0) {
-      output.line("%3d %%: no read was turned, so this step has tested nothing".formatted(percent));
+      output.line(
+          "%3d %%: no read was shifted, so this step has tested nothing".formatted(percent));
     } else {
       output.line(
           "%3d %%: the target answered %,d reads, and %,d fell back to the source"

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
     header = "Tries the CQL endpoint, shows its statements, and sets rules for them.",
     description =
         "A node with cql.listen accepts Cassandra and ScyllaDB drivers. Identical reads that"
-            + " overlap can share one query.",
+            + " overlap can be coalesced into one query.",
     subcommands = {
       CqlTryCommand.class,
       CqlCommand.ReportCommand.class,
@@ -33,10 +33,10 @@ public final class CqlCommand extends CommandGroup {
       name = "report",
       header = "Shows the queries saved and the hottest partitions.",
       description =
-          "Sums the CQL reads of all members since each one started, and says whether sharing pays"
-              + " on this load. SAVED counts reads without their own query. With cql.share set to"
-              + " measure, only rules share and WOULD SAVE is an estimate. HELD BACK lists"
-              + " the partitions that were throttled in the last minute.",
+          "Sums the CQL reads of all members since each one started, and says whether coalescing"
+              + " pays on this load. SAVED counts reads without their own query. With cql.share set"
+              + " to measure, only rules coalesce reads and WOULD SAVE is an estimate. THROTTLED"
+              + " lists the partitions that were throttled in the last minute.",
       exitCodeList = {
         " 0:done, whatever Weir saves",
         " 1:failed, no member has an endpoint, or the reads of a member are missing",

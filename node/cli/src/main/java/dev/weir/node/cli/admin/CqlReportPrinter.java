@@ -114,7 +114,7 @@ record CqlReportPrinter(CqlSummary summary, int limit) implements WatchOption.Sn
         output.line(
             "measured        " + count(measured) + "; the others reached nodes with cql.share off");
       }
-      output.line("shareable       " + part(summary.shareable(), measured));
+      output.line("coalescable     " + part(summary.shareable(), measured));
       if (summary.modes().contains(CqlView.ON) || summary.joined() > summary.wouldSave()) {
         output.line("saved           " + part(summary.joined() - summary.wouldSave(), measured));
       }

@@ -15,7 +15,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * The sum of a region's CQL reads, and what it says about the use of sharing.
+ * The sum of a region's CQL reads, and whether coalescing pays on that load.
  *
  * @param nodes the members that answered
  * @param missing why each other member has not, by name
@@ -57,7 +57,7 @@ record CqlSummary(List<CqlView> nodes, Map<String, String> missing, List<Throttl
     return sum(CqlView::reads);
   }
 
-  /** Leaves out nodes with sharing off, because they cannot tell which reads would join. */
+  /** Leaves out nodes with coalescing off, because they cannot tell which reads would coalesce. */
   long measuredReads() {
     return measured(CqlView::reads);
   }
@@ -101,7 +101,7 @@ record CqlSummary(List<CqlView> nodes, Map<String, String> missing, List<Throttl
     return sum(node -> node.share().equals(CqlView.OFF) ? 0 : count.applyAsLong(node));
   }
 
-  /** Says where rules change the sharing. */
+  /** Says where rules change the coalescing. */
   List<String> ruleEffects() {
     RuleSavings all = byRules();
     List<String> lines = new ArrayList<>();
@@ -194,9 +194,9 @@ record CqlSummary(List<CqlView> nodes, Map<String, String> missing, List<Throttl
         .filter(ThrottledView::matters)
         .findFirst()
         .map(hold ->
-            "%s back the %s of %s, and let %,d other requests pass."
+            "%s the %s of %s, and let %,d other requests pass."
                 .formatted(
-                    hold.measured() ? "With cql.protect on, Weir would hold" : "Weir held",
+                    hold.measured() ? "With cql.protect on, Weir would throttle" : "Weir throttled",
                     hold.writes() ? "writes" : "reads",
                     CqlReportPrinter.cut(hold.subject()),
                     hold.spared()));
@@ -204,7 +204,7 @@ record CqlSummary(List<CqlView> nodes, Map<String, String> missing, List<Throttl
 
   /** Returns the verdict in words, followed by any advice. */
   List<String> explanation() {
-    List<String> lines = new ArrayList<>(sharing());
+    List<String> lines = new ArrayList<>(coalescingVerdict());
     protection()
         .ifPresent(line -> {
           if (verdict() == Verdict.SAVES_NOTHING || verdict() == Verdict.SAVES_LITTLE) {
@@ -216,7 +216,7 @@ record CqlSummary(List<CqlView> nodes, Map<String, String> missing, List<Throttl
     return lines;
   }
 
-  private List<String> sharing() {
+  private List<String> coalescingVerdict() {
     boolean estimated = isEstimated();
     String saves = estimated ? "would save" : "saves";
     String saving =
@@ -241,9 +241,9 @@ record CqlSummary(List<CqlView> nodes, Map<String, String> missing, List<Throttl
               "Point your driver at the endpoints and run your usual load.");
       case NOTHING_SHAREABLE ->
           List.of(
-              "Weir %s nothing on this load: none of its reads may share a query.".formatted(saves),
+              "Weir %s nothing on this load: none of its reads may be coalesced.".formatted(saves),
               "Check cql.tables. SERIAL reads, traced reads and reads that call now() never"
-                  + " share.");
+                  + " coalesce.");
       case SAVES_NOTHING ->
           List.of(
               "Weir %s %s on this load: too few identical reads overlap."

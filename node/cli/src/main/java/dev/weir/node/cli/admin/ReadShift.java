@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Turns reads to a copy's target step by step, and back to the source if a step goes wrong. */
+/** Shifts reads to a copy's target step by step, and back to the source if a step goes wrong. */
 final class ReadShift {
 
   /** The nodes follow a change in about 2 s. */
@@ -52,7 +52,7 @@ final class ReadShift {
       CopyView after = percent == 0 ? before : watch(before, percent, every);
       Step step = new Step(percent, before.reads(), after.reads());
       if (step.isOverruled()) {
-        String change = "another command has turned the reads to %d %%";
+        String change = "another command has shifted the reads to %d %%";
         return fail(change.formatted(after.reads().percent()), after);
       }
       Optional<String> failure = step.failure().or(step::failureAtEnd);
@@ -67,7 +67,8 @@ final class ReadShift {
 
   private int shiftBack(int from, String reason) {
     CopyView view = shift(0);
-    String outcome = view.reads().effectivePercent() == 0 ? "turned" : "not every node has turned";
+    String outcome =
+        view.reads().effectivePercent() == 0 ? "shifted" : "not every node has shifted";
     return fail("%s back from %d %%: %s".formatted(outcome, from, reason), view);
   }
 
@@ -77,7 +78,7 @@ final class ReadShift {
     return printer.status(view, errors);
   }
 
-  /** Sets the share, and waits until the nodes follow. */
+  /** Sets the target's percentage of the reads, and waits until the nodes follow. */
   private CopyView shift(int percent) {
     long begun = ticker.nanos();
     return poller.until(
@@ -87,7 +88,7 @@ final class ReadShift {
                 || view.reads().percent() != percent
                 || view.reads().held().isPresent()
                 || since(begun).compareTo(FOLLOW_LIMIT) > 0,
-        _ -> "turning to %d %%".formatted(percent));
+        _ -> "shifting to %d %%".formatted(percent));
   }
 
   private CopyView watch(CopyView before, int percent, Duration time) {
@@ -112,7 +113,7 @@ final class ReadShift {
     return Duration.ofNanos(ticker.nanos() - begun);
   }
 
-  /** The reads between two looks at one share. */
+  /** The reads between two polls at the same percentage. */
   private record Step(int percent, Reads before, Reads after) {
 
     long fromTarget() {
@@ -140,7 +141,7 @@ final class ReadShift {
     Optional<String> failureAtEnd() {
       if (after.effectivePercent() != percent) {
         return Optional.of(
-            "a node still turns %d %% of its reads".formatted(after.effectivePercent()));
+            "a node still shifts %d %% of its reads".formatted(after.effectivePercent()));
       }
       return fallbacks() > 0 && fromTarget() == 0
           ? Optional.of("the target answered none of its reads")

@@ -160,7 +160,7 @@ public final class RegionCommands extends CommandGroup {
       name = "evacuate",
       header = "Shifts a region's requests to the other regions, in steps.",
       description = {
-        "The region's nodes keep running and forward a growing share of requests, in failover"
+        "The region's nodes keep running and forward a growing percentage of requests, in failover"
             + " order. The evacuation ends when it expires.",
         "",
         "The other regions need spare capacity for 1.2 times this region's request rate, or the"
@@ -194,7 +194,7 @@ public final class RegionCommands extends CommandGroup {
         names = "--in-steps",
         paramLabel = "PERCENT",
         split = ",",
-        description = "Share of requests forwarded in each step (default: 1,25,75,100).")
+        description = "Percentage of requests forwarded in each step (default: 1,25,75,100).")
     private List<Integer> steps = new ArrayList<>(List.of(1, 25, 75, 100));
 
     @Option(
@@ -235,9 +235,9 @@ public final class RegionCommands extends CommandGroup {
         "The region's nodes serve their clients again at once. If its database stayed up, it"
             + " already has the writes made in other regions.",
         "",
-        "With cql.failover: region, an outage leaves the region behind. Note the number that weir"
-            + " region status shows, repair the database, and then give that number to a node of"
-            + " the region. Weir does not check the repair.",
+        "With cql.failover: region, the region needs repair after an outage. Note the number that"
+            + " weir region status shows, repair the database, and then give that number to a node"
+            + " of the region. Weir does not check the repair.",
       },
       footer = {"  weir region restore eu", "  weir region restore eu --repaired 482913057"})
   static final class RestoreCommand implements CliCommand {

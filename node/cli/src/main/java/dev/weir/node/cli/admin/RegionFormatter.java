@@ -73,14 +73,14 @@ final class RegionFormatter {
     table.print(output);
   }
 
-  /** Prints a node's stance and its region's claims, for {@code weir region status}. */
+  /** Prints a node's routing mode and its region's claims, for {@code weir region status}. */
   static void printDecision(Output output, String node, DecisionView decision) {
     output.line("");
-    output.line("CQL stance of %s: %s".formatted(node, decision.stance()));
+    output.line("CQL routing mode of %s: %s".formatted(node, decision.stance()));
     output.line(decision.callers());
     decision.outage().ifPresent(number -> output.line("Outage number: " + number));
     decision.catchUp().ifPresent(progress -> output.line("Catch-up: " + progress));
-    TextTable table = TextTable.of("NODE", "CLAIM", "CONDITIONS", "STATE");
+    TextTable table = TextTable.of("NODE", "CLAIM", "LWT", "STATE");
     for (DecisionView.Holder claim : decision.claims()) {
       table.row(
           claim.node(), claim.stance(), claim.conditions(), claim.present() ? "up" : "ABSENT");

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 /** {@code weir cql rule}: changes and lists a region's statement rules. */
 @Command(
     name = "rule",
-    header = "Blocks, limits, shares or reuses statements, without a restart.",
+    header = "Blocks, limits, coalesces or reuses statements, without a restart.",
     description =
         "A rule holds on all nodes of one region, and survives their restart. Changes need the role"
             + " admin.",
@@ -220,7 +220,7 @@ final class RuleCommands extends CommandGroup {
         throw nodes.isEmpty()
             ? e
             : WeirException.invalid(
-                    "rule %s stands in the configuration of %s"
+                    "rule %s is set in the configuration of %s"
                         .formatted(id, String.join(", ", nodes)))
                 .withAdvice("Remove it from cql.rules there, and restart each of those nodes.");
       }

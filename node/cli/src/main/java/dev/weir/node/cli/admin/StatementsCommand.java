@@ -15,8 +15,9 @@ import picocli.CommandLine.Option;
     header = "Lists the statements that take the most database time.",
     description =
         "Sums the last 10 to 15 s of all members. Values are replaced with ?, so statements group."
-            + " COALESCED is the share of calls without their own query; 'would' marks an estimate."
-            + " TOMBSTONES counts the database's warnings. weir cql rule add takes the ID.",
+            + " COALESCED is the percentage of calls without their own query; 'would' marks an"
+            + " estimate. TOMBSTONES counts the database's warnings. weir cql rule add takes the"
+            + " ID.",
     exitCodeList = {
       " 0:done",
       " 1:failed, no member has an endpoint, or the statements of a member are missing",

@@ -110,7 +110,7 @@ record StatusSummary(List<NodeView> members) {
     }
     byEffect.forEach((callers, nodes) ->
         output.line(
-            "stance    %s on %d of %d: %s"
+            "routing   %s on %d of %d: %s"
                 .formatted(
                     nodes.getFirst().decision().orElseThrow().stance(),
                     nodes.size(),
@@ -118,7 +118,7 @@ record StatusSummary(List<NodeView> members) {
                     callers)));
   }
 
-  /** Returns the share of errors, and their counts by code. */
+  /** Returns the percentage of errors, and their counts by code. */
   static String errorsLine(AnsiStyle style, String label, List<TrafficView> traffic) {
     long requests = traffic.stream().mapToLong(TrafficView::requests).sum();
     long errors = traffic.stream().mapToLong(TrafficView::errorCount).sum();

@@ -10,7 +10,7 @@ import dev.weir.topology.ChannelId;
 import java.util.List;
 import java.util.Map;
 
-/** Prints the channels and partitions that are held back. */
+/** Prints the channels and partitions that are throttled. */
 final class ThrottledTable {
 
   private ThrottledTable() {}
@@ -21,9 +21,9 @@ final class ThrottledTable {
       Map<ChannelId, String> names,
       List<MaxAgeRule> rules) {
     boolean allMeasured = held.stream().allMatch(ThrottledView::measured);
-    String title = allMeasured ? "WOULD HOLD BACK" : "HELD BACK";
+    String title = allMeasured ? "WOULD THROTTLE" : "THROTTLED";
     TextTable table =
-        TextTable.of(title, "REQUESTS", "LAST", "WAIT", "REFUSED", "SPARED", "CALLERS");
+        TextTable.of(title, "REQUESTS", "LAST", "WAIT", "REFUSED", "BYPASSED", "CALLERS");
     for (ThrottledView each : held) {
       String name = each.channel().map(names::get).map(" (%s)"::formatted).orElse("");
       table.row(
@@ -42,7 +42,7 @@ final class ThrottledTable {
     }
     table.print(output);
     output.line(
-        "SPARED counts the requests of other partitions that %s that queue."
+        "BYPASSED counts the requests of other partitions that %s that queue."
             .formatted(allMeasured ? "would have passed" : "passed"));
   }
 

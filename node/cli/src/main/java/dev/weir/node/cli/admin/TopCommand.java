@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
     description = {
       "Sums the client reads and database reads of the last second over all members. NODES is"
           + " above 1 while a hot channel is spread. Showing names needs the read role and access"
-          + " to the client ports. HELD BACK lists the channels and CQL partitions that congested"
+          + " to the client ports. THROTTLED lists the channels and CQL partitions that congested"
           + " their database shard in the last minute.",
     },
     exitCodeList = {

@@ -55,7 +55,7 @@ final class TrialOptions {
       description = "Address for your driver (default: 127.0.0.1:9142).")
   private String listen = "127.0.0.1:9142";
 
-  @Option(names = "--share", description = "Let identical reads share a query.")
+  @Option(names = "--share", description = "Coalesce identical reads into one query.")
   private boolean share;
 
   @Option(

@@ -71,7 +71,7 @@ record TrialPrinter(CqlTrial.Report report, String datacenter, int limit) {
       lines.add("If this included your peak, you do not need the endpoint.");
     } else if (report.reads().share().equals(CqlView.MEASURE)) {
       lines.add(
-          "Every read%s got its own query; --share turns sharing on."
+          "Every read%s got its own query; --share turns coalescing on."
               .formatted(summary.saved() > 0 ? " without a rule" : ""));
     }
     return lines;

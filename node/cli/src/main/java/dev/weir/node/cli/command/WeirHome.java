@@ -7,7 +7,7 @@ import java.nio.file.Path;
 /** The directory that Weir runs from: a checkout or an installation. */
 public record WeirHome(Path root) {
 
-  /** Returns the home that the launcher names in the system property {@code weir.home}. */
+  /** Returns the directory that the launcher names in the system property {@code weir.home}. */
   public static WeirHome ofProcess() {
     return new WeirHome(Path.of(System.getProperty("weir.home", ".")).toAbsolutePath().normalize());
   }

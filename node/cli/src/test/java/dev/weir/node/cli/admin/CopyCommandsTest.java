@@ -122,14 +122,14 @@ class CopyCommandsTest {
 
     assertThat(fixture.run("copy", "status")).isZero();
     assertThat(fixture.out())
-        .contains("history      50% │██████████          │ 50,000 rows, 2,500/s, 1m20s left\n");
+        .contains("backfill     50% │██████████          │ 50,000 rows, 2,500/s, 1m20s left\n");
     assertThat(fixture.run("copy", "status", "-o", "json")).isZero();
     assertThat(fixture.out()).startsWith("{\"errors\":[],");
     assertThat(fixture.json().at("/history/rows_per_second").asInt()).isEqualTo(2_500);
   }
 
   @Test
-  void compare_waitsForHistoryAndComparison_despiteAnOutage() {
+  void compare_waitsForBackfillAndComparison_despiteAnOutage() {
     answer(running(HALF, Optional.empty()), running(WHOLE, Optional.empty()));
     answer(running(WHOLE, Optional.of(HALF)));
     answers.add(HttpAnswer.text(503, "restarting"));
@@ -190,26 +190,26 @@ class CopyCommandsTest {
   }
 
   @Test
-  void failingReads_turnBackAtOnce() {
+  void failingReads_shiftBackAtOnce() {
     answer(proven(reads(1, 5_000, 0)), proven(reads(1, 5_100, 20)), proven(UNTURNED));
 
     assertThat(fixture.run("copy", "turn", "--reads", "1,100")).isEqualTo(ExitStatus.FAILED);
     assertThat(fixture.out())
-        .startsWith("error: turned back from 1 %: the target failed 20 of 120 reads");
+        .startsWith("error: shifted back from 1 %: the target failed 20 of 120 reads");
     assertThat(posts).containsExactly("/copy/turn?reads=1", "/copy/turn?reads=0");
   }
 
   @Test
-  void heldReads_turnBack() {
+  void readsKeptAtTheSource_shiftBack() {
     answer(proven(new Reads(1, 0, Optional.of("repairs lag"), 0, 0)), proven(UNTURNED));
 
     assertThat(fixture.run("copy", "turn", "--reads", "1,100")).isEqualTo(ExitStatus.FAILED);
-    assertThat(fixture.out()).startsWith("error: turned back from 1 %: repairs lag");
+    assertThat(fixture.out()).startsWith("error: shifted back from 1 %: repairs lag");
     assertThat(posts).containsExactly("/copy/turn?reads=1", "/copy/turn?reads=0");
   }
 
   @Test
-  void refusedStep_turnsBack() {
+  void refusedStep_shiftsBack() {
     answer(proven(reads(1, 0, 0)));
     ErrorView refusal = new ErrorView("COPY_REFUSED", ErrorCode.COPY_REFUSED.number(), "a gap");
     answers.add(new HttpAnswer(409, "application/json", AdminJson.write(refusal), Map.of()));
@@ -217,8 +217,8 @@ class CopyCommandsTest {
 
     assertThat(fixture.run("copy", "turn", "--reads", "1,25", "--every", "0s")).isOne();
     assertThat(fixture.out())
-        .startsWith("  1 %: no read was turned")
-        .contains("error: turned back from 1 %: a gap");
+        .startsWith("  1 %: no read was shifted")
+        .contains("error: shifted back from 1 %: a gap");
     assertThat(posts).last().isEqualTo("/copy/turn?reads=0");
   }
 
@@ -237,7 +237,7 @@ class CopyCommandsTest {
     answer(proven(reads(1, 0, 0)), proven(UNTURNED));
 
     assertThat(fixture.run("copy", "turn", "--reads", "1,100")).isEqualTo(ExitStatus.FAILED);
-    assertThat(fixture.out()).startsWith("error: another command has turned the reads to 0 %");
+    assertThat(fixture.out()).startsWith("error: another command has shifted the reads to 0 %");
     assertThat(posts).containsExactly("/copy/turn?reads=1");
   }
 

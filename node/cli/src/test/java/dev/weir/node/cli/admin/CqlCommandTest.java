@@ -79,7 +79,7 @@ class CqlCommandTest {
             chat.users     42         1,500  700 (46.6 %)    api (1,500)
 
             reads           4,000
-            shareable       3,900 (97.5 %)
+            coalescable     3,900 (97.5 %)
             saved           2,000 (50.0 %)
 
             Weir saves 50.0 % of the read queries on this load.
@@ -121,7 +121,7 @@ class CqlCommandTest {
             """
             reads           100,000
             measured        2,000; the others reached nodes with cql.share off
-            shareable       2,000 (100.0 %)
+            coalescable     2,000 (100.0 %)
             saved           600 (30.0 %)
             would save      400 (20.0 %), estimated by the nodes that measure
 
@@ -306,7 +306,7 @@ class CqlCommandTest {
   }
 
   @Test
-  void top_marksAHeldPartitionWithMaxAge_thoughOlderNodesListNoRules() {
+  void top_marksAThrottledPartitionWithMaxAge_thoughOlderNodesListNoRules() {
     region.node("eu-1").held = List.of(held(true, "(7)", 300, 1), held(true, "(8)", 5, 1));
     var rule =
         new RuleView(

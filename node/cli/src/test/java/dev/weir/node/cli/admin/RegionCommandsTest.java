@@ -116,7 +116,7 @@ class RegionCommandsTest {
   }
 
   @Test
-  void bothStatuses_showTheStanceAndTheNextCommand() {
+  void bothStatuses_showTheRoutingModeAndTheNextCommand() {
     var step =
         new DecisionView.Step(
             "region-behind", "eu", "Repair it.", "weir region restore eu --repaired 7");
@@ -137,10 +137,10 @@ class RegionCommandsTest {
 
     fixture.run("status");
     assertThat(fixture.out())
-        .contains("stance    both on 1 of 2: Slower.", step.command(), "catch-up  on eu-1: 25 %");
+        .contains("routing   both on 1 of 2: Slower.", step.command(), "catch-up  on eu-1: 25 %");
     fixture.run("region", "status");
     assertThat(fixture.out())
-        .contains("CQL stance of eu-1: both", "ABSENT", step.command(), "Catch-up: 25 %");
+        .contains("CQL routing mode of eu-1: both", "ABSENT", step.command(), "Catch-up: 25 %");
     fixture.run("region", "status", "-o", "json");
     assertThat(fixture.json().at("/decision/outage").asInt()).isEqualTo(7);
   }

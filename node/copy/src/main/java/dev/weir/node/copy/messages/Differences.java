@@ -15,8 +15,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Judges the suspects of one range. A difference counts if three looks show it, and Weir's message
- * stays the same between them. Not thread-safe.
+ * Rechecks the keys of one range that a scan found different, because a write may have been under
+ * way. A difference counts if three reads show it, and Weir's message stays the same between them.
+ * Not thread-safe.
  *
  * <p>A deletion in Weir is final, and an emptied source looks like many deletions. So deletions
  * wait until the whole range is read. If there are too many, they count as differences and are not
@@ -29,7 +30,7 @@ final class Differences {
   /** Longer than a live write takes to reach Weir. */
   private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(2);
 
-  /** This many suspects are judged at once, so that they share the pauses. */
+  /** This many suspects are rechecked at once, so that they share the pauses. */
   private static final int MAX_SUSPECTS = 10_000;
 
   /** A range may lose this many messages in one comparison, and at most half of them. */
@@ -117,7 +118,7 @@ final class Differences {
     }
   }
 
-  /** Judges what is left. Call this once both sides of the range are read. */
+  /** Rechecks the remaining suspects. Call this once both sides of the range are read. */
   void finish() {
     classify();
     if (excessDeletions > 0 || 2 * orphanedMessages > copiedMessages) {

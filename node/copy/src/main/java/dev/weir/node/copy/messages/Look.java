@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Both sides of one key.
+ * The source's row and Weir's message for one key, as one read of each found them.
  *
  * @param stored Weir's message under the key's channel and id
  * @param origin the row that this message was copied from

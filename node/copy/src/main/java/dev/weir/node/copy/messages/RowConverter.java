@@ -32,8 +32,8 @@ import tools.jackson.core.json.JsonWriteFeature;
  * every value of the row.
  *
  * <p>The payload is {@code {"keyspace.table":{column:value,…}}}. It has each value that the
- * message's own fields do not tell, in the order of the table's shape. So it starts with the
- * partition key, by which {@link RowKeys#origin} finds the row again.
+ * message's own fields do not tell, in the order of {@code TableShape.columns}. So it starts with
+ * the partition key, by which {@link RowKeys#origin} finds the row again.
  */
 final class RowConverter {
 

@@ -53,7 +53,7 @@ final class StoredMessages {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  /** A replaced cell is dated a few microseconds after the message's id or edit time. */
+  /** A replaced cell has a timestamp a few microseconds after the message's id or edit time. */
   private static final Duration AFTER_REPLACEMENTS = Duration.ofMillis(1);
 
   private final MessageStore store;
@@ -125,7 +125,9 @@ final class StoredMessages {
     var _ = write(call -> store.replace(row.key().channel(), row.message(), call));
   }
 
-  /** Deletes up to {@link DeleteBulk#MAX_IDS} messages for good, also those dated ahead. */
+  /**
+   * Deletes up to {@link DeleteBulk#MAX_IDS} messages for good, also those with a future timestamp.
+   */
   void delete(ChannelId channel, List<Message> messages) {
     long atMicros = clock.micros();
     for (Message message : messages) {

@@ -2,7 +2,7 @@ package dev.weir.node.copy.messages;
 
 import dev.weir.messages.Message;
 
-/** What Weir should hold for a key of the source. */
+/** The message that Weir should store for a key of the source, or why there is none. */
 sealed interface Wanted {
 
   RowKey key();

@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * The time of a copy.
+ * The clocks and the sleep of a copy, which tests replace.
  *
  * @param pause blocks the calling thread
  */

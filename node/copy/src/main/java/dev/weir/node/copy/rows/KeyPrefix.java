@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * A partition, a row, or the rows between.
+ * A prefix of a primary key. It selects a partition, a slice of its rows, or one row.
  *
  * @param values the whole partition key and any number of leading clustering columns, serialized
  */

@@ -6,16 +6,17 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Makes a copy yield to the application. The workers of a node share one. Thread-safe.
+ * Slows a copy down when the database's latency rises, to protect the application. The workers of a
+ * node share one. Thread-safe.
  *
  * <p>The pacer compares the time that recent answers took with the best time of similar requests.
- * Beyond twice the best, workers rest between pages, in proportion to the delay.
+ * Beyond twice the best, workers pause between pages, in proportion to the delay.
  */
 public final class Pacer {
   /** Answers may take this many times the best before workers rest. */
   private static final double TOLERATED_SLOWDOWN = 2;
 
-  /** A worker rests at most this many times as long as it worked, so a copy always advances. */
+  /** A worker pauses at most this many times as long as it worked, so a copy always advances. */
   private static final double MAX_REST_PER_WORK = 4;
 
   private static final Duration MAX_REST = Duration.ofSeconds(2);
@@ -77,7 +78,7 @@ public final class Pacer {
     }
   }
 
-  /** How many times as long as it works a worker rests; 0 at full speed. */
+  /** The ratio of a worker's pauses to its working time; 0 at full speed. */
   public synchronized double restPerWork() {
     long now = clock.nanoTime().getAsLong();
     if (lastFailures.values().stream().anyMatch(failed -> now - failed < STALE.toNanos())) {

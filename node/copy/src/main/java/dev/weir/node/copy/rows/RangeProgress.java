@@ -1,6 +1,6 @@
 package dev.weir.node.copy.rows;
 
-/** Follows the work on a range, on the working thread. */
+/** Receives the progress of the work on a range, on the working thread. */
 public interface RangeProgress {
   /**
    * Counts finished rows. Runs after every page and every failed attempt, also with 0 rows.
@@ -9,6 +9,6 @@ public interface RangeProgress {
    */
   void onRows(int rows);
 
-  /** Receives each key that a comparison found different, or could not judge. */
+  /** Receives each key that a comparison found different, or could not compare. */
   void onRepairNeeded(KeyPrefix key);
 }

@@ -9,7 +9,7 @@ import java.util.List;
  * @param failures the parts that were left out; at most {@value #MAX_LISTED}, which may be merged
  * @param differing the rows with a lasting difference
  * @param examples describes at most {@value #MAX_LISTED} of them, by key and column, without values
- * @param changing the rows that differed, but changed between all looks
+ * @param changing the rows that differed, but changed between all rechecks
  * @param guessed the elements and row markers whose TTL stems from a rule of the operator's file
  * @param leftOut the rows that the operator's file leaves out of a copy into Weir; not in {@code
  *     rows}

@@ -11,7 +11,7 @@ import java.util.Optional;
  */
 public record TableRules(Optional<Ttl> elementTtl, Optional<Ttl> rowTtl, boolean overwrites) {
 
-  /** The TTL that stands in for one that the source does not tell. */
+  /** The TTL to write where the source does not return the real one. */
   public enum Ttl {
     /** No expiry. */
     NONE,

@@ -11,11 +11,12 @@ import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 
 /**
- * What a node remembers of the blocks of one round, so that a look at the pass reads only a few.
+ * Caches the partitions (blocks) of {@link JobTable} for one round, so that a poll of the progress
+ * reads only a few of them.
  *
- * <p>A block whose ranges were all tried is read once, and added to a sum. Only the history changes
- * such a block, by a retry. So a block with a failed range is read again when that retry is due.
- * Thread-safe; methods block.
+ * <p>A block whose ranges were all tried is read once, and added to a sum. Only the backfill
+ * changes such a block, by a retry. So a block with a failed range is read again when that retry is
+ * due. Thread-safe; methods block.
  */
 final class BlockMemory {
 
@@ -38,7 +39,7 @@ final class BlockMemory {
     this.reader = reader;
   }
 
-  /** Reads the blocks up to the end of the window. No node has been behind it in this round. */
+  /** Reads the blocks up to the end of the window. No node has been beyond it in this round. */
   synchronized Survey survey() {
     Map<Integer, List<Job>> open = new HashMap<>();
     Totals ofOpen = Totals.NONE;

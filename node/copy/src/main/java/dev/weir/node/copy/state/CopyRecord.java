@@ -5,11 +5,11 @@ import java.util.UUID;
 import java.util.function.UnaryOperator;
 
 /**
- * A region's latest copy.
+ * The stored state of a region's latest copy, which all its nodes poll.
  *
- * @param readPercent the share of the reads that the operator has turned to the target
+ * @param readPercent the percentage of the reads that the operator has shifted to the target
  * @param repairer the node that repairs while older versions take part; only they set it
- * @param weakSinceMillis when a node announced writes below a quorum; 0 if before the history
+ * @param weakSinceMillis when a node announced writes below a quorum; 0 if before the backfill
  * @param finish the operator's request to leave the source
  */
 public record CopyRecord(
@@ -67,7 +67,7 @@ public record CopyRecord(
     return new CopyRecord(id, plan, state, proof, percent, repairer, weakSinceMillis, finish);
   }
 
-  /** Announces writes below a quorum. Before the history, no node needs time to learn of them. */
+  /** Announces writes below a quorum. Before the backfill, no node needs time to learn of them. */
   public CopyRecord withWeakWrites(long nowMillis) {
     long at = proof.history().stage() == Pass.Stage.WAITING ? 0 : nowMillis;
     Optional<Long> since = weakSinceMillis.or(() -> Optional.of(at));

@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 
-/** The tables of a region's copy. */
+/** The tables that store the state of a region's copy. */
 public record CopyTables(
     StateKeyspace keyspace,
     ControlTable control,

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The work on one range in one pass.
+ * The state of one token range in the backfill or in a comparison.
  *
  * @param version counts the changes of its row; 0 while it has none
  * @param owner the incarnation that works on it; its heartbeat is the lease
@@ -48,7 +48,7 @@ public record Job(int number, int version, Optional<UUID> owner, Optional<Outcom
     return due != Long.MAX_VALUE && nowMillis >= due;
   }
 
-  /** When the range needs work. The history retries after 2 s, and at most after 128 s. */
+  /** When the range needs work. The backfill retries after 2 s, and at most after 128 s. */
   long dueMillis(Pass pass) {
     if (result(pass).isEmpty()) {
       return Long.MIN_VALUE;
@@ -58,7 +58,7 @@ public record Job(int number, int version, Optional<UUID> owner, Optional<Outcom
     return pass.copies() && !done() ? last.atMillis() + pause : Long.MAX_VALUE;
   }
 
-  /** Returns the tokens to work on. The history repeats only what failed. */
+  /** Returns the tokens to work on. The backfill repeats only what failed. */
   public List<TokenRange> parts(Pass pass, TokenRange whole) {
     return outcome
         .filter(_ -> pass.copies())

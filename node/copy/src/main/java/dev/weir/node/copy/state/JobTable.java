@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
  * Holds one row per range and pass, from the moment at which a node first takes it.
  *
  * <p>A partition is a block of {@value #BLOCK} ranges. Nodes take from the first few blocks that
- * have work. {@link BlockMemory} keeps a look at a pass from reading the others.
+ * have work. {@link BlockMemory} keeps a poll of the progress from reading the others.
  */
 public final class JobTable {
 
@@ -25,7 +25,7 @@ public final class JobTable {
 
   static final int BLOCK = 256;
 
-  /** The history, the comparison, and what a late caller still asks for. */
+  /** The backfill, the comparison, and what a late caller still asks for. */
   private static final int MAX_ROUNDS = 8;
 
   private static final String IN_BLOCK = " WHERE copy = ? AND pass = ? AND block = ?";

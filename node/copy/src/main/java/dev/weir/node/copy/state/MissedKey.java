@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Rows that the target may lack.
+ * The key of a write that was not mirrored. The target may lack its rows until a repair.
  *
  * @param values the partition key and any leading clustering columns
  * @param sinceMillis when they were missed
  * @param dueMillis the earliest time of the next repair
  * @param tries the repairs that failed
- * @param rechecks 0 for a repair; else the looks at all replicas that still have to find them equal
+ * @param rechecks 0 for a repair; else the reads of all replicas that still have to find them equal
  */
 public record MissedKey(
     String table,

@@ -5,7 +5,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * One incarnation of a node in a copy: from its start, or the copy's, to its end.
+ * One run (incarnation) of a node in a copy, with its latest heartbeat. A node that restarts is a
+ * new participant.
  *
  * @param closedAt the last heartbeat whose possible losses are recorded as a gap
  * @param listed the length of its log of missed keys
@@ -22,7 +23,7 @@ public record Participant(
    *
    * @param number counts from 1
    * @param round the latest round before which the node mirrors, and has recorded its gaps
-   * @param held why the node turns no reads, although the operator asks for it
+   * @param held why the node shifts no reads, although the operator asks for it
    * @param repairedUpToMillis every key missed before this time is repaired; 0 if unknown
    * @param report empty if the node runs an older version
    */
@@ -43,7 +44,8 @@ public record Participant(
    * @param lastWriteMillis of the latest write to a copied table; 0 before the first
    * @param underWay the writes that await the source's answer
    * @param uncompared the writes that await the last comparison
-   * @param share empty for a watcher: a node of another region
+   * @param share the node's progress with its assigned repairs; empty for a watcher: a node of
+   *     another region
    * @param written the ranges of the tables that a watcher has seen writes to; empty for all
    */
   public record Report(
@@ -58,7 +60,7 @@ public record Participant(
   /**
    * How far a node is with the repairs of its tokens.
    *
-   * @param division stands for the nodes that share the ring
+   * @param division identifies the set of nodes that divide the ring
    * @param cursors by the incarnation of each log in which the node is ahead of the others
    * @param upToMillis every key of its tokens missed before this time is repaired; 0 if unknown
    */

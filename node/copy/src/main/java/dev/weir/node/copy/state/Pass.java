@@ -3,7 +3,7 @@ package dev.weir.node.copy.state;
 import java.util.Optional;
 
 /**
- * One walk over all ranges: the history or a comparison.
+ * One pass over all token ranges: the backfill or a comparison.
  *
  * @param number names its rows in the table of ranges; a resumed comparison keeps it
  * @param round counts the requests for a pass; each node acknowledges the latest
@@ -43,7 +43,7 @@ public record Pass(
     return stage == Stage.ENDED || stage == Stage.SUCCEEDED;
   }
 
-  /** Whether nodes look for ranges to work on. Only the history retries by itself. */
+  /** Whether nodes look for ranges to work on. Only the backfill retries by itself. */
   public boolean hasWork() {
     return stage == Stage.RUNNING || (stage == Stage.ENDED && copies());
   }

@@ -6,7 +6,8 @@ import java.util.Optional;
 
 /**
  * What is known about the equality of the two databases. A copy is proven when each range was found
- * equal in a round that began after the last gap in that range.
+ * equal in a round that began after the last gap in that range. A gap records that the target may
+ * lack unknown writes.
  *
  * <p>Each transition may be repeated, or come late, without harm.
  *
@@ -45,7 +46,7 @@ public record Proof(
   }
 
   /**
-   * Records a gap. Before the history begins there is none, because the history reads all rows.
+   * Records a gap. Before the backfill begins there is none, because the backfill reads all rows.
    *
    * @param ranges those that the gap can have touched; empty for all
    */
@@ -66,7 +67,7 @@ public record Proof(
         history, comparison, Optional.of(new Gap(gaps() + 1, nowMillis, reason)), false, wider);
   }
 
-  /** Records a retry of the history, whose page may bring back a row that was seen deleted. */
+  /** Records a retry of the backfill, whose page may bring back a row that was seen deleted. */
   public Proof withRetry(int range, long nowMillis) {
     String reason = "the history copied ranges after a comparison began";
     return comparison.isEmpty()
@@ -144,7 +145,7 @@ public record Proof(
     }
     if (history.stage() != Stage.SUCCEEDED) {
       return Optional.of(
-          history.ended() ? "the history has failed ranges" : "the history has not ended");
+          history.ended() ? "the backfill has failed ranges" : "the backfill has not ended");
     }
     Pass last = latest();
     if (last.copies()) {

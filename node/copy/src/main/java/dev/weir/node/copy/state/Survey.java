@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The ranges of a pass at one moment. */
+/**
+ * A snapshot of the progress of the backfill or a comparison: the totals, and the token ranges that
+ * nodes may take next.
+ */
 public final class Survey {
 
   private final Totals totals;

@@ -9,7 +9,7 @@ import dev.weir.node.copy.rows.schema.TableShape;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Builds the shape of a table {@code chat.messages}, column by column. */
+/** Builds the schema of a table {@code chat.messages}, column by column. */
 final class Shapes {
 
   private final List<Column> columns = new ArrayList<>();

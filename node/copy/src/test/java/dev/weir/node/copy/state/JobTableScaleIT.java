@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A history near its end, with one range in a thousand failed. It asserts reads, and prints times.
+ * A backfill near its end, with one range in a thousand failed. It asserts reads, and prints times.
  */
 @Tag("copy")
 class JobTableScaleIT {

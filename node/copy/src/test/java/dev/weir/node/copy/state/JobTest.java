@@ -31,7 +31,7 @@ class JobTest {
   }
 
   @Test
-  void history_retriesOnlyWhatFailed_afterAGrowingPause() {
+  void backfill_retriesOnlyWhatFailed_afterAGrowingPause() {
     Job once = after(Job.untouched(0), BACKFILL, FAILED);
     assertThat(once.parts(BACKFILL, WHOLE)).containsExactly(BAD);
     assertThat(once.isDue(BACKFILL, 1_999)).isFalse();

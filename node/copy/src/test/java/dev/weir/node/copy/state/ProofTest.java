@@ -28,8 +28,8 @@ class ProofTest {
 
   @Test
   void eachStep_saysWhatIsMissing() {
-    assertThat(COPYING.doubt()).contains("the history has not ended");
-    assertThat(end(COPYING, false).doubt()).contains("the history has failed ranges");
+    assertThat(COPYING.doubt()).contains("the backfill has not ended");
+    assertThat(end(COPYING, false).doubt()).contains("the backfill has failed ranges");
     assertThat(COPIED.doubt().orElseThrow()).startsWith("no comparison has run");
     assertThat(COMPARING.doubt()).contains("the comparison has not ended");
     assertThat(end(COMPARING, false).doubt().orElseThrow()).contains("failed or differing");
@@ -48,7 +48,7 @@ class ProofTest {
   }
 
   @Test
-  void gapBeforeTheHistory_isNone() {
+  void gapBeforeTheBackfill_isNone() {
     assertThat(Proof.starting(0).withGap("a died", ALL, 0).gap()).isEmpty();
   }
 

@@ -7,7 +7,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/** Finds a CQL endpoint whose recent reads share no queries. Not thread-safe. */
+/** Finds a CQL endpoint that coalesces almost none of its recent reads. Not thread-safe. */
 public final class CqlSavings {
 
   private static final int WINDOWS = 3;
@@ -18,7 +18,7 @@ public final class CqlSavings {
 
   private final Deque<Totals> past = new ArrayDeque<>(List.of(new Totals(0, 0, 0, 0)));
 
-  /** Takes the endpoint's report at the end of a window, and judges the last windows. */
+  /** Takes the endpoint's report at the end of a window, and evaluates the last windows. */
   public List<Advice> judge(Reporter reporter, CqlReport report) {
     Totals then = past.size() < WINDOWS ? past.element() : past.remove();
     past.add(new Totals(report.seconds(), report.reads(), report.coalescable(), report.joined()));
@@ -38,7 +38,7 @@ public final class CqlSavings {
                     reporter.node(),
                     saves,
                     report.coalescable() == then.shareable
-                        ? "none of its reads may share a query. Check cql.tables."
+                        ? "none of its reads may be coalesced. Check cql.tables."
                         : "almost no identical reads overlap. If your peak looks the same at all"
                             + " nodes, you do not need the endpoint."),
             "It %s %,d of %,d queries in %d s."

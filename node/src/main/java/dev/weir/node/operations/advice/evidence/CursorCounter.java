@@ -22,11 +22,12 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.IntStream;
 
 /**
- * Finds channels whose history is read with many different cursors. Such reads cannot share a
- * query. Tail reads are left out, because the node batches them.
+ * Finds channels whose history is read with many different cursors. Such reads cannot be coalesced.
+ * Tail reads are left out, because the node batches them.
  *
- * <p>Each cursor sets one bit in its channel's bitmap, and the share of unset bits gives the count
- * (linear counting). Only a new cursor takes a lock, and it has cost a query anyway. Thread-safe.
+ * <p>Each cursor sets one bit in its channel's bitmap, and the fraction of unset bits gives the
+ * count (linear counting). Only a new cursor takes a lock, and it has cost a query anyway.
+ * Thread-safe.
  */
 public final class CursorCounter implements AnswerListener {
 

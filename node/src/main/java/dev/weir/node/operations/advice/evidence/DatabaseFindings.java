@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The rules about what a node's database driver has seen in one window. */
+/** The advice rules about what a node's database driver has seen in one window. */
 public final class DatabaseFindings {
 
   /** The default of Cassandra's {@code tombstone_warn_threshold}. */

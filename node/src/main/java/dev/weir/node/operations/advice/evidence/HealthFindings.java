@@ -10,7 +10,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The rules about a node's own state. */
+/** The advice rules about a node's own state. */
 public final class HealthFindings {
 
   /** The advice and the alert both warn this long before a certificate expires. */
@@ -41,7 +41,7 @@ public final class HealthFindings {
                     reporter.command(step.command())));
   }
 
-  /** Judges the certificate that the node serves. */
+  /** Evaluates the certificate that the node serves. */
   public static Optional<Advice> certificate(Reporter reporter, Instant expiry, Instant now) {
     Duration left = Duration.between(now, expiry);
     if (left.compareTo(RENEW_WITHIN) > 0) {

@@ -25,8 +25,9 @@ public final class NodeFindings {
   /**
    * Starts the first window.
    *
-   * @param state judges the present
-   * @param windowed each judges the time since its last call, and returns its worst finding first
+   * @param state evaluates the present
+   * @param windowed each evaluates the time since its last call, and returns its worst finding
+   *     first
    */
   public NodeFindings(
       Supplier<List<Advice>> state, List<Supplier<List<Advice>>> windowed, Ticker ticker) {

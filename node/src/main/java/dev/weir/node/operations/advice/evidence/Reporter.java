@@ -6,7 +6,7 @@ import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;
 
 /**
- * The node that judges.
+ * The node that reports a finding.
  *
  * @param admin its admin port, as operators reach it
  */

@@ -1,5 +1,6 @@
 /**
- * Judges the evidence that only one node has: its callers, its database driver and its certificate.
+ * Evaluates the evidence that only one node has: its callers, its database driver and its
+ * certificate.
  *
  * <p>Start at {@link dev.weir.node.operations.advice.evidence.NodeFindings}, which one thread
  * calls. {@link dev.weir.node.operations.advice.evidence.CursorCounter} and {@link

@@ -4,7 +4,7 @@ import dev.weir.node.foundation.text.ShellQuoting;
 import dev.weir.node.operations.telemetry.DeploymentSnapshot;
 import dev.weir.node.operations.telemetry.NodeDetails;
 
-/** Directs suggested commands to the region that they concern. */
+/** Builds the commands that advice suggests, addressed to the region concerned. */
 final class Commands {
 
   /** Shows all regions, from any node. */

@@ -10,7 +10,7 @@ import dev.weir.node.operations.telemetry.NodeState;
 import dev.weir.node.operations.telemetry.RegionState;
 import java.util.Set;
 
-/** Tells a fault of a region's database from a fault of one node's way to it. */
+/** Distinguishes a fault of a region's database from a fault of one node's connection to it. */
 final class DatabaseFault {
 
   private DatabaseFault() {}

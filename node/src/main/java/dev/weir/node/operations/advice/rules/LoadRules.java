@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The rules about the load: too much of it, where it goes, and what Weir saves on it. */
+/** The advice rules about the load: too much of it, where it goes, and what Weir saves on it. */
 final class LoadRules {
 
   /** Per second and region. A lighter load has few overlapping reads, and says nothing. */
@@ -90,12 +90,12 @@ final class LoadRules {
     String effect =
         throttled.measured()
             ? "Set cql.protect to on, so that they cannot delay other partitions."
-            : "Weir holds them back to protect other partitions. Slow their callers down.";
+            : "Weir throttles them to protect other partitions. Slow their callers down.";
     String counts =
         throttled.measured()
             ? "%,d %s would have waited, and %,d other requests would have passed them."
                 .formatted(throttled.held(), requests, throttled.spared())
-            : "%,d %s were held for about %,d ms, and %,d refused. %,d other requests were spared that wait."
+            : "%,d %s were throttled for about %,d ms, and %,d refused. %,d other requests bypassed the queue."
                 .formatted(
                     throttled.held(),
                     requests,
@@ -158,8 +158,8 @@ final class LoadRules {
   }
 
   /**
-   * Judges all regions together, because failover moves queries between them. CQL endpoints judge
-   * their own reads, because they may only be measuring.
+   * Evaluates all regions together, because failover moves queries between them. CQL endpoints
+   * evaluate their own reads, because they may only be measuring.
    */
   private static Optional<Advice> noSavings(DeploymentSnapshot snapshot) {
     List<HistoryPoint> history = snapshot.history();

@@ -16,7 +16,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The rules about single nodes, and their own findings. Effects of a known cause are left out. */
+/**
+ * The advice rules about single nodes, and their own findings. Effects of a known cause are left
+ * out.
+ */
 final class NodeRules {
 
   private static final int FULL_HEAP_PERCENT = 85;

@@ -16,7 +16,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The rules about whole regions. Of a stale region, only the override is judged. */
+/** The advice rules about whole regions. Of a stale region, only the override is evaluated. */
 final class RegionRules {
 
   /** Regions that start together need this long to find each other. */
@@ -106,7 +106,7 @@ final class RegionRules {
         Rule.REGION_SPLIT.advice(
             region.region(),
             ("The network inside %s is split, or many of its nodes are down. Answers stay correct,"
-                    + " but fewer reads share a query.")
+                    + " but fewer reads are coalesced.")
                 .formatted(region.region()),
             "The reporting node sees %d of %d nodes ready, and no majority."
                 .formatted(region.readyNodes(), region.nodes()),

@@ -102,7 +102,7 @@ class AdvisorTest {
     "a.c, '', '', false, passed them.",
     "a.b, '', '', true, passed them."
   })
-  void heldPartition_namesItsMaxAge(
+  void throttledPartition_namesItsMaxAge(
       String table, String partition, String caller, boolean dryRun, String end) {
     us.held =
         List.of(
@@ -221,7 +221,7 @@ class AdvisorTest {
   }
 
   @Test
-  void staleRegion_isNotJudgedByItsOldFigures() {
+  void staleRegion_isNotEvaluatedByItsOldFigures() {
     us.freshness = Freshness.STALE;
     us.database = Condition.DOWN;
     us.status = Status.NOT_READY;

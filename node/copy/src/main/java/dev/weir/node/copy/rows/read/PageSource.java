@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The database, as a scan sees it. */
+/** Reads pages from the database for a {@link RowScan}. */
 interface PageSource {
 
   /**

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.StringJoiner;
 
 /**
- * The values that a read selects: all columns in the shape's order, the write time and TTL of each
- * timed column, and the token.
+ * The values that a read selects: all columns in the order of {@code TableShape.columns}, the write
+ * time and TTL of each timed column, and the token.
  */
 final class RowLayout {
   private final List<Column> columns;

@@ -113,7 +113,7 @@ public final class RowScan {
     }
   }
 
-  /** A scan of the target runs beside one of the source, which rests for both. */
+  /** A scan of the target runs beside one of the source, which pauses for both. */
   private void rest() {
     if (side == Side.SOURCE) {
       pacer.rest(clock.nanoTime().getAsLong() - workingSince);

@@ -28,7 +28,7 @@ final class ScanPlan {
   /** A slice, and the number of times that the slices around it were divided. */
   private record Part(RowSlice slice, int splits) {}
 
-  /** A divided partition that has shown no row yet, and the number of parts behind it. */
+  /** A divided partition that has shown no row yet, and the number of parts after it. */
   private record HiddenStatics(RowSlice partition, DatabaseFailure cause, int partsBehind) {}
 
   private final Slicer slicer;

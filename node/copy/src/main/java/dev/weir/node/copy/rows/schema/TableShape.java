@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a copy has to know about a table.
+ * The schema of a table, as far as a copy needs it.
  *
  * @param keyspace without quotes
  * @param name without quotes
@@ -37,8 +37,8 @@ public record TableShape(
   }
 
   /**
-   * Reads a shape from the session's metadata. Blocks if the table has collections, because only
-   * preparing a statement shows whether the database tells their write times.
+   * Reads a table's schema from the session's metadata. Blocks if the table has collections,
+   * because only preparing a statement shows whether the database tells their write times.
    *
    * @return empty if the metadata has no such table
    * @throws com.datastax.oss.driver.api.core.DriverException if the database fails
@@ -81,7 +81,7 @@ public record TableShape(
     return Column.quote(keyspace) + "." + Column.quote(name);
   }
 
-  /** Returns the shape that ScyllaDB and Cassandra before 5.0 give this table. */
+  /** Returns the schema that ScyllaDB and Cassandra before 5.0 give this table. */
   public TableShape withoutElementTimes() {
     List<Column> changed =
         columns.stream().map(c -> c.kind().hasElements() ? c.withTimed(false) : c).toList();

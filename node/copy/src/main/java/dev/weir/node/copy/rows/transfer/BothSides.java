@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Looks at the same rows in both databases, at most {@link TableReader#MAX_LOOKS} at a time. */
+/**
+ * Reads the same rows by key from the source and the target, at most {@link TableReader#MAX_LOOKS}
+ * at a time.
+ */
 record BothSides(
     TableReader source,
     ConsistencyLevel sourceLevel,

@@ -18,8 +18,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Judges the suspects of a range. A row differs if one of its cells differs at every look, and the
- * target's side of it stays the same. A write on its way has changed the target by then.
+ * Rechecks the rows of a range that a scan found different (suspects), because a write may have
+ * been under way. A row differs if one of its cells differs at every read, and stays the same in
+ * the target. A write under way has changed the target by then.
  *
  * <p>A target with rows of its own looks like many deletions. So the rows that only the target has
  * wait until the whole range is read. If there are too many, no repair deletes them.
@@ -35,7 +36,7 @@ final class Comparison {
   /** For a cell that changes only in the source, because its repair may be 10 s behind. */
   private static final int PATIENT_LOOKS = 6;
 
-  /** Suspects are judged together, so that they share the pauses. */
+  /** Suspects are rechecked together, so that they share the pauses. */
   private static final int MAX_SUSPECTS = 10_000;
 
   /** A range may lose this many rows, whatever its size. */
@@ -80,7 +81,7 @@ final class Comparison {
     }
   }
 
-  /** Judges what is left. Call this once both sides of the range are read. */
+  /** Rechecks the remaining suspects. Call this once both sides of the range are read. */
   void finish(long targetRows) {
     classify();
     boolean areMost = onlyInTarget > FEW_DELETIONS && 2 * onlyInTarget > targetRows;

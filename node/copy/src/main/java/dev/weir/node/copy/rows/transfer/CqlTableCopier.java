@@ -163,7 +163,7 @@ public final class CqlTableCopier implements TableCopier {
   }
 
   /**
-   * A counter can only be added to, so its history is a repair of the range. Rows that only the
+   * A counter can only be added to, so its backfill is a repair of the range. Rows that only the
    * target has are left to a comparison, which brakes mass deletions.
    */
   private RangeResult copyCounters(TokenRange range, RangeProgress progress) {

@@ -14,7 +14,9 @@ import dev.weir.node.copy.rows.read.TableRow;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Writes the rows of one scan, and follows how far the target has acknowledged them. */
+/**
+ * Writes the rows of one scan to the target, and tracks how far the target has acknowledged them.
+ */
 final class RangeCopy implements WriteBatches.Listener {
   /** A target that refuses more batches of a range is taken to refuse all. */
   private static final int MAX_REFUSED_BATCHES = 10;

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Makes suspected rows equal: it looks, writes the difference, and looks again. */
+/**
+ * Makes the target's rows equal to the source's. It reads both, writes the difference, and reads
+ * both again.
+ */
 final class Repair {
   /** Receives each key that no look has found equal. */
   interface Listener {

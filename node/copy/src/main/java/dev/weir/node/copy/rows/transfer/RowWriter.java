@@ -27,7 +27,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the writes for a row, and their times.
+ * Chooses the statements that write a row to the target, and their timestamps.
  *
  * <p>A cell is written, and deleted, at its own write time. So a live write that is newer wins,
  * whether it reaches the target before or after. Where no read tells the time, the writer takes one

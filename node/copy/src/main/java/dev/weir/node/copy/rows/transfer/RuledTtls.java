@@ -12,7 +12,11 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
-/** Applies the operator's rules to the TTLs that the source does not tell. Thread-safe. */
+/**
+ * Supplies the TTLs that CQL cannot read from the source: those of row markers and, in some
+ * databases, of collection elements. They come from the operator's {@code row-ttl} and {@code
+ * element-ttl}. Thread-safe.
+ */
 final class RuledTtls {
   private final TableShape source;
   private final TableRules rules;

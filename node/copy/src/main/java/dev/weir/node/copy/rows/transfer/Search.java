@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Scans both sides once for suspects: rows that may differ. */
+/** Scans the source and the target once for suspects: rows that may differ. */
 final class Search {
   /** A range is missing if the target lacks this many rows, and over half of those seen so far. */
   private static final int MISSING_RANGE_ROWS = 1_000;

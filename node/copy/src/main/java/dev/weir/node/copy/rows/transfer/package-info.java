@@ -2,8 +2,8 @@
  * Copies, compares and repairs the rows of a table that both databases have.
  *
  * <p>Start at {@link dev.weir.node.copy.rows.transfer.CqlTableCopier}. {@code RangeCopy} writes the
- * history. {@code Search} finds suspects, and {@code RowDifference} tells how two rows differ.
- * {@code Comparison} and {@code Repair} decide by looking at single rows. {@code RowWriter} chooses
+ * backfill. {@code Search} finds suspects, and {@code RowDifference} tells how two rows differ.
+ * {@code Comparison} and {@code Repair} decide by rereading single rows. {@code RowWriter} chooses
  * the writes and their times, with {@code RuledTtls} for those that no read tells. {@code
  * WriteStatements} spells the writes, and {@code WriteBatches} sends them.
  *

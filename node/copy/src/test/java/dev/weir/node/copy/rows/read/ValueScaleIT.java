@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The database itself judges whether cuts are valid values, and lie in order between their bounds.
+ * The database itself checks whether cuts are valid values, and lie in order between their bounds.
  */
 @Tag("copy")
 final class ValueScaleIT {

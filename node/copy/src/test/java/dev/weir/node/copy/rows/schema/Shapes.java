@@ -6,7 +6,10 @@ import dev.weir.node.copy.rows.schema.Column.Role;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Builds the shape of chat.messages without a database. Columns come in the shape's order. */
+/**
+ * Builds the schema of chat.messages without a database, in the order of {@code
+ * TableShape.columns}.
+ */
 public final class Shapes {
   private final List<Column> columns = new ArrayList<>();
 

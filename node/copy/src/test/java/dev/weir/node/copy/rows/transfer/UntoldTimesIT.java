@@ -95,7 +95,7 @@ final class UntoldTimesIT {
   }
 
   @Test
-  void listThatARepairHasWritten_isNotDoubledByTheHistory() {
+  void listThatARepairHasWritten_isNotDoubledByTheBackfill() {
     var carts = new TablePair("carts");
     carts.tellElementTimes(false, true);
     carts.inSource(
