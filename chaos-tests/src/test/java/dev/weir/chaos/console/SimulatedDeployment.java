@@ -47,7 +47,7 @@ final class SimulatedDeployment implements AutoCloseable {
   static final ChannelId CHANNEL = new ChannelId(-9_007_199_254_740_993L);
 
   private static final List<String> REGIONS = List.of("eu", "us", "ap", "sa");
-  private static final Map<Integer, String> STANCES =
+  private static final Map<Integer, String> MODES =
       Map.of(0, "away", 4, "away", 5, "both", 7, "away", 10, "waiting");
   private static final int EVENTS = 1_000;
   private static final long SECOND = 1_000;
@@ -272,7 +272,7 @@ final class SimulatedDeployment implements AutoCloseable {
             new NodeDetails.Memory(heap, heap / 2, 4L << 30, second % 7),
             Optional.of(2),
             Optional.of(true),
-            Optional.of(STANCES.getOrDefault(number, "home")),
+            Optional.of(MODES.getOrDefault(number, "home")),
             Optional.of("25 %, 12,000 partitions, about 18 s left").filter(_ -> number == 7));
     var status = isReady ? NodeState.Status.READY : NodeState.Status.NOT_READY;
     return new NodeState(region, region + "-" + number, status, 32, Optional.of(details));

@@ -123,10 +123,10 @@ final class Migration {
       awaitShare(CopyView::history, points.next());
       inject(fault, load);
     }
-    awaitHistory();
+    awaitBackfill();
   }
 
-  void awaitHistory() {
+  void awaitBackfill() {
     weir.awaitStatus(
         "the backfill has succeeded", view -> view.history().filter(Pass::succeeded).isPresent());
     weir.run("status");

@@ -67,7 +67,7 @@ class MigrationIT {
           back,
           new ApplicationLoad(moved, history, random.split()),
           load -> {
-            phase("copy back", back::awaitHistory);
+            phase("copy back", back::awaitBackfill);
             phase("compare", () -> back.compare(load, List.of()));
           });
     }

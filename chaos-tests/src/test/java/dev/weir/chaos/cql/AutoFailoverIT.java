@@ -71,7 +71,7 @@ class AutoFailoverIT {
       drivers.awaitCalls(5, call -> call.isRead() && call.isOk());
       assertThat(Duration.ofNanos(System.nanoTime() - killed))
           .isLessThan(TestTimings.limit(Duration.ofSeconds(10)));
-      regions.awaitStance("away");
+      regions.awaitMode("away");
       OutageWrites.write(session);
       assertThat(
               session
@@ -87,7 +87,7 @@ class AutoFailoverIT {
 
       drivers.enter("return");
       regions.cluster.startDatabase(regions.eu);
-      regions.awaitStance("home");
+      regions.awaitMode("home");
       drivers.enter("home");
 
       // After the return, the last reads of the load ask only eu's database.
@@ -105,7 +105,7 @@ class AutoFailoverIT {
     try (var drivers = new FailoverDrivers("behind", regions);
         CqlApplication us = FailoverRegions.connectDirectly(regions.us)) {
       faults.killDatabase(regions.eu);
-      regions.awaitStance("away");
+      regions.awaitMode("away");
       OutageWrites.run(
           us.session(),
           "CREATE TABLE ~manual (k int PRIMARY KEY) WITH read_repair = 'NONE'",
@@ -122,7 +122,7 @@ class AutoFailoverIT {
           .contains("need a repair: weir_drill.manual (its read_repair is NONE).");
       assertThat(regions.run("weir status")).contains("catch-up  on eu-1", step.command());
       regions.run(step.command());
-      regions.awaitStance("home");
+      regions.awaitMode("home");
 
       assertThat(drivers.finish()).isEmpty();
     }
@@ -152,7 +152,7 @@ class AutoFailoverIT {
       await().atMost(FailoverRegions.LIMIT).ignoreExceptions().untilAsserted(us::repair);
       regions.run(step.command());
       regions.run("weir region declare-back eu" + survivor);
-      drivers.comeHome();
+      drivers.failBack();
 
       assertThat(drivers.finish()).isEmpty();
     }
@@ -163,7 +163,7 @@ class AutoFailoverIT {
     try (var drivers = new FailoverDrivers("silent", regions)) {
       long begun = drivers.enter("silent");
       faults.freezeDatabase(regions.us);
-      regions.awaitStance("fallback");
+      regions.awaitMode("fallback");
       drivers.awaitCalls(3, call -> call.isLock() && call.marked());
       assertThat(drivers.java.stats(begun, Long.MAX_VALUE, call -> !call.isLock()).failed())
           .isZero();
@@ -172,7 +172,7 @@ class AutoFailoverIT {
       drivers.awaitCalls(
           5, call -> call.isWrite() && call.marked() && call.detail().endsWith(restarted));
       faults.thawAll();
-      regions.awaitStance("home");
+      regions.awaitMode("home");
 
       assertThat(drivers.finish()).isEmpty();
       assertThat(drivers.nodeJs.calls()).anyMatch(CqlCall::marked);

@@ -104,12 +104,12 @@ class CqlFailoverIT {
     try (var drivers = new FailoverDrivers(name, regions)) {
       long begun = drivers.enter("outage");
       fault.run();
-      regions.awaitStance("away");
+      regions.awaitMode("away");
       long switched = System.nanoTime();
       drivers.awaitWrites(100);
       assertNewDriversWork();
       returnDatabase(drivers);
-      drivers.comeHome();
+      drivers.failBack();
 
       assertThat(drivers.finish()).isEmpty();
       assertThat(drivers.failedSince(begun)).noneMatch(CqlCall::isRead);
@@ -145,14 +145,14 @@ class CqlFailoverIT {
   private static void killDatabase(FailoverDrivers drivers) {
     drivers.enter("outage");
     faults.killDatabase(regions.eu);
-    regions.awaitStance("away");
+    regions.awaitMode("away");
     drivers.awaitWrites(100);
   }
 
   private static void returnDatabase(FailoverDrivers drivers) {
     drivers.enter("return");
     faults.restoreAll();
-    regions.awaitStance("both", "home");
+    regions.awaitMode("both", "home");
     drivers.awaitWrites(100);
   }
 
@@ -166,7 +166,7 @@ class CqlFailoverIT {
       returnDatabase(drivers);
       drivers.load.startReaders(32, Duration.ZERO);
       drivers.awaitCalls(3 * tenth, call -> call.isRead() && call.isOk());
-      drivers.comeHome();
+      drivers.failBack();
       drivers.awaitCalls(7 * tenth, call -> call.isRead() && call.isOk());
 
       assertThat(drivers.finish()).isEmpty();
@@ -189,7 +189,7 @@ class CqlFailoverIT {
       killDatabase(drivers);
       drivers.enter("return");
       faults.restoreAll();
-      regions.awaitStance("home");
+      regions.awaitMode("home");
       assertThat(drivers.finish()).extracting(InvariantBreach::invariant).contains("I24");
     } finally {
       faults.killNodes(regions.eu);
@@ -204,13 +204,13 @@ class CqlFailoverIT {
       drivers.enter("flapping");
       for (int flap = 0; flap < TestScale.pick(2, 4); flap++) {
         try (var _ = faults.freezeDatabase(regions.eu)) {
-          regions.awaitStance("away");
+          regions.awaitMode("away");
           drivers.awaitWrites(20);
         }
         Eventually.sleep(period, System::nanoTime);
       }
       returnDatabase(drivers);
-      drivers.comeHome();
+      drivers.failBack();
       assertThat(drivers.finish()).isEmpty();
       assertThat(drivers.java.stats(CqlCall::isRead).away()).isPositive();
     }
@@ -233,7 +233,7 @@ class CqlFailoverIT {
       drivers.enter("return");
       faults.restoreAll();
       survivor.order("declare-back");
-      drivers.comeHome();
+      drivers.failBack();
       assertThat(drivers.finish()).isEmpty();
     }
   }
@@ -244,12 +244,12 @@ class CqlFailoverIT {
     try (var drivers = new FailoverDrivers("forget", regions)) {
       faults.kill(regions.eu.nodes().getLast().id());
       faults.killDatabase(regions.eu);
-      regions.awaitStance("both");
+      regions.awaitMode("both");
       regions.run(regions.awaitAdvice("forget").command());
-      regions.awaitStance("away");
+      regions.awaitMode("away");
       drivers.awaitWrites(50);
       regions.reset();
-      drivers.comeHome();
+      drivers.failBack();
 
       assertThat(drivers.finish()).isEmpty();
     }
@@ -281,12 +281,12 @@ class CqlFailoverIT {
       long begun = drivers.enter("evacuated");
       long before = answersFromUs();
       regions.operator.order("evacuate?expires_s=120&steps=25,100&step_ms=1000&force");
-      regions.awaitStance("both");
+      regions.awaitMode("both");
       drivers.awaitWrites(200);
       long moved = answersFromUs() - before;
       drivers.enter("restored");
       regions.operator.order("restore");
-      regions.awaitStance("home");
+      regions.awaitMode("home");
       drivers.awaitWrites(100);
 
       assertThat(drivers.finish()).isEmpty();
@@ -428,7 +428,7 @@ class CqlFailoverIT {
       drivers.awaitWrites(100);
       drivers.enter("outage");
       regions.cluster.faults().freezeDatabase(regions.eu);
-      regions.awaitStance("away");
+      regions.awaitMode("away");
       drivers.awaitWrites(100);
       healAndCheck(drivers);
     }
@@ -451,7 +451,7 @@ class CqlFailoverIT {
       hosts.change(hosts.of(regions.us), hosts.of(regions.eu), link -> link.withCut(false));
       hosts.change(
           hosts.of(regions.eu).subList(1, 3), hosts.of(regions.us), link -> link.withCut(false));
-      regions.awaitStance("away");
+      regions.awaitMode("away");
       drivers.awaitWrites(100);
       healAndCheck(drivers);
       assertThat(CqlCheck.of(drivers.java).excused()).isPositive();
@@ -473,7 +473,7 @@ class CqlFailoverIT {
     hosts.heal();
     regions.cluster.faults().restoreAll();
     drivers.awaitWrites(100);
-    drivers.comeHome();
+    drivers.failBack();
     assertThat(drivers.finish()).isEmpty();
   }
 }

@@ -118,7 +118,7 @@ final class FailoverDrivers implements AutoCloseable {
   }
 
   /** Repairs and restores eu under load. */
-  void comeHome() {
+  void failBack() {
     long now = enter("repair");
     histories().forEach(history -> history.markRestored(now));
     regions.bringHome();

@@ -116,7 +116,7 @@ final class FailoverRegions implements AutoCloseable {
   }
 
   /** Waits until each running node of eu has one of these routing modes. */
-  void awaitStance(String... stances) {
+  void awaitMode(String... stances) {
     await()
         .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(250))

@@ -44,7 +44,7 @@ final class OlderStateMaker {
       regions.startNodes();
       try (CqlSession application = OlderRegions.connectThroughWeir("shop")) {
         OlderStateMaker maker = new OlderStateMaker(regions, application);
-        maker.awaitStance("home");
+        maker.awaitMode("home");
         // The rules come first, because their scan would repair the outage's write.
         maker.addRules();
         maker.causeOutage();
@@ -83,7 +83,7 @@ final class OlderStateMaker {
   /** Leaves one order that only the replica of us has. */
   private void causeOutage() {
     regions.source().stop(OlderRegions.EU.name());
-    awaitStance("away");
+    awaitMode("away");
     application.execute("INSERT INTO shop.orders (id, item) VALUES (1, 'tea')");
     regions.source().restart(OlderRegions.EU.name());
     await("/status", "/decision/outage", JsonNode::isNumber);
@@ -144,7 +144,7 @@ final class OlderStateMaker {
     return regions.post("/cql/rules/add", "{%s, 'by': 'ada'}".formatted(fields).replace('\'', '"'));
   }
 
-  private void awaitStance(String expected) {
+  private void awaitMode(String expected) {
     await("/status", "/decision/stance", stance -> stance.asString("").equals(expected));
   }
 

@@ -24,5 +24,5 @@ public interface AdmissionEvents {
   void refused(Priority priority, Reason reason);
 
   /** A request has found no permit at its gate. */
-  default void held() {}
+  default void throttled() {}
 }

@@ -56,12 +56,12 @@ public final class AdmissionMetrics implements AdmissionEvents {
           .help("The part of an overloaded shard's limit open to remote regions, 0 to 1.");
 
   private final MeterRegistry registry;
-  private final Counter held;
+  private final Counter throttled;
   private final Map<Priority, Function<Reason, Counter>> refused = new EnumMap<>(Priority.class);
 
   public AdmissionMetrics(MeterRegistry registry) {
     this.registry = registry;
-    this.held = THROTTLED.counter(registry);
+    this.throttled = THROTTLED.counter(registry);
     for (Priority priority : Priority.values()) {
       refused.put(priority, REFUSED.counters(registry, Reason.class, Metric.labelValue(priority)));
     }
@@ -90,7 +90,7 @@ public final class AdmissionMetrics implements AdmissionEvents {
   }
 
   @Override
-  public void held() {
-    held.increment();
+  public void throttled() {
+    throttled.increment();
   }
 }

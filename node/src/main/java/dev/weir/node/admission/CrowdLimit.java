@@ -36,7 +36,7 @@ sealed interface CrowdLimit {
     /** The latency that a test has found to have another cause; 0 if none has. */
     private final long acceptedNanos;
 
-    private final long restNanos;
+    private final long coolDownNanos;
     private final long sinceNanos;
     private Round round = new Round();
 
@@ -50,15 +50,15 @@ sealed interface CrowdLimit {
       this(0, 0, 0);
     }
 
-    private Open(long acceptedNanos, long restNanos, long sinceNanos) {
+    private Open(long acceptedNanos, long coolDownNanos, long sinceNanos) {
       this.acceptedNanos = acceptedNanos;
-      this.restNanos = restNanos;
+      this.coolDownNanos = coolDownNanos;
       this.sinceNanos = sinceNanos;
     }
 
     /** A failed test is repeated, each time after twice the cool-down. */
     private Open accepting(long latencyNanos, long nowNanos) {
-      long rest = 2 * Math.max(restNanos, Window.PROBE_ONE_IN * latencyNanos);
+      long rest = 2 * Math.max(coolDownNanos, Window.PROBE_ONE_IN * latencyNanos);
       return new Open(latencyNanos, Math.min(rest, Baseline.MEMORY.toNanos()), nowNanos);
     }
 
@@ -100,7 +100,7 @@ sealed interface CrowdLimit {
       if (!ended.isDelayed()
           || running <= MIN_PERMITS
           || ended.medianNanos() < toleratedNanos
-          || (ended.medianNanos() < 2 * acceptedNanos && now - sinceNanos < restNanos)) {
+          || (ended.medianNanos() < 2 * acceptedNanos && now - sinceNanos < coolDownNanos)) {
         return this;
       }
       if (running > 2 * ended.concurrency()) {

@@ -171,7 +171,7 @@ final class Gate {
     if (request.throttled == null) {
       request.throttled = recordOf(request);
       request.throttled.onThrottled(request, nowNanos);
-      node.events.held();
+      node.events.throttled();
     }
   }
 

@@ -257,7 +257,7 @@ final class StatementRouter {
       return;
     }
     Frame options = request.frame();
-    boolean servesHops = context.config().protect() == CqlConfig.Protect.ON;
+    boolean servesForwards = context.config().protect() == CqlConfig.Protect.ON;
     respondDecoded(
         request,
         upstream
@@ -267,7 +267,7 @@ final class StatementRouter {
                     options.version(),
                     context.greatestVersion(),
                     answer,
-                    servesHops,
+                    servesForwards,
                     context.database().datacenter())),
         respond);
   }

@@ -45,7 +45,8 @@ public final class CqlViewMapper {
         endpoint.rules().inForce().stream()
             .filter(rule -> !rule.dryRun())
             .filter(rule ->
-                rule.action() instanceof Action.MaxAge || rule.action() instanceof Action.Sharing)
+                rule.action() instanceof Action.MaxAge
+                    || rule.action() instanceof Action.Coalescing)
             .map(rule ->
                 new RuleSavings.Rule(
                     rule.id(),

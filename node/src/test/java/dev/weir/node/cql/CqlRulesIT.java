@@ -250,7 +250,7 @@ class CqlRulesIT {
     weir.close();
     weir = new TestEndpoint(Map.of("cql.share", setting));
     driver = weir.connect();
-    set(TABLE, new Action.Sharing(coalescing));
+    set(TABLE, new Action.Coalescing(coalescing));
     Execute read = read(1);
     weir.relay.hold();
     send(driver, Collections.nCopies(10, read));

@@ -63,7 +63,7 @@ class AutoFailoverTest {
   private final DecisionOperations second = start("eu-2");
 
   @BeforeEach
-  void comeHome() {
+  void failBack() {
     assertThat(stancesAfter(1)).containsOnly(HOME);
   }
 

@@ -47,14 +47,14 @@ class RegionDecisionTest {
           () -> running.keySet().stream().collect(Collectors.toMap(name -> name, _ -> "region")));
 
   @BeforeEach
-  void comeHome() {
-    assertThat(stancesWithout()).containsOnly(HOME);
+  void failBack() {
+    assertThat(modesWithout()).containsOnly(HOME);
   }
 
   @Test
   void nodeThatRoutesLocally_readsOnceInFiveSeconds() {
     table.calls = 0;
-    stancesWithout();
+    modesWithout();
     assertThat(table.calls).isEqualTo(2);
     assertThat(first.isIdle()).isTrue();
   }
@@ -62,16 +62,16 @@ class RegionDecisionTest {
   @Test
   void outageWithoutWrites_needsNoRepair() {
     ModeLease old = first.enter(true);
-    assertThat(stancesWithout(first, second)).containsOnly(AWAY);
+    assertThat(modesWithout(first, second)).containsOnly(AWAY);
     assertThat(old.isRevoked()).isTrue();
     first.enter(false).leave();
-    assertThat(stancesWithout()).containsOnly(HOME);
+    assertThat(modesWithout()).containsOnly(HOME);
   }
 
   @Test
   void openBreaker_holdsNoStatement_whileTheFailoverRegionDoesNotAnswer() {
     table.reachable = false;
-    stancesWithout();
+    modesWithout();
     first.tick(true, false, true);
 
     assertThat(first.current().routingMode()).isEqualTo(HOME);
@@ -82,10 +82,10 @@ class RegionDecisionTest {
     int voided = outage();
     int latest = outage();
     assertThatThrownBy(() -> operator.markRepaired(voided)).hasMessageContaining("latest outage");
-    assertThat(stancesWithout(first)).containsOnly(BOTH);
+    assertThat(modesWithout(first)).containsOnly(BOTH);
     assertThat(commands()).containsExactly("weir region restore eu --repaired " + latest);
     operator.markRepaired(latest);
-    assertThat(stancesWithout()).containsOnly(HOME);
+    assertThat(modesWithout()).containsOnly(HOME);
     assertThat(commands()).isEmpty();
   }
 
@@ -93,10 +93,10 @@ class RegionDecisionTest {
   void crashedNode_blocksUntilItIsForgotten() {
     assertThatThrownBy(() -> operator.forget("eu-2")).hasMessageContaining("is running");
     running.remove("eu-2");
-    assertThat(stancesWithout(first)).containsOnly(BOTH);
+    assertThat(modesWithout(first)).containsOnly(BOTH);
     assertThat(commands()).containsExactly("weir region forget eu eu-2 --yes-i-am-sure");
     operator.forget("eu-2");
-    assertThat(stancesWithout(first)).containsOnly(AWAY);
+    assertThat(modesWithout(first)).containsOnly(AWAY);
   }
 
   @Test
@@ -104,9 +104,9 @@ class RegionDecisionTest {
     ModeLease old = second.enter(true);
     running.remove("eu-2");
     operator.forget("eu-2");
-    stancesWithout(first);
+    modesWithout(first);
     running.put("eu-2", second);
-    assertThat(stancesWithout(first)).containsExactly(AWAY, BOTH);
+    assertThat(modesWithout(first)).containsExactly(AWAY, BOTH);
     assertThat(old.isRevoked()).isTrue();
   }
 
@@ -114,30 +114,30 @@ class RegionDecisionTest {
   void withoutTheFailoverRegion_holdersStayLocal_andANewNodeNeedsItDeclaredLost() {
     table.reachable = false;
     RegionLock third = start("eu-3");
-    assertThat(stancesWithout(first, second)).containsExactly(HOME, HOME, BOTH);
+    assertThat(modesWithout(first, second)).containsExactly(HOME, HOME, BOTH);
     assertThat(third.current().lwtRegion()).isEqualTo(LwtRegion.NOWHERE);
     assertThat(operator.view().problem()).contains("no endpoint");
     orders = new Orders(false, false, true);
-    assertThat(stancesWithout()).containsOnly(HOME);
+    assertThat(modesWithout()).containsOnly(HOME);
     table.reachable = true;
-    stancesWithout();
+    modesWithout();
     ModeLease term = third.current();
     orders = Orders.NONE;
-    assertThat(stancesWithout(first, second)).containsExactly(BOTH, BOTH, HOME);
+    assertThat(modesWithout(first, second)).containsExactly(BOTH, BOTH, HOME);
     assertThat(third.current()).isSameAs(term);
   }
 
   @Test
   void conditions_leaveOnlyALostDatabase_andStayAwayUntilTheRepair() {
     orders = new Orders(false, true, false);
-    stancesWithout();
+    modesWithout();
     assertThat(second.current().lwtRegion()).isEqualTo(LwtRegion.HOME);
     int outage = outage();
     orders = Orders.NONE;
-    stancesWithout();
+    modesWithout();
     assertThat(second.current().lwtRegion()).isEqualTo(LwtRegion.REFUGE);
     operator.markRepaired(outage);
-    stancesWithout();
+    modesWithout();
     assertThat(second.current().lwtRegion()).isEqualTo(LwtRegion.HOME);
   }
 
@@ -145,27 +145,27 @@ class RegionDecisionTest {
   void evacuation_revokesNothing_andNeedsNoRepair() {
     ModeLease old = first.enter(true);
     orders = new Orders(true, false, false);
-    assertThat(stancesWithout()).containsOnly(BOTH);
+    assertThat(modesWithout()).containsOnly(BOTH);
     first.enter(true).leave();
     orders = Orders.NONE;
-    assertThat(stancesWithout()).containsOnly(HOME);
+    assertThat(modesWithout()).containsOnly(HOME);
     assertThat(old.isRevoked()).isFalse();
   }
 
   @Test
   void nodeThatCrashesWhileAway_leavesTheRegionInNeedOfRepair() {
-    stancesWithout(first, second);
+    modesWithout(first, second);
     second.enter(true).leave();
     start("eu-2");
-    assertThat(stancesWithout()).containsOnly(BOTH);
+    assertThat(modesWithout()).containsOnly(BOTH);
     assertThat(operator.view().outage()).isPresent();
   }
 
   private int outage() {
-    assertThat(stancesWithout(first, second)).containsOnly(AWAY);
+    assertThat(modesWithout(first, second)).containsOnly(AWAY);
     first.enter(true).leave();
     assertThat(operator.view().outage()).isEmpty();
-    assertThat(stancesWithout()).containsOnly(BOTH);
+    assertThat(modesWithout()).containsOnly(BOTH);
     return operator.view().outage().orElseThrow();
   }
 
@@ -183,7 +183,7 @@ class RegionDecisionTest {
   }
 
   /** Lets five seconds pass, in which these nodes lack the database. */
-  private List<RoutingMode> stancesWithout(RegionLock... lacking) {
+  private List<RoutingMode> modesWithout(RegionLock... lacking) {
     for (int tick = 0; tick < 50; tick++) {
       nanos += Duration.ofMillis(100).toNanos();
       for (RegionLock lock : running.values()) {

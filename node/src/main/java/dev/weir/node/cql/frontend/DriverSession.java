@@ -51,7 +51,7 @@ public final class DriverSession {
 
   /** Turns the database's SUPPORTED frame into the endpoint's. */
   public static Frame supported(
-      int version, int greatestVersion, Frame answer, boolean servesHops, String datacenter) {
+      int version, int greatestVersion, Frame answer, boolean servesForwards, String datacenter) {
     if (answer.opcode() != Opcode.SUPPORTED) {
       return answer;
     }
@@ -65,7 +65,7 @@ public final class DriverSession {
     options.put(COMPRESSION, DriverCodec.COMPRESSIONS);
     options.replace("PROTOCOL_VERSIONS", DriverCodec.versionsUpTo(greatestVersion));
     options.put(ForwardFrames.REGION_OPTION, List.of(datacenter));
-    if (servesHops) {
+    if (servesForwards) {
       options.put(ForwardFrames.OPTION, List.of(""));
     }
     return MessageCodec.encode(version, new Supported(options));

@@ -7,7 +7,7 @@ import java.util.Optional;
  *
  * @param belowQuorum whether a single replica of the source may hold a write
  * @param unsettled whether either database may still apply a write
- * @param openCondition whether an LWT has an unknown outcome; a serial read ends it
+ * @param openLwt whether an LWT has an unknown outcome; a serial read ends it
  * @param lateMicros the newest write time that the target may still apply; or {@link #NOT_LATE}
  * @param marker that of the latest INSERT which the source has applied, or may have, to the key's
  *     one row
@@ -17,7 +17,7 @@ import java.util.Optional;
 public record MissedWrite(
     boolean belowQuorum,
     boolean unsettled,
-    boolean openCondition,
+    boolean openLwt,
     long lateMicros,
     Optional<Marker> marker,
     long rowsSinceMillis) {
@@ -52,7 +52,7 @@ public record MissedWrite(
   }
 
   public MissedWrite withRowsSince(long millis) {
-    return new MissedWrite(belowQuorum, unsettled, openCondition, lateMicros, marker, millis);
+    return new MissedWrite(belowQuorum, unsettled, openLwt, lateMicros, marker, millis);
   }
 
   /** Returns what holds for both writes together. */
@@ -63,7 +63,7 @@ public record MissedWrite(
     return new MissedWrite(
         belowQuorum || other.belowQuorum,
         unsettled || other.unsettled,
-        openCondition || other.openCondition,
+        openLwt || other.openLwt,
         Math.max(lateMicros, other.lateMicros),
         isNewer ? other.marker : marker,
         Math.min(rowsSinceMillis, other.rowsSinceMillis));

@@ -15,7 +15,7 @@ public sealed interface Action {
     return switch (this) {
       case Block _ -> "block";
       case Limit _ -> "limit";
-      case Sharing _ -> "share";
+      case Coalescing _ -> "share";
       case MaxAge _ -> "max-age";
       case Timeout _ -> "caller-timeout";
     };
@@ -26,7 +26,7 @@ public sealed interface Action {
     return switch (this) {
       case Block _ -> "";
       case Limit(int statements) -> Integer.toString(statements);
-      case Sharing(CoalescingMode coalescing) -> coalescing.name().toLowerCase(Locale.ROOT);
+      case Coalescing(CoalescingMode coalescing) -> coalescing.name().toLowerCase(Locale.ROOT);
       case MaxAge(Duration age) -> age.toMillis() + "ms";
       case Timeout(Duration time) -> time.toMillis() + "ms";
     };
@@ -47,7 +47,7 @@ public sealed interface Action {
   }
 
   /** Overrides {@code cql.share} and {@code cql.tables}. */
-  record Sharing(CoalescingMode coalescing) implements Action {}
+  record Coalescing(CoalescingMode coalescing) implements Action {}
 
   /**
    * Lets a read have the answer of a query that started at most so long before the read arrived.

@@ -54,7 +54,7 @@ public record MatchedRules(
       switch (each.rule.action()) {
         case Action.Block _ -> block = each;
         case Action.Limit _ -> limits.add(each);
-        case Action.Sharing(CoalescingMode asked) ->
+        case Action.Coalescing(CoalescingMode asked) ->
             coalescing = coalescing == null || asked.compareTo(coalescing) < 0 ? asked : coalescing;
         case Action.MaxAge(Duration age) ->
             ageNanos = ageNanos == 0 ? age.toNanos() : Math.min(ageNanos, age.toNanos());

@@ -240,11 +240,11 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
 
   @Override
   public boolean mayForward() {
-    return request.partition().isPresent() && fitsHop();
+    return request.partition().isPresent() && canBeForwarded();
   }
 
   /** Whether another Weir node could take its login and its size. */
-  final boolean fitsHop() {
+  final boolean canBeForwarded() {
     return origin.upstream().mayForward()
         && bytes() + ForwardFrames.MAX_ADDED_BYTES <= origin.context().config().requestBytes();
   }

@@ -120,7 +120,7 @@ public final class RegionalStatement extends CqlWork implements RegionalWork<Fra
   @Override
   public boolean isServedBy(Region region) {
     return !effects.keyspaces().isEmpty()
-        && fitsHop()
+        && canBeForwarded()
         && regions.hasEndpoints(region)
         && effects.keyspaces().stream()
             .allMatch(each -> regions.replicas(region, each) == Replicas.YES);

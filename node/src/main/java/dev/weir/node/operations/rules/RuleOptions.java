@@ -109,7 +109,8 @@ public final class RuleOptions {
     try {
       return switch (name) {
         case "limit" -> new Action.Limit(Integer.parseInt(value));
-        case "share" -> new Action.Sharing(CoalescingMode.valueOf(value.toUpperCase(Locale.ROOT)));
+        case "share" ->
+            new Action.Coalescing(CoalescingMode.valueOf(value.toUpperCase(Locale.ROOT)));
         case "max-age" -> new Action.MaxAge(duration(name, value));
         case "caller-timeout" -> new Action.Timeout(duration(name, value));
         default -> new Action.Block();

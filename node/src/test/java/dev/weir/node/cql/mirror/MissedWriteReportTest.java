@@ -140,7 +140,7 @@ class MissedWriteReportTest implements MirrorPlan.MissedWrites {
 
     level = ConsistencyLevel.ALL;
     answer = ErrorFrames.outcomeUnknown(DONE, "lost");
-    assertThat(first(INSERT).openCondition()).isFalse();
+    assertThat(first(INSERT).openLwt()).isFalse();
     assertThat(first(INSERT + " IF NOT EXISTS"))
         .isEqualTo(
             new MissedWrite(

@@ -77,8 +77,8 @@ class RulesTest {
     rules.set(
         List.of(
             second,
-            rule(TABLE, new Action.Sharing(CoalescingMode.ON)),
-            rule(CALLER, new Action.Sharing(CoalescingMode.OFF))));
+            rule(TABLE, new Action.Coalescing(CoalescingMode.ON)),
+            rule(CALLER, new Action.Coalescing(CoalescingMode.OFF))));
     assertThat(matchRules().coalescing()).contains(CoalescingMode.OFF);
     assertThat(matchRules().maxAgeNanos()).isZero();
   }

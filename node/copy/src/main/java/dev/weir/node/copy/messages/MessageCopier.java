@@ -142,7 +142,7 @@ final class MessageCopier implements TableCopier {
   private boolean repair(
       KeyPrefix key, MissedWrite write, SourceRows rows, RangeProgress progress) {
     Runnable onRead = () -> progress.onRows(0);
-    if (write.openCondition()) {
+    if (write.openLwt()) {
       rows.settleLwt(key, onRead);
     }
     var finder = new SuspectFinder(rows, target, pacer, clock);

@@ -106,7 +106,7 @@ public record MissedKey(
     int flags =
         (write.belowQuorum() ? BELOW_QUORUM : 0)
             | (write.unsettled() ? UNSETTLED : 0)
-            | (write.openCondition() ? OPEN_LWT : 0)
+            | (write.openLwt() ? OPEN_LWT : 0)
             | (write.marker().isPresent() ? HAS_MARKER : 0);
     Marker marker = write.marker().orElse(new Marker(0, 0));
     out.put((byte) flags).putLong(marker.writeMicros()).putLong(marker.expirySeconds());

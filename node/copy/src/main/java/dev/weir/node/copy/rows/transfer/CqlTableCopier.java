@@ -117,7 +117,7 @@ public final class CqlTableCopier implements TableCopier {
     BothSides sides =
         quorums.at(
             isRecheck || write.belowQuorum() ? ALL : LOCAL_QUORUM, isRecheck ? ALL : LOCAL_QUORUM);
-    if (write.openCondition()) {
+    if (write.openLwt()) {
       sides.source().settleLwt(key, onRead);
     }
     var isEqual = new AtomicBoolean(true);
