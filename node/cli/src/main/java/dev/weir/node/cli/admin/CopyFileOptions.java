@@ -25,7 +25,7 @@ final class CopyFileOptions {
   @Option(
       names = "--into",
       paramLabel = "weir",
-      description = "Copy into Weir's own message tables. The file then has no section 'to'.")
+      description = "Copy into Weir's own message tables. Omit the section 'to' from the copy's YAML file.")
   private @Nullable Into into;
 
   @Option(

@@ -39,8 +39,8 @@ public final class CqlTableCopier implements TableCopier {
    * Does not block.
    *
    * @param quorumSuffices whether every write that was mirrored so far has reached a quorum of the
-   *     source; ask it after the read of the target
-   * @throws IllegalArgumentException if the schemas have an obstacle
+   *     source. A repair rereads the source at ALL before it deletes from the target. While this is true, that read may fall back to LOCAL_QUORUM
+   * @throws IllegalArgumentException if the schemas do not allow a copy
    */
   public CqlTableCopier(
       CqlTable source,
@@ -100,7 +100,7 @@ public final class CqlTableCopier implements TableCopier {
     return copy(range, progress).withFindings(search.lacking(), List.of(example), 0);
   }
 
-  /** A later write is mirrored or repaired on its own, so a busy row does not hold this repair. */
+  /** Also returns true if rows differ only through writes made during the repair, because those writes are mirrored or repaired separately. */
   @Override
   public boolean repair(KeyPrefix key, MissedWrite write, RangeProgress progress) {
     return mend(key, write, false, progress);
