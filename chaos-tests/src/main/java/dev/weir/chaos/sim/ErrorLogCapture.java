@@ -6,6 +6,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.AppenderBase;
+import dev.weir.node.operations.ClockSkewDetector;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -19,7 +20,7 @@ final class ErrorLogCapture extends AppenderBase<ILoggingEvent> implements AutoC
   private static final String ROOT_LOGGER = "dev.weir";
 
   /** Ignored, because clock faults are meant to trigger its errors. */
-  private static final String CLOCKS = ROOT_LOGGER + ".node.ClockSkewDetector";
+  private static final String CLOCKS = ClockSkewDetector.class.getName();
 
   private static final Object LOCK = new Object();
 

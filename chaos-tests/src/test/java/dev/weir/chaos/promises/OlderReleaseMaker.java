@@ -11,6 +11,8 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Payload;
 import dev.weir.node.Node;
 import dev.weir.node.cli.Weir;
+import dev.weir.node.copy.CopyProvider;
+import dev.weir.node.embedded.EmbeddedCassandra;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.ids.lease.LeaseRow;
 import dev.weir.node.ids.lease.LeaseTable;
@@ -115,6 +117,8 @@ final class OlderReleaseMaker {
     copyJar(ChannelId.class, client);
     copyJar(Node.class, node);
     copyJar(Weir.class, node);
+    copyJar(CopyProvider.class, node);
+    copyJar(EmbeddedCassandra.class, node);
     List<String> libraries =
         Arrays.stream(System.getProperty("java.class.path").split(":"))
             .map(jar -> Path.of(jar).getFileName().toString())
