@@ -69,7 +69,10 @@ final class ClientLease {
     generator.retire().ifPresent(this::release);
   }
 
-  /** Runs on the event loop, like each switch of leases, so the eighth belongs to {@code kept}. */
+  /**
+   * Requests a lease, or the renewal of worker number {@code kept}. Runs on the event loop, like
+   * each change of leases, so the generator's eighth belongs to {@code kept}.
+   */
   private CompletionStage<Grant> request(OptionalInt kept) {
     OptionalInt eighth = kept.isPresent() ? generator.eighth() : OptionalInt.empty();
     return WeirClient.mapped(

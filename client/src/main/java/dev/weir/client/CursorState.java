@@ -113,7 +113,9 @@ final class CursorState {
     return cursor.id().value() <= Lookback.LONG.settled(now);
   }
 
-  /** Messages below the first page never count as late. */
+  /**
+   * Returns the id above which tracking starts. Messages below the first page never count as late.
+   */
   private static long beginning(History request, Page page) {
     return request.slice() instanceof Slice.After after
         ? after.id().value()

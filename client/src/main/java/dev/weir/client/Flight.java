@@ -40,7 +40,10 @@ final class Flight {
       return new Key(read.request(), read.level(), regionsOf(tokens), suspect, patience);
     }
 
-    /** Keeps the two highest bits. */
+    /**
+     * Rounds the time left down to its two highest bits, and caps it, so that reads with similar
+     * deadlines get the same key.
+     */
     private static long patienceOf(long leftNanos) {
       long highest = Long.highestOneBit(leftNanos);
       return leftNanos >= MAX_PATIENCE_NANOS ? MAX_PATIENCE_NANOS : leftNanos & (highest / 2 * 3);

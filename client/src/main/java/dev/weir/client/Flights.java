@@ -33,14 +33,18 @@ import org.jspecify.annotations.Nullable;
 final class Flights {
 
   /**
-   * So many identical requests are sent at once. A held read may miss a running query that it could
-   * have joined at the node, so holding pays only for many reads.
+   * The number of unanswered identical requests from which the next flight is delayed. A delayed
+   * read may miss a running query that it could have joined at the node, so the delay pays only for
+   * many reads.
    */
   static final int MAX_SENT = 4;
 
   static final long MAX_HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-  /** A read with less time left goes alone, because a hold would take too much of it. */
+  /**
+   * A read with less time left is not coalesced, because a flight's delay would take too much of
+   * it.
+   */
   static final long MIN_LEFT_NANOS = 10 * MAX_HOLD_NANOS;
 
   /** The lowest {@code limits.clock-drift}, so every node trusts a token that is less far ahead. */
@@ -146,7 +150,10 @@ final class Flights {
     lane.open = null;
   }
 
-  /** The waiters with the latest deadline end with the request. */
+  /**
+   * Starts a timer for the earliest waiter's deadline. The waiters with the latest deadline need
+   * none, because they end with the request.
+   */
   private void watchDeadlines(Flight flight, PendingRequest request) {
     if (flight.hasEarlierDeadline()) {
       flight.startTimer(timers, flight.earliestNanos(), () -> expireWaiters(flight, request));
@@ -199,7 +206,9 @@ final class Flights {
     remove(flight);
   }
 
-  /** Each waiter gets an exception of its own, because callers add suppressed ones to it. */
+  /**
+   * Fails a waiter with its own copy of the exception, because callers add suppressed ones to it.
+   */
   private void fail(PendingRequest waiter, WeirException failure) {
     Throwable cause = failure.getCause();
     dispatcher.limit().release(waiter);

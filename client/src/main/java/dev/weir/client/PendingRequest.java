@@ -121,7 +121,10 @@ final class PendingRequest {
     return query instanceof Query.Ask ask ? ask.request().routingKey() : Optional.empty();
   }
 
-  /** Any node serves {@link AppendBatches}. Routing by its first channel spreads an import. */
+  /**
+   * The first channel of an {@link AppendBatches}; empty for other requests. Any node can serve
+   * that request, but routing by this channel spreads an import over the nodes.
+   */
   Optional<ChannelId> firstBatchChannel() {
     return query instanceof Query.Ask ask && ask.request() instanceof AppendBatches append
         ? append.batches().stream().findFirst().map(AppendAll::channel)

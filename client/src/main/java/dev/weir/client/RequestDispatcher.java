@@ -153,7 +153,10 @@ final class RequestDispatcher implements EventLoop.Recovery {
     return limit;
   }
 
-  /** Off at first, because a node's requests to its peers are flights already. */
+  /**
+   * Turns the coalescing of reads on or off. It is off at first, because a node's requests to its
+   * peers are coalesced already.
+   */
   void setReadSharing(boolean on) {
     sharesReads = on;
   }
@@ -319,7 +322,10 @@ final class RequestDispatcher implements EventLoop.Recovery {
     }
   }
 
-  /** A request whose submission fails the loop twice is taken to be the cause. */
+  /**
+   * Sends a request again after a failure of the event loop. A request whose submission has failed
+   * the loop twice is taken to be the cause, and fails with INTERNAL.
+   */
   private void resubmit(PendingRequest request, boolean suspect) {
     if (isSettled(request)) {
       return;
@@ -352,7 +358,10 @@ final class RequestDispatcher implements EventLoop.Recovery {
     return settled;
   }
 
-  /** Timers do not run while turns fail, and queued requests may never be accepted. */
+  /**
+   * Fails all overdue requests, including queued ones. While turns fail, deadline timers do not
+   * run, and queued requests may never be accepted.
+   */
   @Override
   public void expire(Collection<Runnable> queued, Throwable cause) {
     allRequests().forEach(request -> failIfOverdue(request, cause));

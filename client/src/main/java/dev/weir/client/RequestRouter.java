@@ -124,7 +124,8 @@ final class RequestRouter {
   }
 
   /**
-   * The last attempt prefers a remote region, because local nodes have failed one after another.
+   * Picks a region whose pool {@code fits} accepts. The last retry prefers a remote region, because
+   * local nodes have failed one after another.
    */
   private Optional<NodeRouter> bestRegion(PendingRequest request, Predicate<ConnectionPool> fits) {
     boolean lastTry = request.tries() > 0 && request.tries() + 1 >= maxTries;

@@ -31,7 +31,10 @@ final class SystemLoopDriver implements Ground.Driver {
   /** The delay after a failed turn. */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** At least 16 bytes each. A turn reaches the JDK's locks within about 3 kB. */
+  /**
+   * The stack frames that a caller must have free to run a turn, of at least 16 bytes each. A turn
+   * reaches the JDK's locks within about 3 kB.
+   */
   private static final int SPARE_FRAMES = 384;
 
   private final Ground.Turns turns;
@@ -95,8 +98,9 @@ final class SystemLoopDriver implements Ground.Driver {
   }
 
   /**
-   * An overflow inside the JDK can leave a socket's lock held, and closing that socket would then
-   * block for ever. So a caller with a nearly full stack leaves the turn to the selector thread.
+   * Whether the calling thread has enough stack left to run a turn; otherwise the selector thread
+   * runs it. An overflow inside the JDK can leave a socket's lock held, and closing that socket
+   * would then block for ever.
    */
   private static boolean hasSpareStack() {
     try {
@@ -134,7 +138,7 @@ final class SystemLoopDriver implements Ground.Driver {
     return new SystemSocket(watcher);
   }
 
-  /** A blocked selector does not notice changed interest sets. */
+  /** Wakes a blocked selector, which would not notice a changed interest set. */
   private void onInterestChanged() {
     if (asleep) {
       selector.wakeup();

@@ -58,7 +58,10 @@ record TextEdit(Session session, Edit edit, Call write, Deadline halfway) {
     return new Get(edit.channel(), edit.id());
   }
 
-  /** Another region may hold the message. A replica that is down must not stop the edit. */
+  /**
+   * Reads the message at level STRONG, because another region may hold it. A failed read counts as
+   * not found, because a replica that is down must not stop the edit.
+   */
   private Found searchAllReplicas() {
     try {
       return session.execute(get(), strong());
@@ -71,12 +74,15 @@ record TextEdit(Session session, Edit edit, Call write, Deadline halfway) {
     return readBy(halfway).at(ReadLevel.STRONG);
   }
 
-  /** The reads belong to the edit's trace. */
+  /** Returns the call options for a read that belongs to the edit's trace. */
   private Call readBy(Deadline deadline) {
     return Call.by(deadline).with(write.caller());
   }
 
-  /** An access token with the role "write" alone is enough to edit. */
+  /**
+   * Treats a FORBIDDEN read as not found, because an access token with only the role "write" may
+   * edit. Throws any other failure.
+   */
   private static Found nothingIfForbidden(WeirException failure) {
     if (failure.code() != ErrorCode.FORBIDDEN) {
       throw failure;

@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 record TimedTokens(List<TimedToken> listed, boolean more, long moreNanos) {
 
   /**
-   * No joinable flight is older. A node lets reads join for at most 30 s, and that flight may have
-   * joined another node's. The second minute covers clock skew.
+   * How long a token is kept; no joinable flight is older. A node lets reads join for at most 30 s,
+   * and that flight may have joined another node's. The second minute covers clock skew.
    */
   static final Duration MEMORY = Duration.ofMinutes(2);
 

@@ -239,7 +239,7 @@ public final class WeirClient implements Room, AutoCloseable {
   }
 
   /**
-   * Sets whether identical concurrent reads are coalesced into one request; they do by default. The
+   * Sets whether identical concurrent reads are coalesced into one request, as by default. The
    * guarantees are the same either way. Turn it off if the nodes must count every read, as in a
    * load test.
    */

@@ -145,7 +145,7 @@ public record CqlEndpointFactory(
     return Metric.labelValue(config.cql().orElseThrow().failover());
   }
 
-  /** Drivers would compute wrong tokens for their range queries. */
+  /** Refuses other partitioners, because drivers would compute wrong tokens for range queries. */
   static void requireMurmur3(String partitioner, String consequence) {
     if (!partitioner.endsWith("Murmur3Partitioner")) {
       throw new WeirException(
@@ -211,8 +211,8 @@ public record CqlEndpointFactory(
   }
 
   /**
-   * Nodes on different hosts may all listen on loopback, where a forwarded request would reach this
-   * node.
+   * Returns the peers that can take forwarded requests. It skips those with this node's own
+   * address, because nodes on different hosts may all listen on loopback.
    */
   private List<Database.Node> peers(String datacenter) {
     Optional<NodeAddress> own =
@@ -268,7 +268,10 @@ public record CqlEndpointFactory(
         .toList();
   }
 
-  /** Another host's loopback address would lead to this host. */
+  /**
+   * Returns a region's endpoints, except those on another host's loopback address, which would lead
+   * to this host.
+   */
   private static Stream<Database.Node> endpointsIn(RegionDigest digest) {
     Map<NodeId, String> hosts = new HashMap<>();
     digest.nodes().forEach(node -> hosts.put(node.node(), node.address().host()));

@@ -174,8 +174,8 @@ final class DatabaseWait implements AutoCloseable {
   }
 
   /**
-   * An attempt builds a whole driver session, and takes processor time from a database that starts
-   * on the same machine.
+   * Whether every contact point refuses connections. This check saves building a driver session,
+   * which takes processor time from a database that starts on the same machine.
    */
   private boolean allRefuse() {
     return config.store().connection().contactPoints().stream().allMatch(DatabaseWait::refuses);

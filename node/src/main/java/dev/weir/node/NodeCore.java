@@ -145,7 +145,10 @@ public final class NodeCore implements AutoCloseable {
     return new NodeCore(config, platform);
   }
 
-  /** During an outage, other nodes' probes would pass for failed requests of clients. */
+  /**
+   * Whether the request is another node's health probe. Observers ignore those, because during an
+   * outage they would pass for failed requests of clients.
+   */
   private static boolean isProbe(AnsweredRequest answered) {
     return answered instanceof NativeRequest own
         && HealthProbe.isProbe(own.request(), own.regional());

@@ -62,7 +62,10 @@ final class NodeFailover {
     return thread::shutdownNow;
   }
 
-  /** With {@code region}, a node that cannot read the claims needs a quorum in every region. */
+  /**
+   * Whether statements need a quorum in every region, because the node cannot read the claims and
+   * has {@code cql.failover: region}.
+   */
   private boolean needsAllRegions() {
     RegionLock.Status status = decision.lock().status();
     return !decision.lock().allowsFallbacks()

@@ -166,8 +166,8 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
   }
 
   /**
-   * A statement does not wake the timer, because its timeouts are far longer than the timer's
-   * sleep.
+   * Returns the stages that a CQL statement takes. A statement does not wake the timer, because its
+   * timeouts are far longer than the timer's sleep.
    */
   SharedStage sharedStages() {
     return sharedStages;

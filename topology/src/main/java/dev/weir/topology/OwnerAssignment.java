@@ -61,7 +61,10 @@ final class OwnerAssignment {
     quotas.got(candidate);
   }
 
-  /** Such a candidate always exists, because the quotas add up to all ranges. */
+  /**
+   * Returns the next candidate that takes ranges and is below its quota. One always exists, because
+   * the quotas add up to all ranges.
+   */
   private int nextBelowQuota() {
     while (!quotas.takes(next) || quotas.surplus(next) >= 0) {
       next++;

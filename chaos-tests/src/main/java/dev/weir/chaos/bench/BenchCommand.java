@@ -106,7 +106,7 @@ public final class BenchCommand extends CommandGroup {
       })
   static final class RunCommand implements CliCommand {
 
-    /** These leave the measurement as the scenario plans it. */
+    /** The options that do not change what a scenario measures. */
     private static final Set<String> NEUTRAL = Set.of("--dsbulk", "--save", "--output", "--debug");
 
     @Spec private CommandSpec spec = CommandSpec.create();

@@ -109,7 +109,10 @@ enum BystanderCase {
     return side == Side.FEW ? FEW_CALLERS : callers();
   }
 
-  /** Many callers of an expensive statement would leave a long backlog. */
+  /**
+   * Returns the number of callers in the warm-up. An expensive statement gets few, because many
+   * would leave a long backlog.
+   */
   int warmingCallers(Side side) {
     return this == TOMBSTONES || this == CONDITIONS ? FEW_CALLERS : callers(side);
   }

@@ -98,10 +98,13 @@ final class BystanderReport {
     }
   }
 
-  /** Either of two bounds suffices, so the report shows the higher one. */
+  /**
+   * Adds the ratio of the bystander's p99 to its p99 without Weir, either under the same crowd or
+   * without a crowd. Meeting either bound suffices, so the report shows the higher one.
+   */
   private void judgeLatency(
       BystanderCase load, Side side, List<CrowdRound> rounds, List<CrowdRound> direct) {
-    // The rounds at rest use all CPUs.
+    // The rounds without a crowd use all CPUs, so they are no baseline for a side on split CPUs.
     boolean byRest = !side.isApart() && P99_OF_REST * p99(atRest) > P99_OF_DIRECT * p99(direct);
     ratios.add(
         MeasuredRatio.ofPercentile(

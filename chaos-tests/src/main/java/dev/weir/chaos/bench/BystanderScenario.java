@@ -49,7 +49,7 @@ final class BystanderScenario {
   private static final double BYSTANDER_RATE = 200;
   private static final Duration DRAIN_LIMIT = Duration.ofSeconds(15);
 
-  /** Makes full garbage collections rare. */
+  /** The database's heap, large enough to make full garbage collections rare. */
   private static final int DATABASE_MEGABYTES = 4_096;
 
   /** Syncs its commit log periodically, as Cassandra and ScyllaDB do by default. */
@@ -159,7 +159,7 @@ final class BystanderScenario {
       report.warn("%s, %s: a round started beside a busy process".formatted(load, side));
     }
     BystanderSetup.Route route = setup.route(side);
-    // A crowd that goes past the node can open its circuit breakers.
+    // A crowd that queries the database directly can open the node's circuit breakers.
     if (!load.isAlone()
         && !Eventually.holdsWithin(DRAIN_LIMIT, () -> isServed(route.bystander()), ticker)) {
       report.warn("%s, %s: reads failed before a round".formatted(load, side));

@@ -181,7 +181,10 @@ final class BystanderSetup implements AutoCloseable {
             });
   }
 
-  /** The rows repeat, because a partition would otherwise grow by gigabytes in one run. */
+  /**
+   * Returns the ids of the rows that a request overwrites. The ids repeat, because a partition
+   * would otherwise grow by gigabytes in one run.
+   */
   private List<Long> rewritten(long number) {
     long first = firstId + number * PAGE % CURSORS;
     return LongStream.range(first, first + PAGE).boxed().toList();

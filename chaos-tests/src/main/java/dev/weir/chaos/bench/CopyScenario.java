@@ -156,7 +156,10 @@ final class CopyScenario implements BenchScenario {
           : application.read(channel);
     }
 
-    /** Shows that the node had a copy, and the target its fault. */
+    /**
+     * Records the mirrored and the dropped writes. The measurement is invalid unless most were
+     * dropped, which proves that the node was copying and the target was failing.
+     */
     private void countWrites(String fault, CopyView.Writes before, CopyView.Writes after) {
       long mirrored = after.mirrored() - before.mirrored();
       long dropped = after.dropped() - before.dropped();

@@ -36,7 +36,7 @@ final class CopyTarget implements AutoCloseable {
   /** A node polls the copy's state every second. */
   private static final Duration NOTICED_WITHIN = Duration.ofMillis(1_200);
 
-  /** The log of changes has less space than one of its segments needs. */
+  /** Gives change data capture (CDC) less space than one commit log segment needs. */
   private static final DatabaseTuning TUNING =
       ClusterTuning.FAST
           .database()
@@ -125,8 +125,9 @@ final class CopyTarget implements AutoCloseable {
   }
 
   /**
-   * Makes the database refuse each write of a message for lack of space, in its log of changes. The
-   * guardrail for a full disk would spare every client of a database without logins.
+   * Makes the database refuse each write of a message for lack of CDC space. Cassandra's guardrail
+   * for a full disk is no alternative, because it exempts every client of a database without
+   * logins.
    */
   void runOutOfSpace() {
     // Prepared statements keep the old options, unless gc_grace_seconds changes too.

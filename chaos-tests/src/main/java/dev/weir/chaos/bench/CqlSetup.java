@@ -93,7 +93,7 @@ final class CqlSetup implements AutoCloseable {
     }
   }
 
-  /** Opens an application that goes past Weir. The caller closes it. Blocks. */
+  /** Opens an application that bypasses Weir. The caller closes it. Blocks. */
   ChatApplication connectDirectly(boolean tokenAware) {
     List<InetSocketAddress> nodes =
         region.plan().databaseAddresses().stream()
@@ -208,12 +208,12 @@ final class CqlSetup implements AutoCloseable {
     return bytes / (1 << 20);
   }
 
-  /** Returns the application that goes past Weir. */
+  /** Returns the application that bypasses Weir. */
   ChatApplication direct() {
     return direct;
   }
 
-  /** Returns the session that goes past Weir. */
+  /** Returns the session that bypasses Weir. */
   CqlSession session() {
     return direct.session();
   }

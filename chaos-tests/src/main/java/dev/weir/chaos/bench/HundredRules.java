@@ -24,7 +24,10 @@ final class HundredRules {
 
   private HundredRules() {}
 
-  /** Stored rules would reach the baseline's node too, so these are in the configuration. */
+  /**
+   * Returns the rules as node settings. Rules stored in the database would reach the baseline's
+   * node too.
+   */
   static Map<String, String> settings() {
     return Map.of(
         "cql.rules",
@@ -36,7 +39,9 @@ final class HundredRules {
             .collect(Collectors.joining("; ", FITTING + "; ", "")));
   }
 
-  /** Call this after the reads. */
+  /**
+   * Throws unless the node applies all rules and exactly one has matched. Call it after the reads.
+   */
   static void requireApplied(NodePlan node) {
     var rules =
         AdminHttpClient.PLAIN.get(List.of(node.admin()), "/cql/rules", RulesView.class).rules();

@@ -23,7 +23,8 @@ final class BoundsCheck {
   private static final int LEAST_COALESCED = 2;
 
   /**
-   * Above 100, because a flight whose readers have seen a remote region may need a second query.
+   * The maximum of database reads per 100 flights. It exceeds 100, because a flight whose readers
+   * have seen a remote region may need a second query.
    */
   private static final int MOST_READS_PERCENT = 125;
 

@@ -18,19 +18,23 @@ import java.util.stream.Collectors;
 /**
  * Checks a CQL application's registers, counters and locks.
  *
- * <p>The check asks no node when the region switched to its failover region. The first read with
- * Weir's warning proves the switch, so every write that starts later must stay visible. Once the
- * region is restored, or a series of reads lacks the warning, writes may run in the local region
- * again, and a further switch may miss them. A read with the fallback mark may miss any write, and
- * a warned read may miss a marked one.
+ * <p>The check infers the time of a failover from the answers alone. After a failover, Weir adds a
+ * warning that a read may lack writes. The first read with that warning proves the failover, so
+ * every write that starts later must stay visible. Once the region is restored, or a series of
+ * reads lacks the warning, writes may run in the local region again. A further failover may miss
+ * those writes. A read with the fallback mark may miss any write, and a read with the warning may
+ * miss a write with that mark.
  */
 public final class CqlCheck {
-  /** So many reads in a row reach every endpoint. */
+  /**
+   * This many consecutive reads without the warning end a failover, because they reach every
+   * endpoint.
+   */
   private static final int SERIES = 10;
 
   private final Map<Long, List<CqlCall>> writes;
 
-  /** From each of these times on, whether the region is surely away. */
+  /** From each of these times on, whether the region is known to have failed over. */
   private final NavigableMap<Long, Boolean> away = new TreeMap<>(Map.of(Long.MIN_VALUE, false));
 
   private final long restoredNanos;
@@ -122,7 +126,10 @@ public final class CqlCheck {
     return value;
   }
 
-  /** A refusal names the holder too, so it reveals a grant whose answer was lost. */
+  /**
+   * Checks that all answers for a lock name the same holder. A refusal names the holder too, so it
+   * reveals a grant whose answer was lost.
+   */
   private void checkLock(CqlCall call) {
     CqlCall first = holders.putIfAbsent(call.key(), call);
     if (first != null && first.value() != call.value()) {

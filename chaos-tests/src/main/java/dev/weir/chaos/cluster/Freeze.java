@@ -48,7 +48,10 @@ public final class Freeze implements AutoCloseable {
     ExternalCommand.run("procps and a running process", "kill", name, pid);
   }
 
-  /** The cycle ends by itself when the process dies, because the signal then fails. */
+  /**
+   * Lets the frozen process run briefly in each period. The cycle ends by itself when the process
+   * dies, because the signal then fails.
+   */
   void startDutyCycle() {
     var _ =
         dutyCycle.scheduleAtFixedRate(this::runBriefly, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);

@@ -107,7 +107,10 @@ final class DemoPrompt {
     return true;
   }
 
-  /** Waits for the regions' lines, so that the next command of a script does not overtake them. */
+  /**
+   * Injects or heals a fault. Under load it then waits for the regions' summaries, so that the next
+   * command of a script does not overtake them.
+   */
   private void applyFault(PromptCommand command) {
     demo.applyFault(command, "you", clock.instant());
     if (demo.load().rate() == 0) {

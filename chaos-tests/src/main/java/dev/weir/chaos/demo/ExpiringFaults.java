@@ -61,7 +61,7 @@ final class ExpiringFaults implements AutoCloseable {
     restore(new PromptCommand.Heal());
   }
 
-  /** A heal or a restart leaves something to heal only if it fails. */
+  /** Runs a heal or a restart. If it fails, it counts as a fault that remains to be healed. */
   private void restore(PromptCommand command) {
     try {
       demo.accept(command);

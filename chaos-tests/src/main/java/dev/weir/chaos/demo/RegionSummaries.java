@@ -28,7 +28,10 @@ final class RegionSummaries {
 
   private final Map<RegionPlan, Long> reportedErrors = new HashMap<>();
 
-  /** For each region, the regions that serve it. So are the next two. */
+  /**
+   * For each region, the regions that serve it without a fault. {@code reported} and {@code latest}
+   * have the same form.
+   */
   private final List<List<String>> servedLocally;
 
   private List<List<String>> reported;

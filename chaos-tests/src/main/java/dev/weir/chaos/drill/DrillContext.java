@@ -32,7 +32,10 @@ record DrillContext(
     regions = List.copyOf(regions);
   }
 
-  /** Lies far above real channels. The start time separates the channels of different drills. */
+  /**
+   * Returns a drill's first channel id, far above real channels. The start time separates the
+   * channels of different drills.
+   */
   static long firstChannelAt(Instant started) {
     return FIRST_CHANNEL + started.getEpochSecond() * CHANNELS_PER_DRILL;
   }

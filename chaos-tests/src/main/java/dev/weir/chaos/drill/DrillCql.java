@@ -165,7 +165,7 @@ final class DrillCql implements AutoCloseable {
     }
   }
 
-  /** The load's driver may still wait to reconnect. */
+  /** Repairs the tables through a new driver, because the load's may still wait to reconnect. */
   private void repair() {
     try (CqlApplication fresh = connect().orElseThrow()) {
       fresh.repair();

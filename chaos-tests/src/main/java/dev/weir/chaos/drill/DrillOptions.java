@@ -56,7 +56,10 @@ final class DrillOptions {
 
   @Mixin private SecurityOptions securityOptions = new SecurityOptions();
 
-  /** The demo is unprotected, so credentials in the environment belong to another cluster. */
+  /**
+   * Returns the client for the admin ports. For the demo it uses no TLS or credentials, because
+   * those in the environment belong to another cluster.
+   */
   AdminHttpClient port(CommandContext context, DrillSpec spec) {
     if (!spec.targetsDemo()) {
       return new AdminHttpClient(securityOptions.resolve(context));

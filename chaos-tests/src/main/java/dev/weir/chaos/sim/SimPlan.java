@@ -26,7 +26,7 @@ public record SimPlan(
     LoadPlan load,
     List<PlannedFault> faults) {
 
-  /** Another one whenever a seed draws another plan, or runs in another way, than before. */
+  /** Raise this version with any change that makes a seed draw another plan or run differently. */
   public static final int VERSION = 14;
 
   /** The fault-free end of a run. */

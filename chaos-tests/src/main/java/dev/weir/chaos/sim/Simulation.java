@@ -150,7 +150,7 @@ public final class Simulation {
     }
   }
 
-  /** For the settings that all nodes share. */
+  /** Returns the first node's configuration, for the settings that all nodes share. */
   private NodeConfig config() {
     return cluster.nodes().getFirst().config();
   }

@@ -171,7 +171,10 @@ public final class AdminServer implements AutoCloseable {
     return answer;
   }
 
-  /** A request that fails after validation may have changed something. */
+  /**
+   * Describes a change's outcome for the audit log. A request that fails after validation may have
+   * changed something.
+   */
   private static String outcome(HttpAnswer answer) {
     return switch (answer.status()) {
       case OK -> "done";

@@ -45,7 +45,7 @@ public record CopyView(
    * @param rangesFailed the ranges with a part that was left out
    * @param rangesDiffering the other ranges with differing rows
    * @param estimatedRows extrapolated from the ranges that were tried; 0 before the first
-   * @param differingRows the rows with a lasting difference
+   * @param differingRows the rows whose difference remained when they were rechecked
    * @param changingRows the rows that differed, but changed between all rechecks; they are repaired
    * @param guessedTtls the elements and rows whose TTL stems from a rule of the file
    * @param leftOutRows the rows that the file leaves out of a copy into Weir

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param share the coalescing mode: {@code off}, {@code measure} or {@code on}; {@code off} counts
  *     only {@code reads}, unless a rule overrides it
  * @param seconds the time since the endpoint started
- * @param share the coalescing mode:able the reads that may be coalesced
+ * @param shareable the reads that may be coalesced
  * @param joined the reads that needed no query of their own; an estimate under {@code measure}
  * @param partitions the most read partitions
  * @param byRules its counts are parts of {@code joined}

@@ -86,7 +86,10 @@ public final class RecentRequests {
         cql.map(saving -> cqlBetween(then, now, saving.measuring())));
   }
 
-  /** An estimate counts a read at its arrival, so it can run ahead of the answers. */
+  /**
+   * Returns the CQL traffic between two samples. The saving is capped at the answered reads,
+   * because an estimate counts a read at its arrival.
+   */
   private static TrafficView.Cql cqlBetween(Totals then, Totals now, boolean measuring) {
     long reads = now.cqlReads() - then.cqlReads();
     long saved = Math.min(reads, now.cqlSaved() - then.cqlSaved());

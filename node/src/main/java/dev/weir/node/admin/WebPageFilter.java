@@ -52,7 +52,10 @@ final class WebPageFilter {
         : Optional.empty();
   }
 
-  /** A link to the console is allowed, because the linking page cannot read the answer. */
+  /**
+   * Whether a page of another origin has sent the request. A link to the console does not count,
+   * because the linking page cannot read the answer.
+   */
   private static boolean isFromOtherOrigin(HttpCall call) {
     Optional<String> site = call.header("Sec-Fetch-Site");
     if (site.isPresent()) {
@@ -66,9 +69,9 @@ final class WebPageFilter {
   }
 
   /**
-   * A page can change {@code User-Agent} and {@code Accept-Language}, but its browser always sends
-   * the latter. So does Node.js, which alone sends a fetch mode without a site. No page can set
-   * those two.
+   * Whether the headers are a browser's. A page can change {@code User-Agent}, but its browser
+   * always sends {@code Accept-Language}. Node.js sends that too, but it alone sends {@code
+   * Sec-Fetch-Mode} without {@code Sec-Fetch-Site}. No page can set those two headers.
    */
   private static boolean isFromBrowser(HttpCall call) {
     return Stream.of("Origin", "Sec-Fetch-Site").anyMatch(name -> call.header(name).isPresent())

@@ -7,7 +7,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the outcome of a {@link Work}, exactly once and on any thread. The stages use callbacks, because futures would cost more than their work.
+ * Takes the outcome of a {@link Work}, exactly once and on any thread. The stages use callbacks,
+ * because futures would cost more than their work.
  *
  * @param <T> the answer
  */

@@ -14,7 +14,7 @@ final class Crowds {
 
   static final int SIZE = 8;
 
-  /** A crowd thus throttles no single request of another priority. */
+  /** Includes the priority, so that a crowd throttles no request of another priority. */
   private record Key(long partition, Priority priority) {}
 
   /** The requests of one partition and priority. */
@@ -82,7 +82,7 @@ final class Crowds {
     return requests == 0;
   }
 
-  /** Whether a few crowds have most of so many requests. */
+  /** Whether a few crowds have more than half of {@code all} requests. */
   boolean dominate(int all) {
     return 2 * requests > all && areFew();
   }

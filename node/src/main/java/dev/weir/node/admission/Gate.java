@@ -399,7 +399,7 @@ final class Gate {
     }
   }
 
-  /** In an overload, an answer that just misses its timeout wastes scarce work. */
+  /** The expected latency. It is doubled in an overload, where a late answer wastes work. */
   private long expectedNanos() {
     Window window = overload;
     return window == null ? limit.expectedNanos() : 2 * window.latencyNanos();
@@ -472,7 +472,7 @@ final class Gate {
     }
   }
 
-  /** A crowd that has outgrown its limit, or stays within it, is harmless and is forgotten. */
+  /** Lifts all limits, and forgets that of a crowd which has outgrown it or causes no delay. */
   private void open() {
     if (limit instanceof CrowdLimit.Limiting(Window window)
         && (window.isGrowing() || (!crowds.isEmpty() && window.latencyNanos() > 0 && !congested))) {

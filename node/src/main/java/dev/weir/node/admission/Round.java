@@ -54,8 +54,8 @@ final class Round {
   }
 
   /**
-   * The quickest requests answer first. So the more the latencies vary, the longer a round has to
-   * last.
+   * Whether the round has lasted long enough to include slow answers. The quickest come first, so
+   * the more the latencies vary, the longer it has to last.
    */
   boolean hasSeenSlowOnes(long lastedNanos) {
     return lastedNanos
@@ -67,7 +67,7 @@ final class Round {
     return concurrency() * lastedNanos / count > 2 * Window.FAST_STEP * highNanos();
   }
 
-  /** A standing queue delays nearly every request, which widely varying latencies do not. */
+  /** Whether nearly every request was delayed, which tells a queue from varying latencies. */
   boolean isDelayed() {
     return count - delayed <= count / SAMPLES;
   }

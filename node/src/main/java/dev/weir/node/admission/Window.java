@@ -155,9 +155,7 @@ final class Window {
     return steadyFactor(toleratedNanos);
   }
 
-  /**
-   * Noise changes a round's latency severalfold, so only a far greater change shows another cause.
-   */
+  /** Whether the latency differs from the best one by far more than noise explains. */
   private boolean isBestOutdated(long toleratedNanos) {
     double farNanos = 2 * FAST_STEP * targetNanos(toleratedNanos);
     if (phase == Phase.RESUMED) {
@@ -182,7 +180,7 @@ final class Window {
     return harmless ? 2 : Math.clamp(target / round.lowNanos(), 0.5, smallest ? 1 + SLACK : 2);
   }
 
-  /** The rounds of a growing window do not count, because probes would undo its growth. */
+  /** Whether to try half the size. Rounds of growth do not count, as a probe would undo it. */
   private boolean isProbeDue() {
     return factor < 1 + SLACK / 2
         && ++rounds % (latencyNanos > Round.MAX_NANOS ? FAST_STEP : PROBE_ONE_IN) == 0;

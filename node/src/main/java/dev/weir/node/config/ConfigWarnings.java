@@ -84,7 +84,7 @@ public final class ConfigWarnings {
         });
   }
 
-  /** One valid certificate is enough, because a bundle may keep retired authorities. */
+  /** Warns only if all certificates are invalid, because a bundle may keep retired authorities. */
   private Optional<String> authorities(Path file) {
     List<X509Certificate> all = Pem.certificates(file);
     return all.stream().allMatch(each -> invalid(each).isPresent())

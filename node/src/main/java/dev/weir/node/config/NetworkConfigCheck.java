@@ -81,7 +81,7 @@ final class NetworkConfigCheck {
     }
   }
 
-  /** A client or peer that is told to connect to 0.0.0.0 would reach itself. */
+  /** Rejects wildcard addresses: a client or peer that is sent to 0.0.0.0 would reach itself. */
   private void checkAdvertisedAddresses() {
     String advice = "use a specific one";
     config.advertise().ifPresent(address -> rejectWildcard(NodeConfig.ADVERTISE, address, advice));

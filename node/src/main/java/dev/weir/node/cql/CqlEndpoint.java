@@ -176,8 +176,9 @@ public final class CqlEndpoint implements AutoCloseable {
   }
 
   /**
-   * With {@code safe}, a peer that has the database serves all levels, so drivers should move
-   * there.
+   * Whether this node keeps its drivers when it loses the database. With {@code cql.failover:
+   * safe}, they should move to a peer that still reaches it, because that peer serves all
+   * consistency levels.
    */
   private static boolean keepsDrivers(CqlConfig.Failover mode, RegionView region) {
     return switch (mode) {
@@ -278,7 +279,7 @@ public final class CqlEndpoint implements AutoCloseable {
     List<CqlMember> remote = List.copyOf(region.remote().get());
     List<Database.Node> nodes = List.copyOf(databaseNodes(address));
     long nowNanos = context.ticker().nanos();
-    // The second counts too, because a node that has gone stays listed for a while.
+    // The time in seconds is an input too, because a node that has gone stays listed for a while.
     List<Object> sources =
         List.of(self, others, remote, nodes, TimeUnit.NANOSECONDS.toSeconds(nowNanos));
     if (sources.equals(topologySources)) {
@@ -310,8 +311,8 @@ public final class CqlEndpoint implements AutoCloseable {
   }
 
   /**
-   * A node that starts without its database knows only the data centres, and counts one node in
-   * each.
+   * Returns the database's nodes. A Weir node that starts without its database knows only the data
+   * centres, and returns one placeholder for each.
    */
   private List<Database.Node> databaseNodes(InetSocketAddress address) {
     List<Database.Node> nodes = context.database().nodes().get();

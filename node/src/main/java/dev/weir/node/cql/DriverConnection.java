@@ -175,7 +175,10 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     return before == segmentBytes || context.buffers().holdSegments(before, segmentBytes, admitted);
   }
 
-  /** The streams of a dropped segment are unknown, so no error can reach its requests. */
+  /**
+   * Stops decoding, and closes the connection after its last answer. No error can reach the
+   * requests of a dropped segment, because their stream ids are unknown.
+   */
   private void closeUndecodable(Refusal refusal, String reason) {
     log.info("closing the CQL connection of {}: {}", channel.remoteAddress(), reason);
     context.metrics().refused(refusal);
@@ -356,7 +359,10 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
         context.observers());
   }
 
-  /** The driver learns it as it would from the database: its connection ends without an answer. */
+  /**
+   * Closes the connection if {@link UnknownOutcomes} asks for that. The driver then learns of a
+   * write's unknown outcome as it would from the database: its connection ends without an answer.
+   */
   private void closeForLostWrite() {
     if (unknownOutcomes.shouldClose(requests) && channel.isOpen()) {
       state = state.closing();
@@ -364,7 +370,10 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     }
   }
 
-  /** Runs after the handshake and at each tick, because a certificate can expire or be revoked. */
+  /**
+   * Starts to close the connection if its driver has no access, and returns the reason. Runs after
+   * the handshake and at each tick, because a certificate can expire or be revoked.
+   */
   private Optional<String> checkAccess() {
     if (state != State.OPEN || !session.isReady()) {
       return Optional.empty();
@@ -382,7 +391,10 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     return denial;
   }
 
-  /** A peer's connection is always read, because one crowd must not hold up other partitions. */
+  /**
+   * Whether the connection's limits allow reading another request. A peer's connection is always
+   * read, because one hot partition must not hold up the others.
+   */
   private boolean hasRoom() {
     if (admitted && session.isPeer()) {
       return true;

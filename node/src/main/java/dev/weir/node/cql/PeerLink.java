@@ -40,7 +40,10 @@ final class PeerLink {
     }
   }
 
-  /** The requests that are read just after a pause may have waited in the socket for all of it. */
+  /**
+   * Records a pause of the event loop. Requests that are read just after it may have waited in the
+   * socket for the whole pause.
+   */
   private void notePause(long nowNanos) {
     if (nowNanos - awakeNanos > 2 * DriverConnection.TICK.toNanos()) {
       pauseNanos = nowNanos - awakeNanos;
@@ -53,7 +56,7 @@ final class PeerLink {
     unanswered.remove(request.frame().stream());
   }
 
-  /** The request's answer may have crossed its withdrawal. */
+  /** Withdraws the request on this stream, unless it has been answered meanwhile. */
   void onWithdrawal(int stream) {
     DriverRequest request = unanswered.get(stream);
     if (request != null) {
@@ -61,7 +64,10 @@ final class PeerLink {
     }
   }
 
-  /** The peer closes the connection, because a close from here could cross a write. */
+  /**
+   * Tells the peer if this node reaches no database node. The peer then closes the connection,
+   * because a close from here could lose a write that is on its way.
+   */
   void tick() {
     notePause(context.ticker().nanos());
     if (context.pools().isCutOff()) {

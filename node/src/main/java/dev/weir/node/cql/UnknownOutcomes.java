@@ -77,8 +77,8 @@ final class UnknownOutcomes {
   }
 
   /**
-   * ScyllaDB applies a counter update before it counts the live replicas, and drivers repeat any
-   * request after UNAVAILABLE.
+   * Whether ScyllaDB has answered a driver's counter update with UNAVAILABLE. Drivers repeat any
+   * request after that error, but ScyllaDB applies the update before it counts the live replicas.
    */
   private boolean isRefusedCounterUpdate(DriverRequest request, Frame answer) {
     return answer.errorCode() == ErrorCode.UNAVAILABLE
@@ -97,7 +97,10 @@ final class UnknownOutcomes {
         && (session.driver() == DriverKind.SCYLLA_GO || session.driver() == DriverKind.OTHER);
   }
 
-  /** BATCH_LOG is the one write type after which default policies try again. */
+  /**
+   * Returns an error that makes the driver retry. For a write, that is a timeout of the write type
+   * BATCH_LOG, the only type that default policies retry.
+   */
   private static Frame asRetriable(DriverRequest request, Frame error) {
     return request.kind().isRepeatable()
         ? ErrorFrames.notRun(request.frame(), "the answer was lost")

@@ -297,7 +297,10 @@ final class FailoverRequest<A extends Answer> extends CompletableFuture<Served<A
             : FailoverErrors.summarize(attempts, request.isWrite()));
   }
 
-  /** After a refusal, the request does not wait until its deadline for a failed-over database. */
+  /**
+   * Whether a running attempt may still answer the request. After a failure that rules out retries,
+   * the request does not wait for a local database that has been failed over.
+   */
   private boolean mayStillServe(RegionAttempt attempt) {
     return attempt.outstanding
         && !invalidRequest
@@ -367,7 +370,8 @@ final class FailoverRequest<A extends Answer> extends CompletableFuture<Served<A
   }
 
   /**
-   * A request that needs all regions gains nothing from failover, unless the local breaker is open.
+   * Whether the request may go to a remote region. One that needs all regions gains nothing there,
+   * unless the local breaker is open.
    */
   private boolean mayTryRemotes() {
     return !traits.regional() && (!traits.allRegions() || context.local().isFailedOver());

@@ -61,7 +61,10 @@ final class FailoverStatement<T> {
       CrossRegionLimit dependent,
       Set<FailoverStatement<?>> pending) {}
 
-  /** The wait for a route, unless a switch is under way. Below the drivers' shortest timeout. */
+  /**
+   * The longest wait for a route, unless the region is failing over. Below the drivers' shortest
+   * timeout.
+   */
   static final Duration PATIENCE = Duration.ofMillis(1_500);
 
   private static final Set<ErrorCode> TIMEOUTS =
@@ -290,7 +293,7 @@ final class FailoverStatement<T> {
     } else if (failure != null
         && Outcome.of(failure).isDueTo(Cause.REFUSED)
         && !context.local().failsProbes()) {
-      // Only a part of the ring has failed, so no switch will follow.
+      // Only a part of the ring has failed, so the region will not fail over.
       return giveUp(NO_ROUTE);
     }
     return modeLease.routingMode() == RoutingMode.WAITING ? WAIT : waitOrGiveUp(now);
@@ -305,7 +308,10 @@ final class FailoverStatement<T> {
     return outcome.isDueTo(Cause.LOST) || outcome.isDueTo(Cause.DISCARDED);
   }
 
-  /** Such an error stays true after an earlier one of its kind. */
+  /**
+   * Whether the database has refused the statement, perhaps after running a part. Such an error is
+   * also true of several attempts that all ended this way.
+   */
   private static boolean isRefusedInPart(Outcome<?> outcome) {
     return outcome instanceof Outcome.MayHaveRun && outcome.isDueTo(Cause.REFUSED);
   }
@@ -319,7 +325,7 @@ final class FailoverStatement<T> {
     if (route == null) {
       return giveUp(NO_ROUTE);
     }
-    // A switch only moves load. A second try beside a healthy database adds to it.
+    // A failover only moves load. A second try beside a healthy database adds to it.
     boolean extra =
         failure != null
             && !Outcome.of(failure).isDueTo(Cause.UNREACHED)
@@ -400,8 +406,9 @@ final class FailoverStatement<T> {
   }
 
   /**
-   * The entries travel beside the write. That of a whole table follows it, because an invalid key
-   * must cause no scan.
+   * Starts to store a write's journal entries. Call the result after the write has succeeded, to
+   * await them. An entry for a whole table is stored only then, because an invalid key must cause
+   * no table scan.
    */
   private Supplier<CompletionStage<?>> journal(ModeLease modeLease) {
     List<JournalEntry> entries = work.journalEntries();
@@ -415,7 +422,10 @@ final class FailoverStatement<T> {
     return () -> stored;
   }
 
-  /** A level such as ONE promises no local replica, so its answer does not wait for the journal. */
+  /**
+   * Journals the write in the background if the routing mode is AWAY. The answer does not wait for
+   * that, because a level such as ONE promises no local replica.
+   */
   private CompletionStage<?> journalIfAway() {
     if (shared.decision().current().routingMode() == RoutingMode.AWAY) {
       ModeLease modeLease = shared.decision().enter(true);

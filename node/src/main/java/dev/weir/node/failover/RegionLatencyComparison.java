@@ -95,7 +95,10 @@ final class RegionLatencyComparison {
         && BETTER * unsharedNanos(remote) <= local.getMax();
   }
 
-  /** A remote probe can join another node's flight, and then waits half as long on average. */
+  /**
+   * Estimates a remote probe's latency without coalescing. A probe that joins another node's flight
+   * waits half as long on average.
+   */
   private static double unsharedNanos(LongSummaryStatistics remote) {
     return Math.min(remote.getMax(), 2 * remote.getAverage());
   }

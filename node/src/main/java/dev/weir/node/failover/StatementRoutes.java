@@ -113,8 +113,9 @@ final class StatementRoutes {
   }
 
   /**
-   * A write never falls back to the failover region, because no journal would bring it to the local
-   * database. A read starts in the region that most likely has the latest writes.
+   * Adds the routes whose answers get the fallback mark, if those are allowed. A write never falls
+   * back to the failover region, because no journal would bring it to the local database. A read
+   * starts in the region that most likely has the latest writes.
    */
   private List<Route> withFallbacks(
       List<Route> regular, RegionalWork<?> work, ModeLease modeLease) {
@@ -138,8 +139,8 @@ final class StatementRoutes {
   }
 
   /**
-   * A dead database would leave a write's outcome unknown, so it gets one only if no switch can
-   * follow.
+   * Whether the local database may serve as a fallback. One that is down would leave a write's
+   * outcome unknown, so it serves only in the mode FALLBACK, where no failover can follow.
    */
   private boolean mayFallBackToLocal(ModeLease modeLease) {
     return decision.allowsFallbacks()
@@ -148,14 +149,18 @@ final class StatementRoutes {
   }
 
   /**
-   * Unless the region is evacuated, a second coordinator would most likely wait for dead replicas.
+   * Returns the routes of an each-quorum attempt. There is only one unless the region is evacuated,
+   * because a second coordinator would most likely wait for the same dead replicas.
    */
   private List<Route> eachQuorum(RegionalWork<?> work) {
     List<Route> routes = anywhere(work, true);
     return routes.getFirst().isLocal() || localRegion.isDown() ? routes.subList(0, 1) : routes;
   }
 
-  /** An LWT reads only its own region's replicas, whatever the level of its write. */
+  /**
+   * Returns an LWT's routes, which all lead to the one region that runs LWTs; none if it has to
+   * wait. An LWT reads only that region's replicas, whatever the level of its write.
+   */
   private List<Route> ofLwt(RegionalWork<?> work, ModeLease modeLease) {
     if (modeLease.routingMode() == RoutingMode.WAITING
         || modeLease.lwtRegion() == LwtRegion.NOWHERE

@@ -192,7 +192,10 @@ public final class DecisionOperations {
     return Stream.concat(absentNodes(status), otherSettings(status.claims()));
   }
 
-  /** An older node names no setting, and has a claim exactly if that is {@code region}. */
+  /**
+   * Returns a task for each node with another {@code cql.failover}. An older node does not report
+   * its setting, and has a claim exactly if that is {@code region}.
+   */
   private Stream<DecisionView.Step> otherSettings(Claims claims) {
     String own = lock.allowsFallbacks() ? "auto" : "region";
     Map<String, String> settings = new TreeMap<>(endpoints.get());
@@ -212,7 +215,10 @@ public final class DecisionOperations {
                 STATUS));
   }
 
-  /** An expired claim is in the way only when lightweight transactions have to move. */
+  /**
+   * Returns a task for each absent node whose claim can block a failover or a return. An expired
+   * claim does so only when lightweight transactions have to move.
+   */
   private Stream<DecisionView.Step> absentNodes(RegionLock.Status status) {
     boolean expires = lock.allowsFallbacks() && status.modeLease().lwtRegion() != LwtRegion.NOWHERE;
     return names(

@@ -29,7 +29,9 @@ public final class NodeStatusSampler implements AutoCloseable {
     this.sampler = PeriodicTask.start("weir-monitor", interval, interval, requests::sample);
   }
 
-  /** Unlike readiness, this ignores failover to remote regions. */
+  /**
+   * Returns the local database's health. Unlike readiness, it ignores failover to remote regions.
+   */
   public RegionView.Database database() {
     DatabaseHealth health = breaker.get();
     return problem(store)

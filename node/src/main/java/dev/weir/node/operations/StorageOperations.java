@@ -32,7 +32,10 @@ public final class StorageOperations implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(StorageOperations.class);
 
-  /** A busy node's report can be late. Only a doubt that lasts this many looks undoes a change. */
+  /**
+   * A change is undone only if this many checks in a row find a node that may lack format 2,
+   * because a busy node's report can be late.
+   */
   private static final int LOOKS = 10;
 
   private static final Duration BETWEEN_LOOKS = Duration.ofMillis(500);

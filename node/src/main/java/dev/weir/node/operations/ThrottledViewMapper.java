@@ -23,7 +23,10 @@ public final class ThrottledViewMapper {
     return ThrottledView.merge(partitions.stream().map(each -> view(region, each)));
   }
 
-  /** A statement without a known key is named by its text, whose content no observer may see. */
+  /**
+   * Returns the key to show. A statement without a known key is named by its text without the
+   * values, which no observer may see.
+   */
   private static String keyOf(ThrottleReport partition) {
     if (partition.name().equals(Work.Name.MANY)) {
       return ThrottledView.MANY;

@@ -137,7 +137,10 @@ final class InfinispanMap implements SharedMap {
     return new ListenerDirectory(() -> manager.getCache(CACHE));
   }
 
-  /** Waits first, because a killed incarnation of this node may still be in the view. */
+  /**
+   * Throws if another member has this node's id. It first waits for that member to leave, because a
+   * killed incarnation of this node may still be in the view.
+   */
   private static void requireOwnId(JChannel channel, ClusterConfig config, NodeId node) {
     long polls = config.failureTimeout().multipliedBy(3).dividedBy(POLL_INTERVAL);
     Optional<String> other = DuplicateNodeIds.of(channel);

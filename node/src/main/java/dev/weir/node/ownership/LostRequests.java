@@ -44,7 +44,10 @@ final class LostRequests extends Protocol {
     return up_prot.up(event);
   }
 
-  /** The own subgroup does not tell, because it can be a stale view that still lists everyone. */
+  /**
+   * Returns the members that were on no other side of the split. This node's own subgroup is no
+   * guide, because it can be a stale view that still lists every member.
+   */
   private Set<Address> stillListening(MergeView merge) {
     List<View> others =
         merge.getSubgroups().stream().filter(side -> !side.containsMember(local_addr)).toList();

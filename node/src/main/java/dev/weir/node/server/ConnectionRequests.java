@@ -225,7 +225,10 @@ final class ConnectionRequests implements CallerIdentity.Source {
       return regional;
     }
 
-    /** A client needs the range table to find a standby. A peer has its own, and follows none. */
+    /**
+     * Clients also mark a request as forwarded when they ask a standby. Unlike peers, they
+     * subscribe to the range table, which tells the two apart.
+     */
     @Override
     public boolean fromNode() {
       return regional || (forwarded && !writer.isFollowing());

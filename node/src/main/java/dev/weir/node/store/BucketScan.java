@@ -44,7 +44,9 @@ final class BucketScan {
   /** The minimum timeout for which a further read is started. */
   private static final long MIN_TIMEOUT_NANOS = 1_000_000;
 
-  /** Divides the time that is left at the first failure. */
+  /**
+   * After a failed read, an eighth of the remaining time is reserved for sending a partial page.
+   */
   private static final int RESERVED_PART = 8;
 
   /** The collaborators that all scans share. */
@@ -287,7 +289,10 @@ final class BucketScan {
     return null;
   }
 
-  /** A STRONG read skips nothing, so that it relies on no other node and no clock. */
+  /**
+   * Whether the scan may skip tombstones in this range; see {@link PurgedRanges}. A STRONG read
+   * skips nothing, so that it relies on no other node and no clock.
+   */
   private boolean mayBePurged(BucketRange range) {
     for (PurgedRange each :
         context.purged().unconfirmed(new Partition(bounds.channel(), range.bucket()))) {
@@ -433,7 +438,10 @@ final class BucketScan {
     return next();
   }
 
-  /** An initial bucket reaches to 2084. Dividing its empty future would use up the scan's reads. */
+  /**
+   * Cuts a range of format 2 off at the present. An initial bucket reaches to 2084, and dividing
+   * its empty future would use up the scan's reads.
+   */
   private BucketRange upToThePresent(BucketRange range) {
     long now = MessageId.floor(context.wall().millis()).value();
     return !range.bucket().isFormat1()

@@ -83,7 +83,10 @@ final class EmptyBucketCleanup {
     return index.delete(channel, bucket, atMicros).thenApply(done -> true);
   }
 
-  /** A bucket that is cut short stays, because a return to format 1 fills its other part. */
+  /**
+   * Whether the bucket is old enough to leave the index. One that format 2 has cut short stays,
+   * because a return to format 1 fills its other part.
+   */
   private boolean mayLeave(Bucket bucket) {
     return wall.millis() > bucket.endMillis() + AFTER_END.toMillis() && !bucket.isCutShort();
   }

@@ -172,7 +172,10 @@ final class FormatCopy {
         .ifPresent(bound -> delete(channel, new DeleteBulk.Before(bound), bound));
   }
 
-  /** The log has no times. Any time after the highest id deletes the messages for good. */
+  /**
+   * Replays a deletion in format 1. The deletion log has no timestamps, but any time after the
+   * highest id deletes the messages for good.
+   */
   private void delete(ChannelId channel, DeleteBulk.Selection selection, MessageId highest) {
     long atMicros =
         Math.max(TimeUnit.MILLISECONDS.toMicros(wall.millis()), highest.unixMicros() + 1);

@@ -135,7 +135,8 @@ final class FormatTable {
   }
 
   /**
-   * A creation ends at revision 3 at the latest. Later revisions belong to an operator's change.
+   * Whether {@link #create} has stages left. It ends at revision 3 at the latest, so later
+   * revisions belong to an operator's change.
    */
   private static boolean isUnfinished(FormatRow row) {
     return row.equals(FormatRow.NONE)

@@ -127,7 +127,10 @@ final class HistoryReader {
     return followable(ScanResult.newestPage(side.result));
   }
 
-  /** Only a guess: {@link #fromInitialBucket} is right for every channel. */
+  /**
+   * Guesses whether the initial bucket holds the newest page. A wrong guess is safe, because {@link
+   * #fromInitialBucket} is right for every channel.
+   */
   private boolean startsAtInitial(ChannelId channel, Call call) {
     if (wall.millis() < format.fromMillis()
         || call.level() == ReadLevel.STRONG
@@ -210,8 +213,9 @@ final class HistoryReader {
   }
 
   /**
-   * A STRONG read may be the first to bring old messages into this region. Reading the head row
-   * brings their mark too, without which later pages would end at the initial bucket.
+   * Repairs the head row by reading it, if the page has messages of format 1. A STRONG read may be
+   * the first to bring those into this region. Without their record in the head row ({@link
+   * OlderMessages}), later pages would end at the initial bucket.
    */
   private CompletionStage<Page> repairingHead(ChannelId channel, Page page, Call call) {
     return page.messages().isEmpty()
@@ -249,8 +253,8 @@ final class HistoryReader {
   }
 
   /**
-   * The scan starts at the channel's end, so its index read also shows whether the channel is
-   * empty.
+   * Reads the newest messages above {@code id}. The scan starts at the channel's end, so its index
+   * read also shows whether the channel is empty.
    */
   private CompletionStage<Page> since(Source source, MessageId id, Budget budget) {
     if (id.value() == Long.MAX_VALUE) {
@@ -289,7 +293,10 @@ final class HistoryReader {
             .thenApply(side -> new IndexedScan(inThePast(side.result, id), side.indexed));
   }
 
-  /** STRONG reads always read the index, because that read also repairs it. */
+  /**
+   * Scans in one direction, without the index if the newest bucket probably suffices. STRONG reads
+   * always read the index, because that read also repairs it.
+   */
   private CompletionStage<IndexedScan> side(BucketScan.Bounds bounds, Budget budget) {
     Optional<Bucket> only =
         bounds.call().level() == ReadLevel.STRONG
@@ -351,7 +358,10 @@ final class HistoryReader {
     });
   }
 
-  /** The newest page shows a first message whose index write has failed, so every page must. */
+  /**
+   * In format 2, returns the initial bucket if the index lists none. The newest page shows a first
+   * message whose index write has failed, so every page must show it.
+   */
   private List<Bucket> orInitial(List<Bucket> found, BucketScan.Bounds bounds) {
     return found.isEmpty() && format.isSwitched()
         ? List.of(initialBucketOf(bounds.layout()))

@@ -21,7 +21,10 @@ final class LateWrites {
   /** An id of this age is late. All nodes must agree on it. */
   static final Duration AFTER = Duration.ofMinutes(2);
 
-  /** A silent region may cost a read one such part of its time. */
+  /**
+   * The check for late writes gets a quarter of a read's remaining time, because a region may be
+   * silent.
+   */
   private static final int TIME_PARTS = 4;
 
   private final CqlExecutor database;
@@ -47,7 +50,7 @@ final class LateWrites {
     return wall.millis() - id.unixMillis() >= AFTER.toMillis();
   }
 
-  /** The highest time wins. */
+  /** Binds the record of a late write. Of several records, the one with the highest time wins. */
   BoundStatement insert(Partition partition, long nowMillis) {
     long nowMicros = TimeUnit.MILLISECONDS.toMicros(nowMillis);
     return insert.bind(partition.channel().value(), partition.bucket(), nowMillis, nowMicros);
@@ -63,8 +66,9 @@ final class LateWrites {
   }
 
   /**
-   * Asks all regions, because replication can deliver a message before its record. An EVENTUAL read
-   * may be stale, and so waits for no other region.
+   * Returns the time of the bucket's last late write. It asks all regions, because replication can
+   * deliver a message before its record. An EVENTUAL read may be stale, and so waits for no other
+   * region.
    */
   CompletionStage<Long> lastMillis(Partition partition, Call call) {
     events.record(StoreEvent.INDEX_READ);

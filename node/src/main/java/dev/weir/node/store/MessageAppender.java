@@ -169,7 +169,10 @@ final class MessageAppender {
         .thenRun(() -> checkedAtMillis.put(partition, nowMillis));
   }
 
-  /** A read has no unknown outcome. */
+  /**
+   * Fails a read that could not restore an index entry. OUTCOME_UNKNOWN becomes UNAVAILABLE,
+   * because only writes have unknown outcomes.
+   */
   private static CompletionStage<Void> notRestored(Throwable error) {
     WeirException failure = WeirException.of(error);
     return CompletableFuture.failedStage(

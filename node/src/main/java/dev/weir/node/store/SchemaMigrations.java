@@ -139,7 +139,10 @@ final class SchemaMigrations {
     }
   }
 
-  /** Format 2 would hide messages that were restored without {@code schema_migrations}. */
+  /**
+   * Whether the keyspace has neither applied steps nor messages. Format 2 would hide messages that
+   * were restored without {@code schema_migrations}.
+   */
   private boolean isNew(Set<Integer> versions) {
     return Set.of(FormatTable.BARRING_VERSION).containsAll(versions)
         && (!tables().containsKey("messages")
@@ -148,8 +151,8 @@ final class SchemaMigrations {
   }
 
   /**
-   * Only a replica that is known to be down leads to format 1. After a timeout, the node tries
-   * again.
+   * Starts a new keyspace in format 2. If a replica is known to be down, it settles for an earlier
+   * stage, unless format 2 is required. After a timeout, the node tries again.
    */
   private void createFormatTwo(long fromMillis, boolean isRequired) {
     run(FORMAT_STEP);
@@ -191,7 +194,10 @@ final class SchemaMigrations {
     }
   }
 
-  /** Without its row the keyspace would pass for format 1, and hide the newer messages. */
+  /**
+   * Throws if {@code storage_format} is empty. The keyspace would then pass for format 1, and hide
+   * the newer messages.
+   */
   private void refuseLostFormat() {
     if (execute(SimpleStatement.newInstance(FormatTable.SELECT)).one() == null) {
       throw new WeirException(

@@ -10,7 +10,8 @@ import java.util.OptionalLong;
  *
  * @param warned the reads that Cassandra answered with a warning
  * @param tombstones the most that one of those reads scanned
- * @param aborted the reads that reached the database's tombstone limit. Cassandra fails such a read, and ScyllaDB returns an empty page
+ * @param aborted the reads that reached the database's tombstone limit. Cassandra fails such a
+ *     read, and ScyllaDB returns an empty page
  */
 public record TombstoneScan(
     ChannelId channel, int bucket, long warned, long tombstones, long aborted, Location location) {

@@ -95,7 +95,10 @@ public final class CannedDatabase {
             .writeBytes(rows));
   }
 
-  /** Leaves the pipeline at another version, which may wrap its frames in segments. */
+  /**
+   * Splits the input into frames of protocol version 4. Removes itself from the pipeline at any
+   * other version, which may wrap its frames in segments.
+   */
   private static final class Version4Frames extends LengthFieldBasedFrameDecoder {
     Version4Frames() {
       super(MAX_FRAME_BYTES, LENGTH_OFFSET, Integer.BYTES);

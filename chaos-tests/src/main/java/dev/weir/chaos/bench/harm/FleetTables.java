@@ -123,8 +123,8 @@ final class FleetTables {
     RowsMetadata metadata = schema.describe(table, FleetSchema.selectedBy(text));
     var found = new ArrayDeque<List<ByteBuffer>>();
     if (table.equals("peers") && text.contains("WHERE")) {
-      // A reconnecting driver would take the first row for that peer. Without one, it changes
-      // nothing.
+      // Returns no row, because this model ignores WHERE. A reconnecting driver would mistake the
+      // first row for the peer that it asked about.
       return new DefaultRows(metadata, found);
     }
     for (Map<String, Object> row : rows(table, node)) {

@@ -68,7 +68,7 @@ record Flow(
   enum Bar {
     /** The same throughput and errors, and about the same latency. */
     UNHARMED,
-    /** The same, but a gate's test may make the p99 four times as long. */
+    /** Like {@link #UNHARMED}, but the p99 may be four times as long. */
     TESTED,
     /** No errors, and a fifth of the p99. */
     PROTECTED,
@@ -112,7 +112,10 @@ record Flow(
     return Timeline.millisToNanos(isJob() ? 120_000 : 2_000);
   }
 
-  /** The delay is log-normal. Distance varies little. */
+  /**
+   * Draws a statement's log-normal delay. An application's delay across regions varies less,
+   * because distance dominates it.
+   */
   long drawDelayNanos(RandomGenerator random) {
     return Timeline.millisToNanos(
         delayMillis * Math.exp(random.nextGaussian(0, spansRegions() && !isJob() ? 0.05 : 0.3)));

@@ -93,7 +93,7 @@ final class FlowRun {
         });
   }
 
-  /** A statement that is unanswered at the end does not count. */
+  /** Runs one caller of a closed loop. A statement that is unanswered at the end does not count. */
   private void callInLoop() {
     long sentNanos = time.nanos();
     path.send(

@@ -37,7 +37,10 @@ public record CpuTime(long clientNanos, long nodeNanos, long databaseNanos) {
       this(List.of(node), database);
     }
 
-    /** For minutes, the JIT compilers take a fifth of a node's time, in bursts. */
+    /**
+     * Returns a meter that omits the servers' JIT compilers. For minutes, they take a fifth of a
+     * node's time, in bursts.
+     */
     public Meter withoutCompilers() {
       return new Meter(nodes, database, false);
     }

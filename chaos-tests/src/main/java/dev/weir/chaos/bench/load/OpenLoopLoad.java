@@ -37,7 +37,10 @@ public record OpenLoopLoad(double perSecond) implements LoadGenerator {
     return counts.sample(Math.max(time.toNanos(), ticker.nanos() - begun), perSecond);
   }
 
-  /** At a low rate the JIT compiler would need minutes to find the hot code. */
+  /**
+   * Returns a fixed warm-up load, because at a low rate the JIT compiler would need minutes to find
+   * the hot code.
+   */
   @Override
   public LoadGenerator warming() {
     return WARMING;

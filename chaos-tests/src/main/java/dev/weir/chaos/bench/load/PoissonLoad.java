@@ -22,7 +22,10 @@ public record PoissonLoad(double perSecond, long seed) implements LoadGenerator 
     return new OpenLoopLoad(perSecond).run(requests, time, ticker, number -> due[(int) number]);
   }
 
-  /** A Poisson process with a known number of arrivals places each of them uniformly. */
+  /**
+   * Returns the sorted arrival times, in nanoseconds from the start. They are drawn uniformly, as
+   * in a Poisson process with a known number of arrivals.
+   */
   long[] arrivals(Duration time) {
     long count = new OpenLoopLoad(perSecond).requestsIn(time);
     return new SplittableRandom(seed).longs(count, 0, time.toNanos()).sorted().toArray();

@@ -111,7 +111,10 @@ public record DataFindings(
     return invariants.stream().mapToLong(each -> verdict.tally(each).violated()).sum();
   }
 
-  /** The listed losses are the earliest to complete, so they include the oldest. */
+  /**
+   * Returns the age of the oldest lost write at the fault, in milliseconds. The listed losses are
+   * the earliest to complete, so they include the oldest.
+   */
   private static double rpo(LostWrites losses, PhaseTimes times) {
     return losses.first().stream()
         .mapToDouble(each -> (times.fault() - each.span().endedNanos()) / 1e6)

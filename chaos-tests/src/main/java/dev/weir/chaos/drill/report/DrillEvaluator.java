@@ -152,7 +152,10 @@ public final class DrillEvaluator {
     results.add(new ObjectiveResult(what, measured, bound, met, Kind.BEHAVIOUR));
   }
 
-  /** Ignores the breakers that guard remote regions, because those open too. */
+  /**
+   * Requires that a node's circuit breaker for its local database entered this state. Ignores the
+   * breakers that guard remote regions, because those open too.
+   */
   private void transition(String what, String state) {
     long count =
         run.transitions().stream()

@@ -33,7 +33,10 @@ public final class CqlRun {
   /** Enough simultaneous statements to make their partition hot. */
   private static final int CROWD = 34;
 
-  /** Each run has one of these, because a write then may have run and has another way to go. */
+  /**
+   * The faults after which a write has an unknown outcome and could be retried on another route.
+   * Each run has one of them.
+   */
   private static final List<Outage> REROUTING =
       List.of(Outage.FORWARDS_LOST, Outage.DATABASE_KILLED, Outage.DATABASE_FROZEN);
 

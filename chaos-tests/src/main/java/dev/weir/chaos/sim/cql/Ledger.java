@@ -110,8 +110,8 @@ final class Ledger {
   }
 
   /**
-   * The endpoint closes a connection to withhold an outcome, or after it has said that it cannot
-   * serve.
+   * Whether the endpoint may close this driver's connection. It does so to withhold an unknown
+   * outcome from a driver that might retry, or after it has answered IS_BOOTSTRAPPING.
    */
   private boolean mayBeClosed(ScriptedDriver driver) {
     return driver.kind.mayRepeatAnything()

@@ -69,7 +69,7 @@ final class ScriptedDatabase implements Ring {
     return nodes.stream().map(ScriptedNode::describe).toList();
   }
 
-  /** The endpoint takes unknown replicas for all local nodes. */
+  /** Returns no replicas, so the endpoint treats all local database nodes as replicas. */
   @Override
   public List<UUID> replicas(String keyspace, long token) {
     return List.of();

@@ -95,7 +95,7 @@ final class SimFormatKeyspace implements FormatKeyspace {
     }
   }
 
-  /** The simulated index is derived from the rows. */
+  /** Changes nothing, because the simulated bucket index is derived from the rows. */
   @Override
   public void unindexFormatTwo(long atMillis) {
     requireAll();

@@ -40,7 +40,7 @@ public final class DecisionRun {
 
   private static final long RETURN_NANOS = 60 * SECOND;
 
-  /** The time for a switch, beside the ways of its messages. */
+  /** The time allowed for a failover, excluding the latency of its messages. */
   private static final long SWITCH_NANOS = Duration.ofMillis(300).toNanos();
 
   private static final int SWITCH_HOPS = 24;
@@ -171,7 +171,9 @@ public final class DecisionRun {
     events.after(nanos, () -> fault.accept(false));
   }
 
-  /** Returns the time for which its claim stays in the way. */
+  /**
+   * Stops one node permanently. Returns the nanoseconds for which its claim may delay a failover.
+   */
   private long loseNodeForGood() {
     DecidingNode dead = nodes.removeLast();
     boolean cleanly = random.nextBoolean();

@@ -46,7 +46,7 @@ final class SimClaimReplicas {
     this.hopNanos = SeededRandom.logUniform(random, 200_000, 60_000_000);
   }
 
-  /** The longest way of a message without faults. */
+  /** The highest latency of a message without faults. */
   long hopNanos() {
     return hopNanos;
   }

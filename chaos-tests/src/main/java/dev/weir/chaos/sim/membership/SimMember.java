@@ -84,7 +84,10 @@ final class SimMember implements SharedMap {
     return since != null && host.ticker().nanos() - since < JUST_NOW_NANOS;
   }
 
-  /** Includes members lost in the last 10 ms, because a put may stem from the previous view. */
+  /**
+   * Returns the view's size plus the members lost in the last 10 ms, because a put may stem from
+   * the previous view.
+   */
   int recentViewSize() {
     long nowNanos = host.ticker().nanos();
     long lost = lostNanos.values().stream().filter(at -> nowNanos - at < MOMENT_NANOS).count();

@@ -105,7 +105,9 @@ abstract class Probe {
         });
   }
 
-  /** True time, because clock faults skip the probes' machines. */
+  /**
+   * Returns the machine's wall time. It is exact, because clock faults skip the probes' machines.
+   */
   static long millis(SimHost machine) {
     return machine.wall().millis();
   }

@@ -78,7 +78,10 @@ final class ShortLivedClients extends Probe {
     end(machine);
   }
 
-  /** Defers the kill, because this runs inside the client's callback. */
+  /**
+   * Kills the client's process and schedules the next one. The kill is deferred, because this runs
+   * inside the client's callback.
+   */
   private void end(SimHost machine) {
     cluster.events().after(0, () -> machine.kill(false));
     later(LEAST_PAUSE_MILLIS, MOST_PAUSE_MILLIS, () -> run(machine));

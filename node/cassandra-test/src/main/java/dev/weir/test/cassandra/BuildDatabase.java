@@ -25,7 +25,7 @@ final class BuildDatabase {
   private static final String DATABASES = "databases";
   private static final String SCOPE = "weir.test.scope";
 
-  /** A name, because the class can be loaded only in the child. */
+  /** The supervisor's class as a string, because only the child JVM can load it. */
   private static final String SUPERVISOR = "dev.weir.test.cassandra.CassandraSupervisor";
 
   private BuildDatabase() {}

@@ -124,7 +124,8 @@ final class CassandraSupervisor {
   }
 
   private static void cleanUp(Thread main, Path directory) {
-    // Listed first, because a training member has a child that outlives it.
+    // Listed first, because a Cassandra that trains its start-up cache has a child process that
+    // outlives it.
     List<ProcessHandle> descendants = ProcessHandle.current().descendants().toList();
     // An interrupted training is repeated by the next build; a killed one counts as failed.
     main.interrupt();

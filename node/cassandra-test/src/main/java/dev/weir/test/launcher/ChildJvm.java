@@ -52,7 +52,8 @@ public final class ChildJvm {
             "-cp",
             bundle.resolve("classes") + File.pathSeparator + bundle + File.separator + "*",
             mainClass);
-    // These options are meant for the tests. A second collector or debugger would stop the child.
+    // The environment's JVM options are meant for the tests. The child would fail to start with a
+    // second garbage collector or debugger.
     builder
         .environment()
         .keySet()

@@ -117,7 +117,9 @@ public final class ExportReader {
     }
   }
 
-  /** A degraded answer would leave a gap that the file does not show. */
+  /**
+   * Returns the answer, or throws if it is degraded, because the file would silently lack messages.
+   */
   private <A extends Answer> A requireComplete(Served<A> served) {
     served
         .receipt()

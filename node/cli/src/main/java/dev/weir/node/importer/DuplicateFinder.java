@@ -101,7 +101,10 @@ final class DuplicateFinder {
     return new Difference(merge.missing, merge.outdated, merge.conflicts);
   }
 
-  /** In an empty channel the newest page costs one database read, and any other page two. */
+  /**
+   * Reads the newest message, and records that all higher ids are free. In an empty channel the
+   * newest page costs one database read, and any other page two.
+   */
   private void findEnd(ChannelImportState channel) {
     Page newest = requests.send(new History(channel.id(), Slice.newest(), 1));
     if (!newest.messages().isEmpty()) {
@@ -193,8 +196,9 @@ final class DuplicateFinder {
     }
 
     /**
-     * A snowflake identifies one message. A positional id may mean a different message in each
-     * source.
+     * Whether the message stored under an id is the one to import. A snowflake identifies one
+     * message, so an equal author or text suffices. A positional id needs a closer match, because
+     * it may mean a different message in each source.
      */
     private static boolean isSame(Message stored, PendingMessage pending) {
       Message imported = pending.message();

@@ -63,7 +63,10 @@ final class SortedSource implements MessageSource.Sink, AutoCloseable {
     return failure;
   }
 
-  /** Needs a separate pass, because a reply may sort before its parent. */
+  /**
+   * Maps the source's ids to message ids, for replies. This takes a separate pass, because a reply
+   * may sort before its parent.
+   */
   private void indexSourceIds() {
     ReplyIndex index = new ReplyIndex(options.tempDirectory(), sourceIds);
     replies = index;

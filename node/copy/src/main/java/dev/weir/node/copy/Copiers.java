@@ -135,7 +135,10 @@ final class Copiers {
         .map(id -> id.getMostSignificantBits() ^ id.getLeastSignificantBits());
   }
 
-  /** The driver's equality of tables leaves their options out. */
+  /**
+   * Returns both databases' table definitions, to detect a change. The options are listed
+   * separately, because the driver's {@code equals} ignores them.
+   */
   private List<?> schemas() {
     return Stream.concat(Stream.of(sessions.source()), sessions.target().stream())
         .flatMap(session -> spec.tables().stream().map(name -> CopySessions.table(session, name)))

@@ -75,13 +75,19 @@ record CopyEnding(CopyHost host, CopyTables tables, CopyStatus status) {
     return after;
   }
 
-  /** Reads return first, or one node could read what another no longer mirrors. */
+  /**
+   * Shifts all reads back to the source, and waits for the nodes. This precedes the stop, or one
+   * node could read the target while another has stopped mirroring.
+   */
   private void shiftReadsBack(CopyRecord record) {
     tables.control().update(record.id(), now -> now.shifted(0));
     await(record, roster -> roster.effectivePercent(0) == 0);
   }
 
-  /** The next heartbeat may have been on its way, so only the one after it is surely newer. */
+  /**
+   * Returns a test of whether every open node has built a heartbeat after this call. It requires
+   * two more heartbeats, because the first may already be on its way.
+   */
   private Predicate<Roster> newerThanNow(CopyRecord record) {
     Map<UUID, Long> beats =
         roster(record.id()).open().stream()
@@ -92,7 +98,10 @@ record CopyEnding(CopyHost host, CopyTables tables, CopyStatus status) {
                 each -> each.heartbeat().number() > beats.getOrDefault(each.incarnation(), 0L) + 1);
   }
 
-  /** Returns the last roster. A node that does not answer in time has shifted its reads back. */
+  /**
+   * Waits for the condition, at most {@link ReadShifter#MAX_POLL_AGE}, and returns the last roster.
+   * A node that cannot poll for so long shifts its reads back by itself.
+   */
   private Roster await(CopyRecord record, Predicate<Roster> condition) {
     return await(record.id(), ReadShifter.MAX_POLL_AGE, condition);
   }

@@ -19,7 +19,10 @@ public final class CopyMetrics {
       METRICS
           .counter("weir.copy.writes")
           .label("outcome", "mirrored", "unrepeatable", "dropped")
-          .help("Writes to the copied tables. An unrepeatable write could give another result in the target. A dropped write failed or met a full queue. Weir copies the rows of both again.");
+          .help(
+              "Writes to the copied tables. An unrepeatable write could give another result in the"
+                  + " target. A dropped write failed or met a full queue. Weir copies the rows of"
+                  + " both again.");
   private static final Metric QUEUED =
       METRICS.gauge("weir.copy.writes.queued").help("Writes that await the target's answer.");
   private static final Metric REPAIRS =
@@ -40,7 +43,9 @@ public final class CopyMetrics {
   private static final Metric PROVEN =
       METRICS
           .gauge("weir.copy.proven")
-          .help("1 if a comparison has found the databases equal. Returns to 0 when the target may lack writes whose keys are unknown.");
+          .help(
+              "1 if a comparison has found the databases equal. Returns to 0 when the target may"
+                  + " lack writes whose keys are unknown.");
 
   final LongAdder copied = new LongAdder();
   final LongAdder compared = new LongAdder();

@@ -93,7 +93,10 @@ public final class CopyOperations {
     return query.isPresent();
   }
 
-  /** The earlier plan goes first, so that a start after a failed plan cannot take it. */
+  /**
+   * Plans a copy, and saves the plan if it has no obstacles. An earlier plan that has not started
+   * is withdrawn first, so that it cannot start after this one fails.
+   */
   private CopyPlanView plan(String file) {
     if (tables.control().read().filter(record -> record.state() == State.PLANNED).isPresent()) {
       replace(found ->
@@ -127,7 +130,10 @@ public final class CopyOperations {
     }
   }
 
-  /** A running copy keeps its ranges, and takes the file's added rules. */
+  /**
+   * Returns a running copy's record with the file of {@code next}, which may add TTL rules. The
+   * copy keeps its ranges.
+   */
   private static CopyRecord amended(CopyRecord record, Plan next) {
     Plan plan = record.plan();
     requireAmendment(record, CopySpec.of(next));
@@ -137,7 +143,10 @@ public final class CopyOperations {
     return record.withPlan(new Plan(next.spec(), plan.tables(), plan.revision()));
   }
 
-  /** Two copies would both add a counter's difference, and a node can serve only one. */
+  /**
+   * Refuses the command while another region runs a copy. Two copies would both add a counter's
+   * difference, and a node can serve only one copy.
+   */
   private void requireNoOtherRegion() {
     tables
         .control()
@@ -152,7 +161,10 @@ public final class CopyOperations {
     return CopyRecord.planned(host.newId(), plan, host.millis());
   }
 
-  /** After a stop, the target may be the application's database. So only a new plan can start. */
+  /**
+   * Starts a planned copy, or resumes a paused one. A stopped copy needs a new plan, because its
+   * target may have become the application's database.
+   */
   private CopyRecord start() {
     CopyRecord seen = tables.control().read().orElseThrow(() -> Problems.refused(NO_PLAN));
     if (seen.state() == State.PLANNED) {

@@ -186,7 +186,10 @@ final class CopyPlanner {
         .toList();
   }
 
-  /** A keyspace's notes go with its first table. */
+  /**
+   * Checks whether a keyspace spans data centres, and whether the target accepts lightweight
+   * transactions in it. The notes are added to the keyspace's first table.
+   */
   private void checkKeyspace(String keyspace, List<TablePlanner> members) {
     TablePlanner first = members.getFirst();
     Map<String, String> replication =
@@ -211,10 +214,10 @@ final class CopyPlanner {
   }
 
   /**
-   * The mirror sends no lightweight transactions, so a refusal would show only after the
-   * application has moved.
+   * Tries a lightweight transaction in the target, and records a refusal as an obstacle. The mirror
+   * sends none, so a refusal would otherwise show only after the application has moved.
    *
-   * @return why the answer is unknown
+   * @return why the transaction could not be tried; empty if the target answered
    */
   private Optional<String> tryLwt(String keyspace, List<TableShape> candidates) {
     Optional<String> cql =

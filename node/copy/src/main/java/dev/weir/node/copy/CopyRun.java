@@ -144,7 +144,10 @@ final class CopyRun implements CopyPart {
     run.metrics().missedKeys = roster.backlog();
   }
 
-  /** {@code record} was read after the mirror started. */
+  /**
+   * Sends the first heartbeat, and ends this node's earlier incarnations. A late join or an unclean
+   * stop causes a gap. {@code record} must have been read after the mirror started.
+   */
   private void register(CopyRecord record, boolean serving) {
     if (serving && record.proof().history().stage() != Pass.Stage.WAITING) {
       run.missed().onUnknownRows(host.node() + " began to mirror after the history had begun");
@@ -165,7 +168,10 @@ final class CopyRun implements CopyPart {
     return participant.incarnation().equals(run.incarnation());
   }
 
-  /** A comparison from the beginning covers the writes so far. So does the last comparison. */
+  /**
+   * Forgets the keys of recent writes when a pass over all ranges is about to cover them. Lists
+   * them for a recheck when {@code weir copy finish} asks for its last comparison.
+   */
   private void followRecentWrites(CopyRecord record, boolean acknowledges) {
     Pass pass = record.proof().latest();
     if (acknowledges
@@ -239,7 +245,10 @@ final class CopyRun implements CopyPart {
     tables.participants().beat(run.copy(), run.incarnation(), heartbeat);
   }
 
-  /** The last heartbeat tells {@code weir copy finish} of a write at the last moment. */
+  /**
+   * Stops mirroring, and sends a last heartbeat, from which {@code weir copy finish} learns of a
+   * write at the last moment.
+   */
   @Override
   public void abandon() {
     stopWork();
@@ -258,7 +267,10 @@ final class CopyRun implements CopyPart {
     }
   }
 
-  /** The row stays open unless every write is mirrored or listed. Others then record a gap. */
+  /**
+   * Waits for the mirror, logs the missed keys, and ends this participant. If that fails, the
+   * participant stays open, so the other nodes record a gap for its silence.
+   */
   @Override
   public void leave() {
     stopWork();

@@ -32,7 +32,10 @@ final class GapRecorder {
     return recordedOwn;
   }
 
-  /** Starts again after the source has failed, because that silences healthy nodes too. */
+  /**
+   * Restarts the timing of silent nodes, because a failed source stops the heartbeats of healthy
+   * nodes too.
+   */
   void onFailedPoll() {
     silence.reset();
     silenceOfWatchers.reset();
@@ -73,7 +76,10 @@ final class GapRecorder {
     return record;
   }
 
-  /** A table that was dropped and created again has lost its rows, on either side. */
+  /**
+   * Records the tables' ids, and a gap for each table whose id has changed. Such a table was
+   * dropped and created again in one database, and has lost its rows.
+   */
   private CopyRecord recordNewTables(CopyRecord found) {
     Map<String, Long> identities = run.copiers().identities();
     return found.plan().identifiedBy(identities).equals(found.plan())
@@ -95,7 +101,10 @@ final class GapRecorder {
     return record;
   }
 
-  /** A watcher's {@code repaired} is the number of its writes that a gap covers. */
+  /**
+   * Records a gap for each node of another region (a watcher) that is silent or reports new writes.
+   * A watcher's {@code repaired} counts its writes that a gap covers.
+   */
   private CopyRecord recordOtherRegions(CopyRecord found) {
     UUID rows = ParticipantTable.watchersOf(run.copy());
     Roster watchers = new Roster(run.tables().participants().read(rows));

@@ -10,7 +10,10 @@ import java.util.List;
 /** Finds a missed key's partition, token and range. It sends no statement. Thread-safe. */
 record KeyRanges(Plan plan, CqlSession source) {
 
-  /** Any answer serves for a dropped table, because all its ranges have a gap. */
+  /**
+   * Returns the values of the partition key. For a dropped table it assumes one column, which is
+   * harmless because all that table's ranges have a gap.
+   */
   List<ByteBuffer> partition(MissedKey key) {
     int columns =
         CopySessions.table(source, key.table())

@@ -75,13 +75,19 @@ record LogReader(RunParts run, RepairAssignment assignments) {
     return new Batch(keys, ends, true, read - keys.size());
   }
 
-  /** The driver gives an empty key the lowest token, which no range includes. */
+  /**
+   * Whether the key's token lies in the range. An empty key has the lowest token, which no range
+   * includes, so it counts as the next token.
+   */
   private boolean isIn(TokenRange tokens, MissedKey key) {
     long token = Math.max(run.keys().token(key), Long.MIN_VALUE + 1);
     return tokens.after() < token && token <= tokens.upTo();
   }
 
-  /** Returns where to go on. A missing row is lost, unless all nodes have passed it meanwhile. */
+  /**
+   * Returns the position at which to continue after a missing row of a log. Unless all nodes have
+   * processed that row meanwhile, it records a gap and skips to the log's end.
+   */
   private long skipIfLost(Participant owner, long position) {
     boolean stuck =
         run.roster().all().stream()
@@ -94,7 +100,10 @@ record LogReader(RunParts run, RepairAssignment assignments) {
     return owner.listed();
   }
 
-  /** The open nodes of {@code roster} agree on the division. */
+  /**
+   * Deletes the log entries that all nodes have processed, and ended participants beyond {@link
+   * #MAX_ENDED}. The open nodes of {@code roster} must agree on the division of the ring.
+   */
   void dropPassed(Roster roster) {
     for (Participant owner : roster.all()) {
       long position = assignments.passedByAll(roster, owner);

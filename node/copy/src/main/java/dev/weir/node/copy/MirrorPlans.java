@@ -35,7 +35,10 @@ final class MirrorPlans {
   private static final Set<DataType> AMBIGUOUS =
       Set.of(DataTypes.TIMESTAMP, DataTypes.DECIMAL, DataTypes.VARINT);
 
-  /** The driver's equality of tables leaves their options out. */
+  /**
+   * A table's last known schema. The default TTL is a separate field, because the driver's {@code
+   * equals} ignores a table's options.
+   */
   private record Known(TableMetadata schema, int defaultTtl) {
     Known(TableMetadata schema) {
       this(schema, schema.getOptions().get(DEFAULT_TTL) instanceof Integer seconds ? seconds : 0);

@@ -53,7 +53,7 @@ final class MissedKeyBuffer {
     return List.copyOf(take().values());
   }
 
-  /** Event loops wait for this lock, so it covers only the exchange. */
+  /** Swaps the keys for an empty map. It does no more, because event loops wait for this lock. */
   private synchronized Map<Rows, MissedKey> take() {
     Map<Rows, MissedKey> taken = keys;
     keys = new HashMap<>();

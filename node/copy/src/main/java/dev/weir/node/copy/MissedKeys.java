@@ -116,8 +116,8 @@ final class MissedKeys implements MirrorPlan.MissedWrites {
   }
 
   /**
-   * Lists a row that stays open until one look finds it equal. A partition's key names its static
-   * row.
+   * Lists a row for rechecks, until one read finds it equal in both databases. A partition key
+   * names only the static row.
    */
   void addFound(String table, KeyPrefix row) {
     long now = host.millis();
@@ -125,7 +125,10 @@ final class MissedKeys implements MirrorPlan.MissedWrites {
     addFound(MissedKey.of(table, row.values(), write, now).recheck(1, now));
   }
 
-  /** Waits for the source, so that it leaves the endpoint room. */
+  /**
+   * Lists a key that the copy's own work has found. It first flushes a half-full buffer, and so may
+   * block, to leave room for the endpoint's keys.
+   */
   void addFound(MissedKey key) {
     if (buffer.isHalfFull()) {
       flush();
@@ -162,7 +165,7 @@ final class MissedKeys implements MirrorPlan.MissedWrites {
 
   /** Writes keys to the end of the log. After a failure, call {@link #flush} first. */
   synchronized void append(List<MissedKey> keys) {
-    // An older version is a gap as long as it takes part, so the comparison finds what is lost.
+    // Older nodes cannot read a key's details. They cause a gap, so a comparison covers the loss.
     unwritten.addAll(
         MissedKeyTable.rows(hasOlderReaders ? keys.stream().map(MissedKey::plain).toList() : keys));
     write();

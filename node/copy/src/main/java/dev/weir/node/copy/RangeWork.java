@@ -160,7 +160,10 @@ final class RangeWork {
     return due.stream().filter(job -> !isHeld(new Task(pass, job), roster)).toList();
   }
 
-  /** A job can name this node without a worker, if taking or releasing it has timed out. */
+  /**
+   * Whether a local worker or another open node has the job. A job that names this node but has no
+   * worker is free: taking or releasing it has timed out.
+   */
   private boolean isHeld(Task task, Roster roster) {
     return working.contains(task.slot())
         || task.job()
@@ -222,7 +225,10 @@ final class RangeWork {
     return task.job().after(pass, results, run.host().millis());
   }
 
-  /** Any error sets the tokens aside, so that the other ranges go on and the status names them. */
+  /**
+   * Copies or compares the tokens. An error becomes a failure in the result, so that the other
+   * ranges go on and the status names these tokens.
+   */
   private static RangeResult attempt(
       TableCopier copier, Pass pass, TokenRange tokens, RangeProgress progress) {
     try {
@@ -252,7 +258,10 @@ final class RangeWork {
     };
   }
 
-  /** Keeps trying, because the alternative is to do the whole range again. */
+  /**
+   * Stores a job's outcome, and releases the job. It retries until the work is cancelled, because a
+   * lost outcome means doing the whole range again.
+   */
   private void record(Task task, Job.Outcome outcome, Runnable guard) {
     while (true) {
       try {

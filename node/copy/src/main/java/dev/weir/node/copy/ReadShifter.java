@@ -11,7 +11,10 @@ import java.util.Optional;
  */
 final class ReadShifter {
 
-  /** A node whose poll is older may have missed a gap, or the operator's way back. */
+  /**
+   * A node whose last poll is older reads only the source. It may have missed a gap, or the
+   * operator's command to shift the reads back.
+   */
   static final Duration MAX_POLL_AGE = Duration.ofSeconds(5);
 
   /** The percentage of reads that go to the target, and why it is below the operator's. */

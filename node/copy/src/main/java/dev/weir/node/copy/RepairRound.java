@@ -61,7 +61,10 @@ final class RepairRound {
     partitions.forEach((partition, repairs) -> add(merged(partition, repairs), nowMillis));
   }
 
-  /** The repair of a whole partition covers its rows, unless their keys say more than a read. */
+  /**
+   * Merges the repairs of rows into that of their whole partition, if there is one. Rechecks,
+   * writes that may still be applied, and keys with a row marker's times stay separate.
+   */
   private static List<MissedKey> merged(Rows partition, Map<Rows, MissedKey> repairs) {
     MissedKey whole = repairs.get(partition);
     if (whole == null || whole.write().rowsSinceMillis() != MissedWrite.ALL_ROWS) {

@@ -51,7 +51,10 @@ final class Repairs {
 
   private static final int QUIET_REPAIRS = 2;
 
-  /** A replica that is down fails the rechecks, which must not stop the repairs. */
+  /**
+   * The scope of one circuit breaker. Rechecks have their own, because one dead replica fails them,
+   * and must not stop the repairs.
+   */
   private record Work(String table, boolean isRecheck) {}
 
   /** What an open breaker has refused. */
@@ -65,7 +68,7 @@ final class Repairs {
   private final RepairAssignment assignments;
   private final LogReader logs;
 
-  /** Each repair reads the source, which also serves the application. */
+  /** Stop repairs that keep failing, because each one reads the application's database. */
   private final Map<Work, ProbingBreaker> breakers = new ConcurrentHashMap<>();
 
   /** Whether the last round met an open breaker, and repaired nothing. */
@@ -159,7 +162,10 @@ final class Repairs {
     return tries.hasStarted;
   }
 
-  /** Empty once every range was tried. A later retry of a range is a gap of its own. */
+  /**
+   * Returns the backfill's progress; empty once every range was tried. A later retry of a range
+   * records its own gap.
+   */
   private Optional<Survey> surveyOfBackfill() {
     return run.lease().record().proof().history().ended()
         ? Optional.empty()
@@ -247,7 +253,10 @@ final class Repairs {
       }
     }
 
-    /** The repair's own write may still be applied. This outlasts a round that is cancelled. */
+    /**
+     * Lists a key for rechecks, because the repair's own write may still be applied. The key stays
+     * listed even if the round is cancelled.
+     */
     private void listAsUnsettled(MissedKey key) {
       long due = host.millis() + host.writeTimeout().toMillis();
       run.missed().addFound(key.recheck(RepairRound.RECHECKS, due));

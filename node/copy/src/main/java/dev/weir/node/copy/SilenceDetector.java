@@ -35,7 +35,10 @@ final class SilenceDetector {
         .toList();
   }
 
-  /** Starts again after the source has failed, because that silences healthy nodes too. */
+  /**
+   * Restarts the timing of every participant's silence. Call it after the source has failed,
+   * because that stops the heartbeats of healthy nodes too.
+   */
   void reset() {
     firstSeenNanos.clear();
   }

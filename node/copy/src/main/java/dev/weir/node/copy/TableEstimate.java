@@ -7,11 +7,11 @@ import dev.weir.node.copy.rows.schema.CqlTable;
 import dev.weir.node.copy.rows.schema.TableShape;
 
 /**
- * A table's size. A sample tells it while partitions are small. Otherwise the source's statistics
+ * A table's size. A sample gives it while partitions are small. Otherwise the source's statistics
  * do, which lack the rows that are not yet on disk.
  *
  * @param readSeconds how long one reader would take at the sample's speed
- * @param isFromStatistics whether the sample alone could not tell the size
+ * @param isFromStatistics whether the sample alone could not give the size
  */
 record TableEstimate(long rows, long bytes, double readSeconds, boolean isFromStatistics) {
 
@@ -40,7 +40,7 @@ record TableEstimate(long rows, long bytes, double readSeconds, boolean isFromSt
     return Math.clamp(Math.ceilDiv(bytes, rangeBytes), fewest, MAX_RANGES / tables);
   }
 
-  /** Blocks if it needs the statistics. */
+  /** Extrapolates a sample to the whole table. Blocks if it needs the source's statistics. */
   static TableEstimate of(CqlTable table, TableSample sample) {
     double rowBytes =
         sample.rows == 0 ? USUAL_ROW_BYTES : Math.max(1.0, (double) sample.bytes / sample.rows);
@@ -54,7 +54,10 @@ record TableEstimate(long rows, long bytes, double readSeconds, boolean isFromSt
         Math.round(rows), Math.round(rows * rowBytes), seconds, needsStatistics);
   }
 
-  /** A database node reports only its own ranges, which stand for the whole ring. */
+  /**
+   * Estimates the table's bytes by extrapolating one database node's {@code system.size_estimates}
+   * to the whole ring; 0 if unknown.
+   */
   private static double storedBytes(CqlSession source, TableShape table) {
     String cql =
         "SELECT range_start, range_end, partitions_count, mean_partition_size"

@@ -24,7 +24,10 @@ import java.util.stream.Stream;
 /** Collects what a plan says about one table. One thread at a time uses it; methods block. */
 final class TablePlanner {
 
-  /** The present in seconds or milliseconds reads as a time before this. */
+  /**
+   * The oldest plausible write time. A current timestamp in seconds or milliseconds, read as
+   * microseconds, lies before it.
+   */
   private static final long OLDEST_MICROS =
       TimeUnit.SECONDS.toMicros(Instant.parse("2000-01-01T00:00:00Z").getEpochSecond());
 

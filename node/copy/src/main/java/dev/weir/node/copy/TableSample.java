@@ -59,10 +59,13 @@ final class TableSample {
   /** Whether the sample is the whole table. */
   boolean complete = true;
 
-  /** The rows without a lasting cell. No read tells their markers' TTL. */
+  /**
+   * The rows in which no cell is known to be without a TTL. Their row markers may expire too, and
+   * CQL cannot read a marker's TTL.
+   */
   long doubtfulRows;
 
-  /** The elements whose TTL the source does not tell. */
+  /** The elements whose TTL the source does not return. */
   long untimedElements;
 
   Optional<String> failure = Optional.empty();
@@ -195,7 +198,10 @@ final class TableSample {
     };
   }
 
-  /** Whether {@code element-ttl} makes the elements of a row without a lasting cell last. */
+  /**
+   * Whether {@code element-ttl} gives no TTL to the elements of a row whose other cells all have
+   * one.
+   */
   private boolean untimedLast(Lifetimes cells) {
     return elementTtl
         .map(rule ->
@@ -207,7 +213,7 @@ final class TableSample {
         .orElse(false);
   }
 
-  /** The kinds of timed cells that one row has. */
+  /** Whether a row has cells with a TTL, and cells without one. */
   private static final class Lifetimes {
     boolean lasting;
     boolean expiring;

@@ -23,7 +23,10 @@ final class TargetSchema {
 
   private TargetSchema() {}
 
-  /** The source's replication names data centres that the target may not have. */
+  /**
+   * Returns a CREATE KEYSPACE for one data centre of the target. It ignores the source's
+   * replication, which names data centres that the target may not have.
+   */
   static String keyspace(String name, String datacenter, long nodes, boolean hasTablets) {
     return "CREATE KEYSPACE %s\n    WITH replication = {'class': 'NetworkTopologyStrategy', '%s': %d}%s;"
         .formatted(

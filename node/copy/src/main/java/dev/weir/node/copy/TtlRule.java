@@ -47,7 +47,7 @@ record TtlRule(String key, Map<String, Ttl> entries) {
     return CopySessions.keyspaceOf(table) + ".*";
   }
 
-  /** The most exact entry wins. */
+  /** Returns a table's setting, from the most specific entry that names the table. */
   Optional<Ttl> of(String table) {
     return Stream.of(table, wildcard(table), EVERY_TABLE)
         .flatMap(name -> Stream.ofNullable(entries.get(name)))

@@ -13,7 +13,10 @@ import java.util.function.UnaryOperator;
  */
 final class WeakWrites {
 
-  /** Covers the change of the record, and the age of every node's poll. */
+  /**
+   * The time from announcing writes below a quorum until every node knows of them. It covers the
+   * change of the record, and the age of every node's poll.
+   */
   private static final Duration NOTICE = ReadShifter.MAX_POLL_AGE.multipliedBy(2);
 
   private volatile boolean seen;

@@ -46,7 +46,10 @@ public record CassandraInstallation(Path jars, Path cache, Optional<Path> java11
     return under(Path.of(home));
   }
 
-  /** Only a checkout holds its own cache, because an installed directory belongs to its package. */
+  /**
+   * Returns the installation in a checkout or an installed directory. Only a checkout holds its own
+   * cache, because an installed directory belongs to its package.
+   */
   static CassandraInstallation under(Path home) {
     Path installed = home.resolve("cassandra");
     Path built = home.resolve("node/embedded/target/cassandra");

@@ -90,7 +90,8 @@ final class CassandraYaml {
   }
 
   /**
-   * An empty value removes the entry, because some of Cassandra's settings are mutually exclusive.
+   * Sets an entry. An empty value removes it, because some of Cassandra's settings are mutually
+   * exclusive.
    */
   private static void override(Map<String, String> entries, String key, String value) {
     if (value.isEmpty()) {

@@ -33,8 +33,9 @@ public final class ChildProcess {
   private static final Duration KILL_LIMIT = Duration.ofSeconds(10);
 
   /**
-   * A JVM keeps an ignored signal ignored, and exec keeps the process id. The environment's JVM
-   * options are the parent's: a second collector, or an agent on the same port, stops the child.
+   * A shell script that ignores SIGINT, unsets the environment's JVM options, and runs the command
+   * under the same process id. A JVM keeps an ignored signal ignored. The options are meant for the
+   * parent: a second garbage collector, or an agent on the same port, would stop the child.
    */
   private static final String SHIELD =
       "trap '' INT; unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS; exec \"$@\"";

@@ -144,7 +144,10 @@ record LauncherJar(Path path, String key) {
     return classes;
   }
 
-  /** The classes need nothing newer than Java 11, but are compiled with the rest of the node. */
+  /**
+   * Sets a class file's version to Java 11. The classes need nothing newer, but are compiled with
+   * the rest of the node.
+   */
   private static void markForJava11(byte[] classFile) {
     ByteBuffer.wrap(classFile)
         .putShort(MAJOR_VERSION_OFFSET, (short) ClassFileFormatVersion.RELEASE_11.major());

@@ -53,7 +53,10 @@ record PortHolder(long pid, String command) {
     return found;
   }
 
-  /** The kernel prints addresses as little-endian words; all zeros is the wildcard address. */
+  /**
+   * Whether a socket's local address is {@code address} or the wildcard, which is all zeros. The
+   * kernel prints addresses as little-endian words.
+   */
   private static boolean covers(String local, String address) {
     String host = local.substring(0, local.indexOf(':'));
     byte[] bytes = InetAddress.ofLiteral(address).getAddress();

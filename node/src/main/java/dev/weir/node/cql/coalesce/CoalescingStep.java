@@ -83,7 +83,7 @@ public final class CoalescingStep {
     }
   }
 
-  /** Like {@link #coalescing}, for a peer's read. */
+  /** Like {@link #coalesce}, for a peer's read. */
   public void coalesceForwarded(Request request) {
     if (isMeasured(request)) {
       request.next().handle(request.read(), request.respond());

@@ -67,8 +67,8 @@ public final class OtherDataCenters {
   }
 
   /**
-   * A driver would take an endpoint of its own data centre for a local one. Another host's loopback
-   * address would lead it to its own host.
+   * Whether this node may list a remote endpoint. A driver would take one in its own data centre
+   * for a local one. Another host's loopback address would lead the driver to its own host.
    */
   private static boolean isUsableFrom(CqlMember self, CqlMember endpoint) {
     return !endpoint.datacenter().equals(self.datacenter())

@@ -117,7 +117,10 @@ public final class DriverAccess {
         : Optional.of("a client certificate is required, because the database asks for no login");
   }
 
-  /** Waits for the first such driver, because drivers that only log in need no authority. */
+  /**
+   * Warns once if drivers' certificates come from the nodes' authority, and so have all
+   * permissions. It does not warn at the start, because drivers with passwords need no authority.
+   */
   private void warnOfNodeRights(X509Certificate certificate) {
     if (security.drivers().isEmpty() && warned.compareAndSet(false, true)) {
       log.warn(

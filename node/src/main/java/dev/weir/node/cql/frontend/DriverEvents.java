@@ -21,7 +21,7 @@ public record DriverEvents(DriverSession session, DriverCodec codec, EventLoop l
     }
   }
 
-  /** Events about database nodes would lead the driver past Weir. */
+  /** Passes on only schema changes. Events about database nodes would lead the driver past Weir. */
   public void fromDatabase(Frame event) {
     if (event.message().readString().equals(EventType.SCHEMA_CHANGE)) {
       send(event);

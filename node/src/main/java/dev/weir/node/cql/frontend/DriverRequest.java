@@ -100,8 +100,9 @@ public final class DriverRequest extends StatementProgress implements AnsweredRe
   }
 
   /**
-   * Shortens a write's time. If none is left, the peer hears that the write has not run, and
-   * decides by its own clock.
+   * Records how long a forwarded request may have waited in the socket, which counts against a
+   * write's timeout. If no time is left, the peer learns that the write has not run, and decides by
+   * its own clock.
    */
   public void onUnreadFor(long nanos) {
     unreadNanos = nanos;
@@ -173,7 +174,9 @@ public final class DriverRequest extends StatementProgress implements AnsweredRe
     return request.kind() == RequestKind.READ && request.parameters().isPresent();
   }
 
-  /** Drivers send handshakes and heartbeats by themselves, and read system tables. */
+  /**
+   * False for what drivers send by themselves: handshakes, heartbeats and reads of system tables.
+   */
   private boolean isFromApplication() {
     return inspected != null && isSelect(inspected)
         ? inspected.isOnData()
@@ -208,8 +211,9 @@ public final class DriverRequest extends StatementProgress implements AnsweredRe
   }
 
   /**
-   * During an outage, drivers send nothing but handshakes. On any day, they probe for system tables
-   * that the database may lack.
+   * Whether a request that the driver has sent by itself counts as a failure. During an outage,
+   * drivers send nothing but handshakes. Invalid requests do not count, because drivers probe for
+   * system tables that the database may lack.
    */
   private boolean isConnectionFailure() {
     return failure != null && failure.code() != ErrorCode.INVALID_ARGUMENT;

@@ -71,7 +71,10 @@ public final class DriverSession {
     return MessageCodec.encode(version, new Supported(options));
   }
 
-  /** ScyllaDB's other extensions lead drivers past the endpoint, or change the layout of frames. */
+  /**
+   * Whether an option of SUPPORTED is kept from drivers. Most of ScyllaDB's extensions would lead
+   * them past the endpoint, or change the layout of frames.
+   */
   private static boolean isHidden(String option) {
     return !Login.PASSED_EXTENSIONS.contains(option)
         && (option.toUpperCase(Locale.ROOT).startsWith("SCYLLA_")

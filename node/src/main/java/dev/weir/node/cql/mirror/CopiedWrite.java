@@ -176,7 +176,10 @@ record CopiedWrite(List<Change> changes, boolean understood, boolean repeatable,
     }
   }
 
-  /** A tombstone at any other time could hide a write that is yet to come. */
+  /**
+   * Whether a timestamp is close to the write's arrival. A tombstone at any other time could hide a
+   * write that is yet to come.
+   */
   private boolean isPresentTime(long micros) {
     return Math.abs(micros / 1_000 - arrival.toEpochMilli())
         <= StatementKeys.CLOCK_MARGIN.toMillis();

@@ -74,7 +74,9 @@ public final class Mirror {
         target.saslToken());
   }
 
-  /** Ends mirroring, and turns the reads back. Queued writes are reported as missed. */
+  /**
+   * Ends mirroring, and shifts all reads back to the source. Queued writes are reported as missed.
+   */
   public void stop() {
     shiftedPercent = 0;
     replace(Optional.empty());

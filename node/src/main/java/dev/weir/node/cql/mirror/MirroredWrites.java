@@ -115,7 +115,7 @@ public final class MirroredWrites {
     return CopiedWrite.of(request, plan, arrival, part -> mirror.accesses(part, keyspace));
   }
 
-  /** A plan may have started while the source ran the write. */
+  /** Reports a write as missed if a copy has started while the source ran the write. */
   private void afterUnplanned(Frame frame, String keyspace, long arrivalNanos, Frame answer) {
     MirrorPlan plan = mirror.active().map(Mirror.Active::plan).orElse(null);
     if (plan == null || isWithoutEffect(answer)) {
@@ -217,7 +217,10 @@ public final class MirroredWrites {
         });
   }
 
-  /** In doubt it reports a table: the name's keyspace is not looked at. */
+  /**
+   * Reports the copied tables that an ALTER, DROP or TRUNCATE may have changed. It compares table
+   * names without their keyspace, so it may report too many.
+   */
   private void reportChangedTables(Statement statement, MirrorPlan plan) {
     List<String> words =
         CqlTokenizer.tokens(statement.text(), LEADING_TOKENS).stream()

@@ -200,7 +200,7 @@ record StatementKeys(RowAccess access, MirrorPlan.Table table, List<StatementFra
    *
    * <ol>
    *   <li>An UPDATE creates the row in the source, without a row marker.
-   *   <li>The copy inserts it with one, because no read tells whether there is one.
+   *   <li>The copy inserts it with one, because CQL cannot read whether a row has a marker.
    *   <li>The last cell goes. The source's row is gone, and the target's key stays.
    * </ol>
    */

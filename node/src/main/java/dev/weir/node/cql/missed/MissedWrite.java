@@ -35,7 +35,7 @@ public record MissedWrite(
       new MissedWrite(true, false, false, NOT_LATE, Optional.empty(), ALL_ROWS);
 
   /**
-   * A row marker, whose times no read tells.
+   * The row marker of an INSERT. CQL cannot read its write time or TTL.
    *
    * @param expirySeconds since 1970; {@link #NEVER} without a TTL
    */

@@ -135,7 +135,7 @@ final class Version5Answer {
     } else if (code == ErrorCode.WRITE_TIMEOUT) {
       reader.skip(REPLIES_BYTES);
       if (reader.readString().equals("CAS")) {
-        // The number of contentions, which version 4 does not tell.
+        // The number of contentions, which version 4 does not carry.
         replaceFrom(reader.position(), ByteBuffer.allocate(Short.BYTES));
       }
     }

@@ -239,8 +239,8 @@ record KeyPlan(
   }
 
   /**
-   * Serves until the schema is known. The database also gives key indices for {@code IN (?, ?)}, so
-   * each must be a column's only value.
+   * Finds the key by the indices in the answer to PREPARE, until the schema is known. The database
+   * also gives indices for {@code IN (?, ?)}, so each must be a column's only value.
    */
   private static List<Component> byIndices(RowAccess access, PreparedStatements.Entry entry) {
     List<Component> found = new ArrayList<>();
@@ -285,7 +285,10 @@ record KeyPlan(
     return _ -> Optional.of(bytes);
   }
 
-  /** After a repeated name, only the database's list of variables tells a marker's position. */
+  /**
+   * Returns the component that reads a bind marker's value. After a repeated marker name, only the
+   * database's list of variables gives the marker's position.
+   */
   private static Component bound(
       Term.Marker marker, String defaultName, List<ColumnSpec> variables) {
     String name = marker.name().isEmpty() ? defaultName : marker.name();
@@ -298,7 +301,10 @@ record KeyPlan(
     return values -> resolved.findIn(values).filter(value -> !value.isUnset()).map(Value::bytes);
   }
 
-  /** A serialized list starts with its size and the length of its first element. */
+  /**
+   * Returns the element of a serialized list; empty unless it has exactly one. The list starts with
+   * its size and the length of its first element.
+   */
   private static Optional<ByteBuffer> onlyElement(ByteBuffer list) {
     int header = 2 * Integer.BYTES;
     return list.remaining() >= header && list.getInt(list.position()) == 1

@@ -137,7 +137,7 @@ public record PartitionKey(String table, String statement, List<Component> compo
     return Long.rotateLeft((before ^ value) * MIXER, Integer.SIZE);
   }
 
-  /** Names a statement whose key cannot be told. */
+  /** Names a statement whose partition key is unknown. */
   static PartitionKey ofText(String table, String text) {
     return new PartitionKey(
         table, text.length() > MAX_TEXT ? text.substring(0, MAX_TEXT) + "…" : text, List.of());

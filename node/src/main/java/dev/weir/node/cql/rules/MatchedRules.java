@@ -81,14 +81,14 @@ public record MatchedRules(
     return new MatchedRules(rules, block, limits, coalescing, maxAgeNanos, timeoutNanos, given);
   }
 
-  /** For another node's read, whose own bound on the age would add to this one. */
+  /** Drops {@code max-age} for a forwarded read. The ages that both nodes allow would add up. */
   public MatchedRules withoutMaxAge() {
     return maxAgeNanos == 0
         ? this
         : new MatchedRules(rules, block, limits, coalescing, 0, timeoutNanos, basis);
   }
 
-  /** For a statement that has passed the same rules at a node of this region. */
+  /** Keeps only the coalescing mode, for a statement that has passed the other rules at a peer. */
   public MatchedRules onlyCoalescing() {
     return coalescing.isEmpty()
         ? NONE

@@ -182,7 +182,7 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
         && origin.upstream().isReady(origin.context().peers(), peer, request, caller);
   }
 
-  /** A call that has thrown may still answer. */
+  /** Returns true only for a callback's first outcome. A call that has thrown may still answer. */
   private boolean tryEnd(Callback<Frame> reply) {
     boolean first = reply.equals(localCallback);
     localCallback = first ? null : localCallback;

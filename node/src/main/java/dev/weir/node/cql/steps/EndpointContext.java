@@ -49,7 +49,9 @@ public record EndpointContext(
   private static final int RELEASE_WITH_VERSION_5 = 4;
 
   /**
-   * The highest protocol version that the endpoint offers. Version 5 needs database release 4.0 or later, or {@code cql.always-protocol-5}. With version 5, the Java driver 3.11 ignores each restarted node that reports an older release.
+   * The highest protocol version that the endpoint offers. Version 5 needs database release 4.0 or
+   * later, or {@code cql.always-protocol-5}. With version 5, the Java driver 3.11 ignores each
+   * restarted node that reports an older release.
    */
   public int greatestVersion() {
     boolean fits =

@@ -114,7 +114,10 @@ public final class Preparation {
         });
   }
 
-  /** Version 4 cannot tell a driver that its stored column definitions are outdated. */
+  /**
+   * Asks for the column definitions in the answer, if ALTER can change them. Protocol version 4
+   * cannot tell a driver that its stored definitions are outdated.
+   */
   public void askForAlterableColumns(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
     boolean alterable = request.prepared().filter(PreparedStatements.Entry::alterable).isPresent();
     next.handle(alterable ? request.withMetadata() : request, respond);

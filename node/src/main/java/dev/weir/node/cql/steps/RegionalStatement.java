@@ -131,7 +131,10 @@ public final class RegionalStatement extends CqlWork implements RegionalWork<Fra
     return !isWrite() || effects.idempotent();
   }
 
-  /** A late read does no harm, and its driver may be more patient than by default. */
+  /**
+   * A write is overdue at its driver's timeout. A read may wait until its driver disconnects or the
+   * endpoint's request timeout ends, because a late read does no harm.
+   */
   @Override
   public boolean isOverdue(long nowNanos) {
     return isWrite()
@@ -155,7 +158,10 @@ public final class RegionalStatement extends CqlWork implements RegionalWork<Fra
     return forLocal.getAndSet(null);
   }
 
-  /** ScyllaDB refuses reads at EACH_QUORUM. */
+  /**
+   * Returns the request with its local consistency level raised to EACH_QUORUM. A read on ScyllaDB
+   * gets ALL, because ScyllaDB refuses reads at EACH_QUORUM.
+   */
   private CqlRequest eachQuorum() {
     var statements = new RequestStatements(request.frame());
     int level =

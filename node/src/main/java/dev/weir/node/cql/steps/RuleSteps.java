@@ -169,7 +169,8 @@ public final class RuleSteps {
     }
 
     /**
-     * A coalesced query may serve other callers, so a caller's block ends it as its limit would.
+     * Refuses the statement as blocked. If the rule names one caller, a query for several reads
+     * gets its limit's error instead, because it may serve callers that are not blocked.
      */
     private void block(ActiveRule rule) {
       if (rule.namesCaller()

@@ -166,7 +166,10 @@ final class Attempt {
     }
   }
 
-  /** A copy's target may have further columns, which are no change of the driver's statement. */
+  /**
+   * Records the answer to a repeated PREPARE, and returns whether the statement's columns are
+   * unchanged. Always true on a copy's target, whose further columns do not concern the driver.
+   */
   private boolean isUnchanged(ByteBuffer id, PreparedStatements.Entry entry, Prepared answer) {
     boolean ambiguous = PreparedStatements.hasAmbiguousId(entry.text(), entry.keyspace(), answer);
     node().ids.record(id, ambiguous ? id : ByteBuffer.wrap(answer.preparedQueryId));
@@ -177,7 +180,10 @@ final class Attempt {
     return false;
   }
 
-  /** The Node.js driver shows the database's text if it cannot prepare the statement either. */
+  /**
+   * Answers UNPREPARED, so that the driver prepares the statement. The error keeps the database's
+   * text, which the Node.js driver shows if its PREPARE fails too.
+   */
   private void leaveToDriver(ByteBuffer id, Frame error) {
     var renamed = new Unprepared(error.errorText(), BodyReader.bytesOf(id));
     end(new Outcome.Answered<>(MessageCodec.encode(error.version(), renamed)));

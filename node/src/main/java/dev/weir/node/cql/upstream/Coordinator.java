@@ -113,7 +113,8 @@ final class Coordinator {
   }
 
   /**
-   * A change of the control node makes drivers reload the schema, so a short cool-down causes none.
+   * Whether this node may serve schema changes and schema reads. A briefly ejected node still may,
+   * because a change of the control node makes drivers reload the schema.
    */
   boolean mayBeControlNode() {
     return isReachable()
@@ -126,7 +127,10 @@ final class Coordinator {
     return steps > 0 && random.nextInt(1 << steps) > 0;
   }
 
-  /** A write probes only where no read comes by, because no other node can take it over. */
+  /**
+   * Returns whether a request may probe this ejected node. A write may only if no read has come
+   * lately, because a sent write cannot move to another node.
+   */
   boolean tryProbe(boolean read) {
     if (!isEjected() || !node.up()) {
       return false;
@@ -168,7 +172,10 @@ final class Coordinator {
     answers = true;
   }
 
-  /** One silent connection says little while others are answered. */
+  /**
+   * Reports a silent connection. The node counts as unreachable only if all its connections have
+   * been silent for {@code length}.
+   */
   void onSilence(Duration length) {
     if (ticker.nanos() - heardNanos > length.toNanos()) {
       onUnreachable("it does not answer");

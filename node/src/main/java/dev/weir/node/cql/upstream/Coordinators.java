@@ -84,7 +84,10 @@ final class Coordinators {
     }
   }
 
-  /** A statement that is slow on all its replicas says nothing against one of them. */
+  /**
+   * Returns the median latency of the node's healthy alternatives; 0 if it is unknown. Only those
+   * count, because a statement may be slow on all its replicas.
+   */
   private static long medianBesides(Coordinator node) {
     long[] others =
         node.alternatives().stream()
@@ -136,7 +139,10 @@ final class Coordinators {
     return replicas;
   }
 
-  /** A lightweight transaction takes the first node, so its token decides on the order. */
+  /**
+   * Returns all nodes. For a lightweight transaction, which takes the first node, the list is
+   * rotated by the partition's token.
+   */
   private List<Coordinator> allFor(UpstreamRequest request) {
     if (!request.isConditional()) {
       return all;

@@ -85,7 +85,7 @@ public final class DatabaseCall extends DatabasePools.Running {
       return this != FIRST_TRY && this != SECOND_TRY;
     }
 
-    /** The first end stands. */
+    /** Returns {@code next}, unless the call has already ended. */
     State then(State next) {
       return hasEnded() ? this : next;
     }
@@ -333,7 +333,10 @@ public final class DatabaseCall extends DatabasePools.Running {
         || (request.partition().isPresent() && terms().clause().isEmpty());
   }
 
-  /** No second node tests this write, so its error counts only without another likely cause. */
+  /**
+   * Whether a write's error counts against its coordinator. No second node tries the write, so the
+   * error counts only if neither a remote region nor another unhealthy node is the likely cause.
+   */
   private boolean isOnlySuspect(Coordinator node) {
     int level = new RequestStatements(request.frame()).consistency();
     return level != ConsistencyLevel.ALL
@@ -370,12 +373,18 @@ public final class DatabaseCall extends DatabasePools.Running {
     }
   }
 
-  /** Without a timestamp, a late first run could overwrite a newer write. */
+  /**
+   * Whether a write that may have run can be sent again. It needs a timestamp, or a late first run
+   * could overwrite a newer write.
+   */
   private boolean mayRunTwice() {
     return isRepeatableWrite() && new RequestStatements(request.frame()).hasTimestamp();
   }
 
-  /** A copy repairs the writes that its target fails. */
+  /**
+   * Whether the write is idempotent. False on a copy's target, because the copy repairs the writes
+   * that fail there.
+   */
   private boolean isRepeatableWrite() {
     return !pools.limits().failFast() && pools.isIdempotent(request);
   }
@@ -444,7 +453,10 @@ public final class DatabaseCall extends DatabasePools.Running {
     }
   }
 
-  /** USING TIMEOUT replaces the endpoint's timeout, but prolongs it only while a driver waits. */
+  /**
+   * Whether the call has timed out. USING TIMEOUT replaces the endpoint's timeout, but prolongs it
+   * only while a driver waits.
+   */
   private boolean isOverdue() {
     long ageNanos = pools.nanos() - startedNanos;
     boolean pastTimeout = ageNanos > pools.limits().timeoutNanos(request.kind());
@@ -455,7 +467,7 @@ public final class DatabaseCall extends DatabasePools.Running {
         && isPastClause(CLAUSE_MARGIN).orElse(pastTimeout);
   }
 
-  /** Empty without USING TIMEOUT. */
+  /** Whether the call has outlasted its USING TIMEOUT plus {@code margin}; empty without one. */
   private Optional<Boolean> isPastClause(Duration margin) {
     return terms()
         .clause()
@@ -469,7 +481,11 @@ public final class DatabaseCall extends DatabasePools.Running {
     return terms;
   }
 
-  /** A scan takes long on any node, and a node without the data would wait for the same replica. */
+  /**
+   * Hedges a slow read, or moves an unsent request away from a failing node. A scan on a healthy
+   * node gets no hedge, because it takes long anywhere. While the slow node is reachable, only
+   * another replica is tried, because a node without the data would wait for the slow one.
+   */
   private void onLate(Attempt late) {
     boolean failing = !late.node().isHealthy();
     Coordinator other =

@@ -131,7 +131,10 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
     silentTicks = 0;
   }
 
-  /** A request that finds no room stays unsent, so that another node can still take it. */
+  /**
+   * Whether the connection can send a request at once. Otherwise the request stays unsent, so that
+   * another node can still take it.
+   */
   boolean hasRoom() {
     return writer != null
         && !closed
@@ -157,7 +160,10 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
     Objects.requireNonNull(writer).write(exchange.stream, frame);
   }
 
-  /** The stream is still taken, so the peer gets this before the stream's next request. */
+  /**
+   * Asks the peer not to run a request that is in flight. The request still holds its stream id, so
+   * the withdrawal cannot hit a later request.
+   */
   void withdrawAtPeer(Exchange exchange) {
     if (exchange.equals(inFlight.get(exchange.stream))) {
       Objects.requireNonNull(writer).write(exchange.stream, ForwardFrames.withdrawal(version));
@@ -217,17 +223,23 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
     failedHeartbeats += answer.opcode() == Opcode.ERROR && !isShardFull(answer) ? 1 : 0;
   }
 
-  /** At this limit ScyllaDB refuses the frames of a new connection too. */
+  /**
+   * Whether the error names ScyllaDB's limit of requests per shard. A new connection would be
+   * refused at that limit too.
+   */
   private static boolean isShardFull(Frame error) {
     return error.errorText().contains("max_concurrent_requests_per_shard");
   }
 
-  /** After it has dropped a request, ScyllaDB can refuse all further frames of that connection. */
+  /**
+   * Whether too many heartbeats in a row have failed. After it has dropped a request, ScyllaDB can
+   * refuse all further frames of that connection.
+   */
   boolean refusesHeartbeats() {
     return failedHeartbeats >= MAX_FAILED_HEARTBEATS;
   }
 
-  /** Any thread may call. */
+  /** Whether the node ignores a heartbeat or the first request. Any thread may call. */
   boolean isFrozen() {
     Liveness now = liveness;
     return now == Liveness.FROZEN || now == Liveness.FROZEN_FROM_START;

@@ -156,7 +156,10 @@ final class DatabaseConnector implements AutoCloseable {
           });
     }
 
-    /** A socket that cannot be created reports on another thread. */
+    /**
+     * Runs {@code action} on the connection's event loop, unless the connection has closed. Netty
+     * completes the future on another thread if it cannot create the socket.
+     */
     private void whenDone(ChannelFuture future, Consumer<ChannelFuture> action) {
       future.addListener(_ ->
           EventLoops.runOn(

@@ -117,7 +117,9 @@ public final class DatabasePools implements AutoCloseable {
   /** Only the first event loop uses it. */
   private long nextWarningNanos;
 
-  /** Saves the search for one until the next sweep. */
+  /**
+   * Whether {@link #furtherLane} has found nothing. It searches again only after the next sweep.
+   */
   private volatile boolean lacksFurtherLanes;
 
   private volatile boolean replaceable;
@@ -190,7 +192,10 @@ public final class DatabasePools implements AutoCloseable {
     return replaceable;
   }
 
-  /** Follows the list of nodes. A replaced database gets no request that would show its return. */
+  /**
+   * Updates the list of database nodes. Also probes them while another region serves in their
+   * place, because no request would then show their recovery.
+   */
   private void refresh() {
     coordinators.refresh();
     if (replaceable && coordinators.all().stream().noneMatch(Coordinator::mayBeControlNode)) {
@@ -223,7 +228,8 @@ public final class DatabasePools implements AutoCloseable {
   }
 
   /**
-   * ScyllaDB's statement ids hold the keyspace. Cassandra logs an error for an EXECUTE in another.
+   * Whether an EXECUTE may use a connection in any keyspace. ScyllaDB allows that, because its
+   * statement ids include the keyspace. Cassandra logs an error.
    */
   boolean executesInAnyKeyspace() {
     return isScylla() && !leadToPeers();

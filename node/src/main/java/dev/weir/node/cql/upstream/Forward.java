@@ -84,7 +84,10 @@ final class Forward extends DatabasePools.Running {
     return pool.pools.coordinators().find(peer).map(List::of).orElse(List.of());
   }
 
-  /** All nodes prefer the same endpoint for a partition, where their reads can coalesce. */
+  /**
+   * Forwards a request to another region. All nodes prefer the same endpoint for a partition, so
+   * that their reads can coalesce there.
+   */
   static void toRegion(
       LoginPool pool, UpstreamRequest request, CompletableFuture<Outcome<Frame>> answer) {
     var forward = new Forward(pool, pool.pools.coordinators().all(), request, answer);
@@ -172,7 +175,10 @@ final class Forward extends DatabasePools.Running {
     moveOn();
   }
 
-  /** A sent write waits for its connection's end, because a frozen node may still answer. */
+  /**
+   * Ends an attempt that is stuck or unwanted, where that is safe. A sent write waits until its
+   * connection closes, because a frozen node may still answer.
+   */
   @Override
   void tick() {
     Attempt current = attempt;
@@ -191,8 +197,8 @@ final class Forward extends DatabasePools.Running {
   }
 
   /**
-   * USE and PREPARE take round trips at any endpoint of a region, so only a slow login is a reason
-   * to try another endpoint.
+   * Whether an unsent request should go elsewhere. On the way to another region, only a slow login
+   * or the request timeout counts, because USE and PREPARE take round trips at any endpoint.
    */
   private boolean isLate(Attempt current) {
     return current.ageNanos() > UNSENT.toNanos()

@@ -101,7 +101,10 @@ final class Handshake {
     replay(0);
   }
 
-  /** A node may ask for no credentials while the database turns them on or off. */
+  /**
+   * Sends the login's frames from {@code step} on. The login may succeed early, because a node may
+   * ask for no credentials while the database turns authentication on or off.
+   */
   private void replay(int step) {
     if (login.complete() ? loggedIn : step == login.steps().size() && !loggedIn) {
       listener.onReady();

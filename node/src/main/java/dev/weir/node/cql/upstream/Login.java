@@ -65,7 +65,10 @@ public record Login(int version, List<Frame> steps, boolean complete) {
     return steps.size() > 1;
   }
 
-  /** Only SASL PLAIN, with its two separators, surely means the same on a second connection. */
+  /**
+   * Whether the same frames can log in a second connection. That is certain only without
+   * credentials, or with SASL PLAIN.
+   */
   boolean isReplayable() {
     return steps.size() == 1 || (steps.size() == 2 && isPlain(steps.getLast()));
   }

@@ -135,8 +135,8 @@ public final class LoginPool {
   }
 
   /**
-   * On ScyllaDB the EXECUTE that follows a PREPARE needs no keyspace, so one connection prepares
-   * for all.
+   * Whether the request is a PREPARE whose EXECUTE will need no keyspace, as on ScyllaDB. One
+   * connection then prepares for all keyspaces.
    */
   private boolean needsKeyspaceOnce(UpstreamRequest request) {
     return request.frame().opcode() == Opcode.PREPARE
@@ -145,7 +145,10 @@ public final class LoginPool {
         && !request.isAdministrative();
   }
 
-  /** A connection that {@link #any} has lent to a keyspace cannot return to none. */
+  /**
+   * Whether a connection can still serve its group. After {@link #any} has lent it to a keyspace,
+   * it cannot serve the group without a keyspace, because CQL cannot undo a USE.
+   */
   private static boolean suits(PooledConnection connection, Group group) {
     return !connection.isRetired()
         && (group.control()
@@ -153,7 +156,10 @@ public final class LoginPool {
                 && (!group.keyspace().isEmpty() || connection.keyspace().isEmpty())));
   }
 
-  /** Another lane serves while the right one connects. */
+  /**
+   * Opens the lane's connection if the limits allow it, and returns the group's best connection;
+   * null if it has none. Another lane serves until the new connection is ready.
+   */
   private synchronized @Nullable PooledConnection open(
       Group group, int lane, EventLoop loop, boolean paced) {
     List<PooledConnection> usable = new ArrayList<>(groups.getOrDefault(group, List.of()));

@@ -84,9 +84,7 @@ public final class OtherRegions implements AutoCloseable {
   /** The pools of Weir's own login, which stay open. */
   private final Map<PeerPools, LoginPool> own = new ConcurrentHashMap<>();
 
-  /**
-   * The replication by keyspace, as another region tells it while the local database is cut off.
-   */
+  /** The replication by keyspace, read from another region while the local database is cut off. */
   private volatile Map<String, Map<String, String>> keyspaces = Map.of();
 
   private volatile boolean readingKeyspaces;
@@ -167,7 +165,7 @@ public final class OtherRegions implements AutoCloseable {
   }
 
   /**
-   * The data centres with replicas, once another region has told them for a database that is cut
+   * The data centres with replicas, as read from another region while the local database is cut
    * off.
    */
   public Set<String> toldDatacenters() {

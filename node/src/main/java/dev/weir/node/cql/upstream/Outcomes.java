@@ -53,8 +53,9 @@ public final class Outcomes {
   }
 
   /**
-   * A later partition, or a later round of Paxos, can lack replicas after a first one has run.
-   * ScyllaDB applies a counter update before it counts the live replicas.
+   * Whether the database counts the live replicas before any part of the request runs. A later
+   * partition, or a later round of Paxos, can lack replicas after a first one has run. ScyllaDB
+   * applies a counter update before it counts.
    */
   private static boolean countsReplicasFirst(UpstreamRequest request, Partitions partitions) {
     if (!request.frame().hasStatements()) {

@@ -110,7 +110,10 @@ final class SendQueue {
     return true;
   }
 
-  /** Identical requests leave the same state in any order, so a crowd's USEs run together. */
+  /**
+   * Whether the request equals the state change in flight, such as a USE. Both may then run
+   * together, because they leave the same state in any order.
+   */
   private boolean repeatsChange(UpstreamRequest request) {
     Frame frame = request.frame();
     return change != null
@@ -149,7 +152,10 @@ final class SendQueue {
         });
   }
 
-  /** A driver whose keyspace is dropped can still create it again, and use other keyspaces. */
+  /**
+   * Handles a failed change of keyspace. The waiting request gets the error, unless it can run
+   * without that keyspace. So a driver can still recreate its dropped keyspace, and use others.
+   */
   private void onMissingKeyspace(String wanted, Frame error) {
     Exchange first = waiting.peek();
     UpstreamRequest request = first == null ? null : first.unsent();

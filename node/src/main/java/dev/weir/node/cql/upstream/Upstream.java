@@ -184,7 +184,10 @@ public final class Upstream {
             wrap(request, caller, new CompletableFuture<>()));
   }
 
-  /** Without its caller, another region's statement could fail over again at the owner. */
+  /**
+   * Whether a statement from another region must not be forwarded, because its frame cannot name
+   * the caller. The owner would take it for a local statement, and could fail it over again.
+   */
   private static boolean mustStay(CqlRequest request, ForwardFrames.Caller caller) {
     return caller.regional() && !ForwardFrames.hasRoomForCaller(request.frame());
   }
@@ -236,7 +239,10 @@ public final class Upstream {
         senderOf(request, answer::isDone));
   }
 
-  /** A coalesced query can outlive its leader's connection, and then holds the pool by itself. */
+  /**
+   * Returns the login's pool to these peers. A coalesced query can outlive its driver's connection,
+   * and then keeps the pool open until {@code answer} completes.
+   */
   private LoginPool poolFor(PeerPools peers, CompletableFuture<?> answer) {
     if (state != State.CLOSED) {
       return login.poolAt(peers);
@@ -302,8 +308,9 @@ public final class Upstream {
   }
 
   /**
-   * A peer's OPTIONS looks like a driver's. With a new connection for each, two regions without
-   * databases would call each other without end.
+   * Sends OPTIONS to the local database, or else to another region over Weir's own pool. A new
+   * connection there would start with a further OPTIONS, so two regions without databases would
+   * call each other without end.
    */
   private void askSupported(Frame options, Consumer<Frame> callback) {
     var remote =

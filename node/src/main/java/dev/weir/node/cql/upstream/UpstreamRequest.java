@@ -66,8 +66,9 @@ public record UpstreamRequest(
   }
 
   /**
-   * A driver that is gone may have sent a newer write. Other drivers may wait for its coalesced
-   * read.
+   * Whether the request is still wanted. A read always is, because other drivers may have joined
+   * it. A write is not once it is overdue or its driver is gone, because it could overwrite a newer
+   * one.
    */
   boolean mayBeSent() {
     return kind == RequestKind.READ || !(sender.isGone() || sender.isOverdue());

@@ -94,7 +94,10 @@ final class JournalScan {
     }
   }
 
-  /** The deletion lets another node go on from here. */
+  /**
+   * Moves to the next bucket. Unless a table needs an operator's repair, it deletes the finished
+   * bucket's entries, so that another node can resume here.
+   */
   private void endBucket() {
     for (Claim claim : needRepair.isEmpty() ? claims : List.<Claim>of()) {
       var _ = dependencies.journal().delete(claim, bucket);

@@ -52,7 +52,7 @@ public record Claim(
     return new Claim(holder, node, version, routingMode, lwtRegion, outage, moved, repairedOutage);
   }
 
-  /** The right to run lightweight transactions never expires. */
+  /** Returns this claim without its routing mode. The right to run LWTs never expires. */
   Claim expired() {
     return new Claim(
         holder, node, version, RoutingMode.WAITING, lwtRegion, outage, moved, repaired);

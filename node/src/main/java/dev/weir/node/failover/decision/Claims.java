@@ -58,7 +58,10 @@ public record Claims(List<Claim> all) {
     return !has(RoutingMode.AWAY) && !needsRepair();
   }
 
-  /** A BOTH claim shows that the database serves, so the region need not miss further writes. */
+  /**
+   * Whether a node may take the mode AWAY. A HOME claim forbids it. So does a BOTH claim, which
+   * shows that the local database serves, unless a node is AWAY already.
+   */
   boolean allowAway() {
     return !has(RoutingMode.HOME) && (!has(RoutingMode.BOTH) || has(RoutingMode.AWAY));
   }

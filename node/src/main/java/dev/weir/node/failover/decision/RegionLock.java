@@ -235,7 +235,7 @@ public final class RegionLock implements RegionDecision {
     journalExists |= exists;
   }
 
-  /** Statements at a failed database may never end. */
+  /** Whether to revoke running statements at once, because their database has failed. */
   private boolean isUrgent() {
     return leaving && held.routingMode() != RoutingMode.AWAY;
   }
@@ -336,7 +336,7 @@ public final class RegionLock implements RegionDecision {
     if (!lease.isValid() && !orders.lost()) {
       return RoutingMode.FALLBACK;
     }
-    // A node keeps HOME while it cannot reach the claims, so it has no switch to wait for.
+    // A node keeps HOME while it cannot reach the claims, so it has no failover to wait for.
     if (isWaiting() && (rights.routingMode() != RoutingMode.HOME || problem.isEmpty())) {
       return RoutingMode.WAITING;
     }
@@ -346,8 +346,9 @@ public final class RegionLock implements RegionDecision {
   }
 
   /**
-   * The node also waits for dead nodes' claims to expire, because a raised level would hang at the
-   * dead database.
+   * Whether a node that has lost its database still waits for the others to fail over. It also
+   * waits for dead nodes' claims to expire, because each-quorum statements would hang at the dead
+   * database.
    */
   private boolean isWaiting() {
     if (!leaving) {
@@ -421,7 +422,10 @@ public final class RegionLock implements RegionDecision {
     lease = renewed;
   }
 
-  /** Keeps the rights that are held, because their mode leases may still be draining. */
+  /**
+   * Returns the rights that are claimed and still wanted. Held rights stay until others replace
+   * them, because their mode leases may still be draining.
+   */
   private Rights granted() {
     if (orders.failoverRegionLost()) {
       boolean free = claims.allowLocal() && claims.allowLwt(LwtRegion.HOME);

@@ -75,7 +75,7 @@ public final class ProbingBreaker {
     breaker.releasePermission();
   }
 
-  /** Starts a rest without further failures. */
+  /** Opens the breaker at once, which starts a cool-down. */
   public void open() {
     breaker.transitionToOpenState();
     successes.set(0);

@@ -73,7 +73,10 @@ public final class YamlFile {
     return map(root, 1);
   }
 
-  /** Text that was pasted from a web page has no-break spaces, which YAML takes for letters. */
+  /**
+   * Reads the file, and replaces no-break spaces. Text that was pasted from a web page has them,
+   * and YAML takes them for letters.
+   */
   private String text() {
     try (InputStream file = Files.newInputStream(path)) {
       byte[] bytes = file.readNBytes(MAX_BYTES + 1);

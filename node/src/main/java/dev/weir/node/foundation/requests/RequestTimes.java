@@ -70,7 +70,10 @@ public final class RequestTimes {
     }
   }
 
-  /** A hedge that answers first would make the slow query look like a wait for the hedge. */
+  /**
+   * Returns the flight that the step joined, even if a hedge answered first. The slow query would
+   * otherwise look like a wait for the hedge.
+   */
   private static @Nullable RequestProgress firstFlightOf(RequestProgress step) {
     FlightWaiter waiter = step.waiter();
     return waiter == null ? null : waiter.firstFlight();

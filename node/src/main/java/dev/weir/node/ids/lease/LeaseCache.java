@@ -113,7 +113,10 @@ final class LeaseCache {
     return (row == null || row.isOver(nowMicros)) && !tried.contains(slot);
   }
 
-  /** A number that a node with a faster clock has divided counts from its start. */
+  /**
+   * Whether the number is divided at this time. A node with a faster clock may have divided it from
+   * a later time on.
+   */
   private boolean isDivided(int worker, long nowMicros) {
     LeaseRow row = rows[worker];
     return row != null
@@ -123,8 +126,9 @@ final class LeaseCache {
   }
 
   /**
-   * Each holder has its own order of candidates, the same on every node. A retry after a lost
-   * response therefore finds the holder's own row, unless the candidates have changed.
+   * Reserves the first candidate in the holder's own order, which is the same on every node. A
+   * retry after a lost response therefore finds the holder's row, unless the candidates have
+   * changed.
    */
   private Optional<Free> reserve(UUID holder, IntStream candidates, long nowMicros) {
     failed.values().removeIf(at -> Math.abs(nowMicros - at) > FAILED_MICROS);

@@ -225,7 +225,10 @@ public final class WorkerLeases {
         .thenCompose(Function.identity());
   }
 
-  /** All nodes fill the same eighths first, so one lost try shows that the cache is stale. */
+  /**
+   * Tries a free slot, and first refreshes a cache that seems stale. For an eighth, one lost try
+   * shows that, because all nodes fill the same eighths first.
+   */
   private CompletionStage<Won> fresh(Requester requester, int tries) {
     boolean stale = tries == TRIES_AFTER_HINT || (requester.eighth() && tries == TRIES - 1);
     CompletionStage<Void> hinted = stale ? hint() : CompletableFuture.completedStage(null);

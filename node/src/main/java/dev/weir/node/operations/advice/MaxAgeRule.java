@@ -33,7 +33,10 @@ public record MaxAgeRule(String table, String partition, boolean narrowed, Strin
         : Optional.empty();
   }
 
-  /** Only the table's types could tell whether {@code 7} and {@code 0x07} are one key. */
+  /**
+   * Whether this key and the rule's are complete and in the same notation. Only the table's types
+   * could tell whether {@code 7} and {@code 0x07} are one key.
+   */
   private boolean isComparable(String key) {
     return isWholeKey(key) && isWholeKey(partition) && notation(key).equals(notation(partition));
   }

@@ -66,8 +66,8 @@ record RuleLedger(long horizon, Map<String, Entry> entries) {
   }
 
   /**
-   * Throws {@code INVALID_ARGUMENT} if the ledger is full, or the rule's end would also end a
-   * lasting one.
+   * Returns the ledger with this rule. Throws {@code INVALID_ARGUMENT} if the ledger is full, or if
+   * a rule that expires would replace a permanent one.
    */
   RuleLedger with(Rule rule, String by, Instant now) {
     if (rule.until().isPresent() && holds(rule.id(), Instant.MAX)) {
@@ -93,13 +93,16 @@ record RuleLedger(long horizon, Map<String, Entry> entries) {
     return entry != null && entry.holds(now);
   }
 
-  /** A change outranks all that its node knows, whatever the clocks say. */
+  /** Returns the time in microseconds, raised above all known revisions if the clock is behind. */
   private long nextRevision(Instant now) {
     long latest = entries.values().stream().mapToLong(Entry::revision).reduce(horizon, Math::max);
     return Math.max(latest + 1, ChronoUnit.MICROS.between(Instant.EPOCH, now));
   }
 
-  /** An ended rule keeps its revision, so that its renewal at another node wins. */
+  /**
+   * Returns the ledger with this entry, and with expired rules turned into removals. Those keep
+   * their revisions, so that a renewal at another node wins.
+   */
   private RuleLedger changed(String id, Entry entry, Instant now) {
     Map<String, Entry> all = new TreeMap<>(entries);
     all.replaceAll((_, each) -> each.holds(now) ? each : Entry.removal(each.revision()));

@@ -144,7 +144,7 @@ final class RuleReplica {
     return false;
   }
 
-  /** Whether the database had all known changes at the last look. */
+  /** Whether the database had all known changes when it was last read. */
   synchronized boolean isStored() {
     return ledger.equals(stored.ledger());
   }

@@ -7,7 +7,7 @@ import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 import java.util.List;
 
-/** Reads the JVM's heap and collection times. Not thread-safe. */
+/** Reads the JVM's heap usage and garbage collection times. Not thread-safe. */
 final class MemoryMeter {
 
   private final List<MemoryPoolMXBean> heap =

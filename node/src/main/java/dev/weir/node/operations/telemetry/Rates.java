@@ -26,7 +26,10 @@ public record Rates(
   /** No traffic. */
   public static final Rates ZERO = new Rates(0, 0, 0, 0, 0);
 
-  /** Each rate is rounded alone, and an older node counts a failure later than its request. */
+  /**
+   * Raises {@code requests} to at least the failures plus the refusals. Each rate is rounded alone,
+   * and an older node counts a failure later than its request.
+   */
   public Rates {
     requests = Math.max(requests, failed + refused);
   }

@@ -103,7 +103,10 @@ final class RegionCollector {
     return new DatabaseState(median.condition(), share + sorted.getLast().text());
   }
 
-  /** A starting node sends samples before it is a member, and an older node never sends any. */
+  /**
+   * Lists the nodes that are members or have sent a sample. A starting node sends samples before it
+   * is a member, and an older node never sends any.
+   */
   private List<NodeState> nodes(OwnershipStatus ownership, List<NodeSample> current) {
     Map<String, NodeState> nodes = new TreeMap<>();
     for (NodeSample sample : current) {

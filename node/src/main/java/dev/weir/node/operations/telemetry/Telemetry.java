@@ -193,7 +193,10 @@ public final class Telemetry {
     queue(region.name(), bytes);
   }
 
-  /** Runs on the bridge's thread. An old summary would look fresh in the remote regions. */
+  /**
+   * Returns the latest summary, or none if it is old, because it would look fresh in the remote
+   * regions. Runs on the bridge's thread.
+   */
   private byte[] summaryForBridge() {
     Outgoing latest = forBridge;
     boolean fresh = ticker.nanos() - latest.atNanos() <= RemoteRegionStatus.FRESH.toNanos();

@@ -62,7 +62,10 @@ final class Timeline {
     return events.size() <= MAX_EVENTS || !events.removeFirst().equals(event);
   }
 
-  /** Without this, one outage in a region of 500 nodes would fill the timeline. */
+  /**
+   * Whether another node has reported the same event. One outage in a region of 500 nodes would
+   * otherwise fill the timeline.
+   */
   private boolean seenByAnotherNode(TimelineEvent event) {
     long window = SAME_EVENT.toMillis();
     return events.subSet(at(event.atMillis() - window), at(event.atMillis() + window)).stream()

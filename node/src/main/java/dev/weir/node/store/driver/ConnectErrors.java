@@ -167,7 +167,10 @@ public final class ConnectErrors {
         .withAdvice("Check database.username and database.password-file.");
   }
 
-  /** Nodes that create a keyspace together can make each other's transactions time out. */
+  /**
+   * Reports a failed statement as transient. Nodes that create a keyspace together can make each
+   * other's transactions time out.
+   */
   private WeirException statementFailed(Throwable cause, DriverException error) {
     return new WeirException(
         ErrorCode.UNAVAILABLE,

@@ -55,7 +55,8 @@ public final class Shards {
   }
 
   /**
-   * The driver loses the order of a tablet's replicas, and all Weir nodes should name the same one.
+   * Sorts a tablet's replicas by host id. The driver loses their order, and all Weir nodes should
+   * name the same one.
    */
   private static List<Node> inOrder(Set<Node> replicas) {
     return replicas.stream()

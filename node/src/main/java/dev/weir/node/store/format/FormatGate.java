@@ -196,7 +196,10 @@ public final class FormatGate<M> {
     return checked(held, call, request, lateFailure);
   }
 
-  /** The call's deadline bounds the repetitions. */
+  /**
+   * Runs the request, and repeats it if the lease has expired and the row has changed meanwhile.
+   * The call's deadline bounds the repetitions.
+   */
   private <A> CompletionStage<A> checked(
       Lease<M> held,
       Call call,
@@ -225,7 +228,7 @@ public final class FormatGate<M> {
         : sharedReads.next(Purpose.RENEWAL, call);
   }
 
-  /** Requests that have waited behind a successful renewal need no further one. */
+  /** Renews or confirms the lease. It skips a renewal if an earlier one has just succeeded. */
   private CompletionStage<Lease<M>> readRow(Purpose purpose, Call call) {
     Lease<M> held = lease;
     return switch (purpose) {
@@ -272,7 +275,10 @@ public final class FormatGate<M> {
     return fresh;
   }
 
-  /** The wall clock counts too, because the monotonic one stops while a machine is suspended. */
+  /**
+   * Returns the lease's age by the clock that has advanced more. The monotonic clock stops while a
+   * machine is suspended.
+   */
   private long ageNanos(Lease<M> held) {
     return Math.max(
         ticker.nanos() - held.sinceNanos,

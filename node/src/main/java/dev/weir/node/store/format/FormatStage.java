@@ -24,7 +24,7 @@ public enum FormatStage {
   BOTH_READ_ONE("both-read-1"),
   /** Format 2 is complete. Format 1 is complete only after a copy. */
   BOTH_READ_TWO("both-read-2"),
-  /** Ten-day buckets receive only ids from before the switch. */
+  /** Ten-day buckets receive only ids from before the start of format 2. */
   TWO("format-2");
 
   private final String label;

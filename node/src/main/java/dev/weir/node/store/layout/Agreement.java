@@ -66,7 +66,10 @@ public final class Agreement {
     return announcementFailure == null && isInTime(change);
   }
 
-  /** The verdict holds even if its copy fails: the next reader of the log resolves it again. */
+  /**
+   * Copies the verdict into the log, and returns it. A failed copy is ignored, because the next
+   * reader of the log resolves the change again.
+   */
   private static CompletionStage<Boolean> publish(
       ChangeLog log, Change change, boolean committed, Call call) {
     return log.publish(change, committed, call).handle((_, _) -> committed);

@@ -92,7 +92,10 @@ final class GrowthMonitor {
         });
   }
 
-  /** A cached layout may lack the change with which a node has already answered this growth. */
+  /**
+   * Reloads the layout, and proposes the width only if it is unchanged. A node may already have
+   * changed the width for this growth.
+   */
   private CompletionStage<Void> proposeUnlessChanged(
       ChannelId channel, ChannelLayout layout, Width width, Call call) {
     List<Change> before = layout.changes();

@@ -306,7 +306,10 @@ public final class CopyCommands extends CommandGroup {
     }
   }
 
-  /** The change has succeeded even if the status shows errors. */
+  /**
+   * Posts a change of the copy and prints its status. Returns OK even if the status shows errors,
+   * because the change has succeeded.
+   */
   private static int change(CommandContext context, AdminOptions adminOptions, String path) {
     try (RegionAdminClient admin = adminOptions.open(context)) {
       CopyView view = admin.changeCopy(path);

@@ -25,7 +25,8 @@ final class CopyFileOptions {
   @Option(
       names = "--into",
       paramLabel = "weir",
-      description = "Copy into Weir's own message tables. Omit the section 'to' from the copy's YAML file.")
+      description =
+          "Copy into Weir's own message tables. Omit the section 'to' from the copy's YAML file.")
   private @Nullable Into into;
 
   @Option(
@@ -40,8 +41,8 @@ final class CopyFileOptions {
   }
 
   /**
-   * Sends the file. One that cannot be read fails the plan on the node too, or an earlier plan
-   * would stay.
+   * Sends the file to a node and returns the plan. If the file cannot be read, sends an empty
+   * description and throws, so that an earlier plan does not stay in force.
    */
   CopyPlanView plan(Path file, RegionAdminClient admin) {
     byte[] spec;

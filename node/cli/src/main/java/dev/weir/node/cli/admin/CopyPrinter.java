@@ -31,7 +31,7 @@ final class CopyPrinter {
     this.options = options;
   }
 
-  /** Returns an {@link ExitStatus}. */
+  /** Prints a plan, and returns an {@link ExitStatus}. */
   int plan(CopyPlanView plan) {
     int status = errorsFirst(plan.obstacles(), plan);
     TextTable sizes = TextTable.of("TABLE", "ROWS", "SIZE", "RANGES");
@@ -94,7 +94,7 @@ final class CopyPrinter {
     }
   }
 
-  /** Returns an {@link ExitStatus}. */
+  /** Prints a copy's state, and returns an {@link ExitStatus}. */
   int status(CopyView view, List<String> errors) {
     int status = errorsFirst(errors, view);
     if (view.state().equals(CopyView.NONE)) {

@@ -188,7 +188,7 @@ record CqlSummary(List<CqlView> nodes, Map<String, String> missing, List<Throttl
     return joinedPercent() < MUCH_PERCENT ? Verdict.SAVES_LITTLE : Verdict.SAVES;
   }
 
-  /** Describes the first hold that matters. */
+  /** Describes the first throttling that {@linkplain ThrottledView#matters matters}, if any. */
   Optional<String> protection() {
     return held.stream()
         .filter(ThrottledView::matters)
@@ -208,7 +208,7 @@ record CqlSummary(List<CqlView> nodes, Map<String, String> missing, List<Throttl
     protection()
         .ifPresent(line -> {
           if (verdict() == Verdict.SAVES_NOTHING || verdict() == Verdict.SAVES_LITTLE) {
-            // That advice doubts the use of the endpoint.
+            // The verdict's last line doubts that the endpoint is useful, but throttling helps.
             lines.removeLast();
           }
           lines.add(line);

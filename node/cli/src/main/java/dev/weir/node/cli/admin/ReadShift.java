@@ -21,7 +21,10 @@ final class ReadShift {
 
   private static final int MAX_FALLBACK_PERCENT = 10;
 
-  /** Fewer may be a pause of the target, unless it has answered no read at all. */
+  /**
+   * The minimum of reads that the target must fail before a step fails. Fewer may be due to a pause
+   * of the target, unless it has answered no read at all.
+   */
   private static final int MIN_FALLBACKS = 20;
 
   private final RegionAdminClient admin;

@@ -230,7 +230,10 @@ final class RegionAdminClient implements AutoCloseable {
         member -> List.of(client.get(address(member), path, HotChannel[].class, MEMBER_TIMEOUT)));
   }
 
-  /** Returns the holds of the members that have answered {@code earlier}. An older one has none. */
+  /**
+   * Returns what is throttled at the members that have answered {@code earlier}. A member of an
+   * older version reports nothing.
+   */
   Stream<ThrottledView> held(List<MemberView> members, Map<String, ? extends Reply<?>> earlier) {
     return each(
             answering(members, earlier),

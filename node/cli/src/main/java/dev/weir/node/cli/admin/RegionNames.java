@@ -32,7 +32,10 @@ public record RegionNames(ClientConfig config, Map<String, String> environment) 
     }
   }
 
-  /** Keeps to the contacts' hosts, because the variable may name another deployment. */
+  /**
+   * Returns the environment's admin addresses that are on the contacts' hosts, or else the default
+   * port on each host. Other hosts may belong to another deployment.
+   */
   List<NodeAddress> adminPorts() {
     List<String> hosts = config.contacts().stream().map(NodeAddress::host).distinct().toList();
     List<NodeAddress> named =

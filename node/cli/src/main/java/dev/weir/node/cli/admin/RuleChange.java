@@ -27,7 +27,10 @@ record RuleChange(RuleView rule, boolean added, boolean stored, RuleList confirm
   private static final Duration SPREAD_WAIT = Duration.ofSeconds(2);
   private static final Duration POLL = Duration.ofMillis(50);
 
-  /** Also asks the members outside the cluster's view, because they may still serve drivers. */
+  /**
+   * Polls the members until they have the change or {@link #SPREAD_WAIT} has passed. Includes
+   * members outside the cluster's view, because they may still serve drivers.
+   */
   static RuleChange await(RegionAdminClient region, RulesView answer, boolean added)
       throws InterruptedException {
     RuleView rule = answer.rules().getFirst();

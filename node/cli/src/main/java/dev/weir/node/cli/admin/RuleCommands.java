@@ -208,7 +208,10 @@ final class RuleCommands extends CommandGroup {
       }
     }
 
-    /** A node knows only its own configuration. */
+    /**
+     * Removes the rule. If the contacted node rejects the id, the error names the members that
+     * configure the rule, because a node knows only its own configuration.
+     */
     private RulesView remove(RegionAdminClient region, String by) {
       try {
         return region.changeRules("/cql/rules/remove", Map.of("id", id, "by", by));

@@ -78,8 +78,8 @@ record RuleList(List<RulesView> nodes, Map<String, String> missing)
   }
 
   /**
-   * A node learns of another's write only at its next look, so one node speaks for those with the
-   * same rules.
+   * Whether the database holds every member's added rules. One confirmation counts for all members
+   * with the same rules, because a node learns of another's write only at its next read.
    */
   private boolean isStored() {
     return nodes.stream()

@@ -192,12 +192,18 @@ record StatusSummary(List<NodeView> members) {
     return traffic().stream().mapToDouble(TrafficView::perSecond).sum();
   }
 
-  /** Percentiles of several nodes cannot be merged, so the worst stands for the region. */
+  /**
+   * Returns the member with the highest p99. It stands for the region, because percentiles of
+   * several nodes cannot be merged.
+   */
   private NodeView slowest() {
     return Collections.max(members, Comparator.comparingLong(StatusSummary::p99Micros));
   }
 
-  /** Within the first bucket, the figure is only an interpolation. */
+  /**
+   * Formats a latency. Within the histogram's first bucket it gives only the bucket's limit,
+   * because the figure is an interpolation.
+   */
   static String latency(long micros) {
     long firstMillis = LatencyBuckets.LIMITS.getFirst().toMillis();
     return micros < firstMillis * 1_000

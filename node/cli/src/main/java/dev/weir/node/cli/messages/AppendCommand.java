@@ -94,7 +94,10 @@ public final class AppendCommand implements CliCommand {
     output.flush();
   }
 
-  /** The database would mix two messages under one id, cell by cell. */
+  /**
+   * Throws if another message has this id, because the database would mix the two cell by cell.
+   * Skips the check if the user may not read.
+   */
   private static void refuseTakenId(CliClient client, Append append) {
     Found found;
     try {

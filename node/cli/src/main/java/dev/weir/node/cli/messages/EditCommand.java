@@ -65,7 +65,10 @@ public final class EditCommand implements CliCommand {
     return edited ? ExitStatus.OK : ExitStatus.FAILED;
   }
 
-  /** A body is replaced as a whole, so its payload has to be read first. */
+  /**
+   * Replaces the text; returns false if the message is missing. Reads the payload first, because a
+   * body is replaced as a whole.
+   */
   private boolean edit(CliClient client, ChannelId id) {
     Optional<Message> before = client.execute(new Get(id, message)).message();
     if (before.isEmpty()) {

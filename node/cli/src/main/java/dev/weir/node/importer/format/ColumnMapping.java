@@ -52,7 +52,8 @@ final class ColumnMapping {
     }
 
     /**
-     * message_id and channel_id take precedence: next to them, id is a row counter and channel a
+     * Returns the field's column names in order of preference. {@code message_id} and {@code
+     * channel_id} come first: next to them, {@code id} is a row counter and {@code channel} a
      * label.
      */
     List<String> names() {

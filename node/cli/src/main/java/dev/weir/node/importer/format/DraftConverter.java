@@ -289,7 +289,10 @@ final class DraftConverter {
     return text;
   }
 
-  /** Hashing a name for each message would cost as much as parsing the message. */
+  /**
+   * Parses a name through a bounded cache, because hashing it for each message would cost as much
+   * as parsing the message.
+   */
   private static NumberOrName cached(
       Map<String, NumberOrName> cache, String text, Function<String, NumberOrName> reading) {
     if (cache.size() == CACHED_NAMES) {

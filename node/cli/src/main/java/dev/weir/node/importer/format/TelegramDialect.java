@@ -36,7 +36,10 @@ final class TelegramDialect implements ChatJsonReader.Dialect {
     return Optional.of(draft);
   }
 
-  /** The field without the suffix is in the exporting machine's zone. */
+  /**
+   * Takes a time out of the message. Prefers the field with the suffix {@code _unixtime}, because
+   * the other is in the exporting machine's zone.
+   */
   private static String time(ObjectNode message, String key) {
     String local = Json.takeText(message, key);
     String unix = Json.takeText(message, key + "_unixtime");

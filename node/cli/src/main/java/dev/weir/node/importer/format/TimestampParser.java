@@ -141,7 +141,10 @@ final class TimestampParser {
         : LocalDate.of(year, month(a), Integer.parseInt(b));
   }
 
-  /** Of three numbers with two digits, the first may be the year too, so they need an option. */
+  /**
+   * Expands a two-digit year to one from 1970 to 2069. A date without a month's name needs {@code
+   * --date-order}, because its first number may be the year too.
+   */
   private int shortYear(String field, Matcher parts) throws InvalidRecordException {
     if (parts.group("c").length() != 2) {
       throw new InvalidRecordException(field, parts.group(), "needs a year of two or four digits");

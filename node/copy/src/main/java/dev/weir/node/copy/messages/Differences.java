@@ -33,14 +33,14 @@ final class Differences {
   /** This many suspects are rechecked at once, so that they share the pauses. */
   private static final int MAX_SUSPECTS = 10_000;
 
-  /** A range may lose this many messages in one comparison, and at most half of them. */
+  /** One comparison may delete this many of a range's messages, and at most half of them. */
   private static final int MAX_DELETIONS = 10_000;
 
   private static final String KEPT =
       "; too many of its range lack their rows, so it is kept until the DELETE is repeated through"
           + " the endpoint";
 
-  /** A key that still differed at the last look. */
+  /** A key that still differed at the last read. */
   private record Finding(RowKey key, String difference, boolean hasChanged) {}
 
   private final SuspectFinder finder;
@@ -78,7 +78,8 @@ final class Differences {
   }
 
   /**
-   * Looks at the open suspects. Only a hash of each message is kept, because messages are large.
+   * Rereads the suspects, and counts those that differ at every read. Only a hash of each message
+   * is kept between the reads, because messages are large.
    */
   private void classify() {
     Map<RowKey, Integer> first = new HashMap<>();

@@ -136,7 +136,10 @@ final class JsonValues {
     return Base64.getEncoder().encodeToString(bytes);
   }
 
-  /** Java's own classes would turn an IPv4-mapped address into one of four bytes. */
+  /**
+   * Formats an {@code inet} value. Java's own classes would shorten an IPv4-mapped address to four
+   * bytes.
+   */
   private static String address(byte[] bytes) {
     if (bytes.length == 4) {
       StringJoiner parts = new StringJoiner(".");
@@ -192,7 +195,10 @@ final class JsonValues {
     json.writeEndObject();
   }
 
-  /** Each part follows its length, which is negative for null. Trailing parts may be missing. */
+  /**
+   * Reads the next length-prefixed element or field. Returns null for a negative length, or if no
+   * bytes are left.
+   */
   private static @Nullable ByteBuffer next(ByteBuffer rest) {
     int length = rest.hasRemaining() ? rest.getInt() : -1;
     if (length < 0) {

@@ -65,7 +65,10 @@ final class MessageColumns {
                     "into.%s cannot be %s; %s".formatted(field.key(), name, need(field))));
   }
 
-  /** Author and text need a usual name, because a wrong guess would go unnoticed. */
+  /**
+   * Chooses a field's column by its usual names. Only channel and id fall back to the sole key
+   * column, because a wrong guess of author or text would go unnoticed.
+   */
   private void guess(Field field) {
     List<Column> candidates = candidates(field);
     boolean isOnlyKey =
@@ -128,7 +131,10 @@ final class MessageColumns {
             names.isEmpty() ? "the table has no such column" : "here: " + String.join(", ", names));
   }
 
-  /** With a key such as (tenant, channel_id), a guess would merge the tenants' channels. */
+  /**
+   * Adds an obstacle for each further partition key column that is not named like a bucket. With a
+   * key such as (tenant, channel_id), a guess would merge the tenants' channels.
+   */
   private void checkGuessedChannel(Column channel) {
     for (Column other : table.partitionKey()) {
       if (!other.equals(channel) && !BUCKET.matcher(other.name()).find()) {

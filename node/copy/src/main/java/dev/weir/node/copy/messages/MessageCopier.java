@@ -91,7 +91,7 @@ final class MessageCopier implements TableCopier {
     return copied;
   }
 
-  /** A row of a scan is absent only if it counts as deleted. */
+  /** Counts a scanned row as copied, or as left out if the mapping treats it as deleted. */
   private static void count(RowGroups.Row row, RowCounts counts) {
     int leftOut = row.wanted() instanceof Wanted.Absent ? 1 : 0;
     counts.add(row.token(), 1 - leftOut, 0, leftOut);

@@ -103,7 +103,10 @@ public final class MessageCopy {
     return losses;
   }
 
-  /** The dates of real ids let the operator see a wrong epoch, or ids that are no times. */
+  /**
+   * Converts the first rows on trial, and returns notes for the operator. The notes give the ids'
+   * dates, which reveal a wrong epoch or ids that are no times.
+   */
   private List<String> sample(CqlSession source, MessageColumns columns, MessageMapping mapping) {
     TableShape shape = columns.table();
     List<String> names = shape.columns().stream().map(Column::quoted).toList();

@@ -72,7 +72,10 @@ final class MessageRepair {
     return !(allReplicas.look(List.of(key), onRead).getFirst() instanceof Wanted.Absent);
   }
 
-  /** A deletion is final, so it waits until no replica of the source has the row. */
+  /**
+   * Deletes the messages whose rows are absent in a read of all the source's replicas. A quorum is
+   * not enough, because a deletion in Weir is final.
+   */
   private void delete(List<Look> extra) {
     if (extra.isEmpty()) {
       return;

@@ -32,7 +32,7 @@ import tools.jackson.core.json.JsonWriteFeature;
  * every value of the row.
  *
  * <p>The payload is {@code {"keyspace.table":{column:value,…}}}. It has each value that the
- * message's own fields do not tell, in the order of {@code TableShape.columns}. So it starts with
+ * message's own fields do not hold, in the order of {@code TableShape.columns}. So it starts with
  * the partition key, by which {@link RowKeys#origin} finds the row again.
  */
 final class RowConverter {
@@ -186,7 +186,10 @@ final class RowConverter {
       return Payload.of(value.slice());
     }
 
-    /** Weir has no edits at or before the id's time. Such a value stays in the payload. */
+    /**
+     * Returns the row's edit time, if it is later than the id's time. Weir allows no other edit
+     * time, so any other value stays in the payload.
+     */
     Optional<Instant> editedAt(MessageId id) {
       Column column = columns.of(Field.EDITED).orElse(null);
       ByteBuffer value = column == null ? null : row.apply(column);

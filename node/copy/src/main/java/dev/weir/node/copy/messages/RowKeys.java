@@ -60,7 +60,7 @@ final class RowKeys {
     return new ChannelId(number(channel, partition.get(channel.index())));
   }
 
-  /** Empty if the prefix names a whole partition. */
+  /** Returns the key of the row that a prefix names; empty if it names a whole partition. */
   Optional<RowKey> of(KeyPrefix prefix) {
     List<ByteBuffer> values = prefix.values();
     if (values.size() == partitionKey.size()) {
@@ -70,7 +70,7 @@ final class RowKeys {
     return Optional.of(new RowKey(channelOf(partition), partition, values.getLast()));
   }
 
-  /** Empty unless the id dates from 1970 to 2084. */
+  /** Returns a row's message id; empty unless the id dates from 1970 to 2084. */
   Optional<MessageId> idOf(RowKey key) {
     if (key.id().remaining() != Long.BYTES) {
       return Optional.empty();

@@ -60,7 +60,7 @@ final class SourceRows {
         "SELECT %s FROM %s WHERE %s AND %s IN ?".formatted(id, shape.quoted(), partition, id);
   }
 
-  /** Returns the same rows, as all replicas together tell them. */
+  /** Returns the same rows, as all replicas together return them. */
   SourceRows fromAllReplicas() {
     return new SourceRows(table, converter, reader, ConsistencyLevel.ALL);
   }

@@ -151,7 +151,10 @@ final class SuspectFinder {
     }
   }
 
-  /** Reads the whole channel, because only the application knows which ids a partition holds. */
+  /**
+   * Finds the messages copied from one partition whose rows the source lacks. It reads the whole
+   * channel, because only the application knows which ids a partition holds.
+   */
   void onlyInWeir(KeyPrefix partition, Consumer<Orphans> suspects) {
     onlyInWeir(
         List.of(keys.channelOf(partition.values())),

@@ -49,7 +49,10 @@ public final class DatabaseFailure extends RuntimeException {
     return new Failure(range, side, unreadable, String.valueOf(getMessage()));
   }
 
-  /** The error of a node says more than the driver's list of the nodes that it tried. */
+  /**
+   * Returns the first database node's own error, which says more than the driver's list of the
+   * nodes that it tried.
+   */
   private static Throwable ofFirstNode(Throwable error) {
     return error instanceof AllNodesFailedException all
         ? all.getAllErrors().values().stream().flatMap(List::stream).findFirst().orElse(error)

@@ -13,7 +13,7 @@ import java.util.Map;
  * Beyond twice the best, workers pause between pages, in proportion to the delay.
  */
 public final class Pacer {
-  /** Answers may take this many times the best before workers rest. */
+  /** Answers may take this many times the best before workers pause. */
   private static final double TOLERATED_SLOWDOWN = 2;
 
   /** A worker pauses at most this many times as long as it worked, so a copy always advances. */
@@ -21,7 +21,7 @@ public final class Pacer {
 
   private static final Duration MAX_REST = Duration.ofSeconds(2);
 
-  /** The slowdown at which workers rest the most. */
+  /** The slowdown at which workers pause the most. */
   private static final double MAX_SLOWDOWN = TOLERATED_SLOWDOWN * (1 + MAX_REST_PER_WORK);
 
   /** The weight of the newest answer in the recent time. */

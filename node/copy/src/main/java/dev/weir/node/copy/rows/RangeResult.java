@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param rows the source's rows that were copied or compared, outside the failures' tokens
  * @param failures the parts that were left out; at most {@value #MAX_LISTED}, which may be merged
- * @param differing the rows with a lasting difference
+ * @param differing the rows whose difference persisted through all rechecks
  * @param examples describes at most {@value #MAX_LISTED} of them, by key and column, without values
  * @param changing the rows that differed, but changed between all rechecks
  * @param guessed the elements and row markers whose TTL stems from a rule of the operator's file

@@ -11,8 +11,8 @@ public interface TableCopier {
   RangeResult copy(TokenRange range, RangeProgress progress);
 
   /**
-   * Looks for lasting differences in a range, on all replicas. It writes only to copy a range again
-   * that the target mostly lacks.
+   * Looks for persistent differences in a range, on all replicas. It writes only to copy a range
+   * again that the target mostly lacks.
    */
   RangeResult compare(TokenRange range, RangeProgress progress);
 
@@ -27,7 +27,7 @@ public interface TableCopier {
 
   /**
    * Like {@link #repair}, but reads all replicas of both sides, and leaves tombstones for a late
-   * write. It returns true only if one look has found the rows equal.
+   * write. It returns true only if one read has found the rows equal.
    */
   boolean recheck(KeyPrefix key, MissedWrite write, RangeProgress progress);
 }

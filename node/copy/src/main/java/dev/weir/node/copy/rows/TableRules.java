@@ -5,8 +5,8 @@ import java.util.Optional;
 /**
  * What the operator has decided for one table. Without a rule, nothing gets a guessed TTL.
  *
- * @param elementTtl for the elements of collections, if the source does not tell theirs
- * @param rowTtl for the marker of a row that has no lasting cell
+ * @param elementTtl for the elements of collections, if the source does not return theirs
+ * @param rowTtl for the marker of a row that has no cell without a TTL
  * @param overwrites whether the target's own rows may be overwritten and deleted
  */
 public record TableRules(Optional<Ttl> elementTtl, Optional<Ttl> rowTtl, boolean overwrites) {

@@ -25,7 +25,10 @@ public final class JobTable {
 
   static final int BLOCK = 256;
 
-  /** The backfill, the comparison, and what a late caller still asks for. */
+  /**
+   * The number of rounds that stay cached: the backfill's, the comparison's, and earlier ones that
+   * a late caller asks for.
+   */
   private static final int MAX_ROUNDS = 8;
 
   private static final String IN_BLOCK = " WHERE copy = ? AND pass = ? AND block = ?";
@@ -40,7 +43,9 @@ public final class JobTable {
     this.keyspace = keyspace;
   }
 
-  /** Sums the ranges of a pass. Failures that another node has mended may show a little longer. */
+  /**
+   * Sums the ranges of a pass. Failures that another node has resolved may show a little longer.
+   */
   public Totals totals(CopyRecord copy, Pass pass) {
     BlockMemory memory = memory(copy, pass);
     if (pass.stage() == Pass.Stage.SUCCEEDED) {
@@ -61,7 +66,10 @@ public final class JobTable {
     return memory(copy, pass).retries(nowMillis, choice);
   }
 
-  /** The ranges that a round has to redo are known only once it has begun. */
+  /**
+   * Returns the cache of a pass's round. A waiting round has a separate cache, because the ranges
+   * to redo are known only once it has begun.
+   */
   private BlockMemory memory(CopyRecord copy, Pass pass) {
     UUID id = copy.id();
     int ranges = copy.plan().ranges();

@@ -45,7 +45,9 @@ public record MissedKey(
     return rechecks > 0;
   }
 
-  /** Returns a key for both. A repair is due with the first, and a recheck with the last. */
+  /**
+   * Merges two keys of the same rows. A repair takes the earlier due time, and a recheck the later.
+   */
   public MissedKey and(MissedKey other) {
     return new MissedKey(
         table,
@@ -83,7 +85,10 @@ public record MissedKey(
     return bytes;
   }
 
-  /** A negative number of values says that details follow them. */
+  /**
+   * Serializes keys for a row of the log. A negated count of values says that the rechecks and the
+   * write's details follow the values.
+   */
   static ByteBuffer encode(List<MissedKey> keys) {
     ByteBuffer out = ByteBuffer.allocate(keys.stream().mapToInt(MissedKey::bytes).sum());
     for (MissedKey key : keys) {

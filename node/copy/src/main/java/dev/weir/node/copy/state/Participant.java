@@ -15,7 +15,10 @@ import java.util.UUID;
 public record Participant(
     UUID incarnation, Heartbeat heartbeat, long closedAt, long listed, long repaired) {
 
-  /** Above every heartbeat's number, and below every write time of a clock. */
+  /**
+   * The {@code closedAt} of a participant that has ended for good. It is above every heartbeat's
+   * number, and below every write time of a clock.
+   */
   static final long ENDED = 1L << 40;
 
   /**
@@ -82,7 +85,10 @@ public record Participant(
       long repairs,
       long rowsPerSecond) {}
 
-  /** Whether it holds its leases. A node that was given up opens again with its next heartbeat. */
+  /**
+   * Whether the participant still takes part, and so keeps its ranges and repairs. One that was
+   * closed for its silence opens again with its next heartbeat.
+   */
   public boolean open() {
     return heartbeat.number() > closedAt;
   }

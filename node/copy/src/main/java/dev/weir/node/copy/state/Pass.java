@@ -62,7 +62,10 @@ public record Pass(
         : new Pass(number, round, gapsSoFar, beganMillis, Stage.RUNNING, voided);
   }
 
-  /** The round has ended, so it has a new result for each range that it had to redo. */
+  /**
+   * Requests the next round of an ended pass. No range is left to redo, because the ended round has
+   * a new result for each.
+   */
   Pass resumed() {
     return new Pass(number, round + 1, gaps, beganMillis, Stage.WAITING, Optional.empty());
   }

@@ -21,7 +21,10 @@ public record Proof(
     boolean proven,
     Optional<RangeSet> voided) {
 
-  /** A cause that lasts is recorded this often, unless it spoils a comparison. */
+  /**
+   * A gap with an unchanged reason is recorded only this often, unless it voids more results of a
+   * comparison.
+   */
   private static final Duration SAME_GAP = Duration.ofMinutes(1);
 
   /**

@@ -16,7 +16,7 @@ public record RangeSet(List<Run> runs) {
 
   public static final RangeSet NONE = new RangeSet(List.of());
 
-  /** Every node reads the record that holds a set once a second. */
+  /** Keeps a set small, because every node reads the record that holds it once a second. */
   static final int MAX_RUNS = 1_000;
 
   /** The numbers from {@code from} up to, but without, {@code to}. */

@@ -20,7 +20,10 @@ public final class StateKeyspace {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Duration SCHEMA_TIMEOUT = Duration.ofSeconds(30);
 
-  /** The control table comes last, so that it implies the others. */
+  /**
+   * The statements that create the tables. The control table comes last, so its existence implies
+   * the others'.
+   */
   private static final List<String> SCHEMA =
       List.of(JobTable.SCHEMA, ParticipantTable.SCHEMA, MissedKeyTable.SCHEMA, ControlTable.SCHEMA);
 
@@ -38,7 +41,7 @@ public final class StateKeyspace {
     this.session = session;
   }
 
-  /** Asks the driver's metadata, so it sends no statement. */
+  /** Whether the copy's tables exist. It asks the driver's metadata, and sends no statement. */
   boolean exists() {
     return session
         .getKeyspace()

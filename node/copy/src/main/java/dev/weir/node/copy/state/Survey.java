@@ -41,7 +41,7 @@ public final class Survey {
     return !isBusy(number) && (job(number).isEmpty() || job(number).equals(later.job(number)));
   }
 
-  /** Empty once the range has been tried. */
+  /** Returns a range's job; empty once the range has been tried. */
   private Optional<Job> job(int number) {
     int block = number / JobTable.BLOCK;
     List<Job> jobs = open.get(block);

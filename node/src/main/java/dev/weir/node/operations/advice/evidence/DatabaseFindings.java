@@ -76,8 +76,9 @@ public final class DatabaseFindings {
   }
 
   /**
-   * A range excludes its start, and Cassandra compacts nothing if start and end are equal. The
-   * flush is needed because compaction ignores memtables.
+   * Returns the command that compacts the partition, or its table without a token. A token range
+   * excludes its start, so it starts one token lower. The flush is needed because compaction
+   * ignores memtables.
    */
   private static String compaction(TombstoneScan scan) {
     TombstoneScan.Location partition = scan.location();

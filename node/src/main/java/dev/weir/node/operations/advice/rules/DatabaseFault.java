@@ -15,7 +15,10 @@ final class DatabaseFault {
 
   private DatabaseFault() {}
 
-  /** The region's state is the median of its nodes, so one node of two can make it unhealthy. */
+  /**
+   * Whether the region's database is at fault. False if just one of two nodes has lost it, although
+   * the region's state, the median of its nodes, is then unhealthy.
+   */
   static boolean affects(RegionState region, DeploymentSnapshot snapshot) {
     if (region.database().condition() == Condition.HEALTHY) {
       return false;

@@ -61,14 +61,20 @@ final class RegionRules {
             Commands.REGION_STATUS));
   }
 
-  /** A CQL driver without a connection fails its requests itself, so none may arrive. */
+  /**
+   * Describes the failure rate. There may be no requests at all, because a CQL driver without a
+   * connection fails them itself.
+   */
   private static String failures(Rates rates) {
     return rates.requests() == 0
         ? "no request was answered in the last second."
         : "%,d of %,d requests/s fail.".formatted(rates.failed(), rates.requests());
   }
 
-  /** The local region's figures pause while its collector hangs, but this node is up. */
+  /**
+   * Returns the advice about a silent remote region. The local region gets none: its figures can
+   * pause, but this node is up.
+   */
   private static Optional<Advice> stale(RegionState region, DeploymentSnapshot snapshot) {
     boolean unknown = region.freshness() == Freshness.UNKNOWN;
     long silentMillis = unknown ? uptimeMillis(snapshot) : region.ageMillis();

@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
  * @param expiry in seconds since 1970 on this node's clock, or {@link #NEVER}, also if unknown
  */
 public record Cell(Column column, ByteBuffer path, ByteBuffer value, long writeTime, long expiry) {
-  /** The write time of a cell whose database does not tell it. */
+  /** The write time of a cell whose database does not return it. */
   public static final long UNKNOWN = Long.MIN_VALUE;
 
   /** The expiry of a cell without a TTL. */

@@ -113,7 +113,10 @@ public final class RowScan {
     }
   }
 
-  /** A scan of the target runs beside one of the source, which pauses for both. */
+  /**
+   * Pauses a scan of the source as the pacer demands. A scan of the target runs beside one of the
+   * source, and needs no pause of its own.
+   */
   private void rest() {
     if (side == Side.SOURCE) {
       pacer.rest(clock.nanoTime().getAsLong() - workingSince);

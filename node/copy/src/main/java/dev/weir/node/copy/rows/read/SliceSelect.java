@@ -137,7 +137,7 @@ final class SliceSelect {
     return byToken ? routed(statement, rows.token()) : statement;
   }
 
-  /** A replica as the coordinator saves the page one trip. */
+  /** Routes the statement to a replica of the token, which saves the page one network hop. */
   private BoundStatementBuilder routed(BoundStatementBuilder statement, long token) {
     return session
         .getMetadata()

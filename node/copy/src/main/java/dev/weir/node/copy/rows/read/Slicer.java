@@ -74,7 +74,10 @@ final class Slicer {
     return slices;
   }
 
-  /** Each cut is a slice of its own, which the following clustering column can divide further. */
+  /**
+   * Divides a partition's rows at some values of the next clustering column. Each such value gets a
+   * slice of its own, which the following clustering column can divide further.
+   */
   private List<RowSlice> splitRows(Rows rows, int pieces) {
     if (rows.prefix().size() == clustering.size()) {
       return List.of();

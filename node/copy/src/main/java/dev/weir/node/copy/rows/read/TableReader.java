@@ -84,7 +84,10 @@ public final class TableReader {
         new Rows(all.token(), all.partition(), all.prefix(), above, null), consistency, onRead);
   }
 
-  /** Ends an open conditional write in the key's partition: a serial read commits or drops it. */
+  /**
+   * Ends an unfinished lightweight transaction in the key's partition: a serial read commits or
+   * drops it.
+   */
   public void settleLwt(KeyPrefix key, Runnable onRead) {
     look(List.of(key), ConsistencyLevel.LOCAL_SERIAL, onRead);
   }

@@ -75,7 +75,7 @@ record ValueScale(
     return cuts(low, high, pieces).stream().map(valueAt).toList();
   }
 
-  /** Most types allow an empty value, which comes first. */
+  /** Returns a value's position. The empty value, which most types allow, comes first. */
   private BigInteger positionOf(ByteBuffer value) {
     BigInteger beforeAll = lowest.subtract(ONE);
     return value.hasRemaining()

@@ -14,7 +14,7 @@ import java.util.List;
  *
  * @param index the position in {@link TableShape#columns}
  * @param name without quotes
- * @param timed whether the database tells the write time and TTL of the column's cells
+ * @param timed whether the database returns the write time and TTL of the column's cells
  */
 public record Column(int index, String name, DataType type, Role role, Kind kind, boolean timed) {
 
@@ -65,7 +65,7 @@ public record Column(int index, String name, DataType type, Role role, Kind kind
     return role != Role.STATIC && role != Role.REGULAR;
   }
 
-  /** Whether the column's cells have write times and TTLs that the database does not tell. */
+  /** Whether the column's cells have write times and TTLs that the database does not return. */
   public boolean hidesTimes() {
     return !isKey() && kind != Kind.COUNTER && !timed;
   }

@@ -38,7 +38,7 @@ public record TableShape(
 
   /**
    * Reads a table's schema from the session's metadata. Blocks if the table has collections,
-   * because only preparing a statement shows whether the database tells their write times.
+   * because only preparing a statement shows whether the database returns their write times.
    *
    * @return empty if the metadata has no such table
    * @throws com.datastax.oss.driver.api.core.DriverException if the database fails

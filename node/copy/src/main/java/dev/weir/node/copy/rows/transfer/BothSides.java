@@ -26,7 +26,10 @@ record BothSides(
       return RowDifference.between(source, target, graceSeconds);
     }
 
-    /** The look at the partition's static cells, which each row brings along. */
+    /**
+     * Returns the partition's static cells, as read with this row; empty unless both sides have the
+     * row.
+     */
     Optional<Look> statics() {
       if (source == null || target == null) {
         return Optional.empty();
@@ -63,7 +66,10 @@ record BothSides(
     return looks;
   }
 
-  /** Returns the looks, with a surer read of the source where mending would delete. */
+  /**
+   * Returns the same pairs of rows. Where a repair would delete from the target, the source's row
+   * is read again by {@link DeletionCheck}, unless it was read at ALL.
+   */
   List<Look> confirmDeletions(List<Look> looks, Runnable onRead) {
     if (sourceLevel == ConsistencyLevel.ALL) {
       return looks;

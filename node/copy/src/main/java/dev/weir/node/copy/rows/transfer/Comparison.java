@@ -33,19 +33,25 @@ final class Comparison {
 
   private static final int LOOKS = 3;
 
-  /** For a cell that changes only in the source, because its repair may be 10 s behind. */
+  /**
+   * The number of reads for a cell that changes only in the source. It is higher than usual,
+   * because the cell's repair may be 10 s behind.
+   */
   private static final int PATIENT_LOOKS = 6;
 
   /** Suspects are rechecked together, so that they share the pauses. */
   private static final int MAX_SUSPECTS = 10_000;
 
-  /** A range may lose this many rows, whatever its size. */
+  /** Repairs may delete this many of a range's rows from the target, even if that is over half. */
   private static final int FEW_DELETIONS = 10;
 
-  /** A range may lose this many rows, and at most half of its rows. */
+  /**
+   * Repairs may delete at most this many of a range's rows from the target. Above {@link
+   * #FEW_DELETIONS}, they must also be at most half of its rows.
+   */
   private static final int MAX_DELETIONS = 10_000;
 
-  /** The fingerprints that all looks at a row have had in common. */
+  /** The hashes of the mismatches that every read of a row has shown. */
   private record Lasting(Set<Integer> ofBoth, Set<Integer> ofTarget) {}
 
   private final TableShape shape;
@@ -123,7 +129,7 @@ final class Comparison {
     }
   }
 
-  /** Returns false if the row needs another look. */
+  /** Reports a row as differing or changing, or returns false if it needs another read. */
   private boolean decide(RowDifference found, int round, Map<KeyPrefix, Lasting> earlier) {
     Lasting lasting =
         earlier.merge(

@@ -39,7 +39,8 @@ public final class CqlTableCopier implements TableCopier {
    * Does not block.
    *
    * @param quorumSuffices whether every write that was mirrored so far has reached a quorum of the
-   *     source. A repair rereads the source at ALL before it deletes from the target. While this is true, that read may fall back to LOCAL_QUORUM
+   *     source. A repair rereads the source at ALL before it deletes from the target. While this is
+   *     true, that read may fall back to LOCAL_QUORUM
    * @throws IllegalArgumentException if the schemas do not allow a copy
    */
   public CqlTableCopier(
@@ -100,7 +101,10 @@ public final class CqlTableCopier implements TableCopier {
     return copy(range, progress).withFindings(search.lacking(), List.of(example), 0);
   }
 
-  /** Also returns true if rows differ only through writes made during the repair, because those writes are mirrored or repaired separately. */
+  /**
+   * Also returns true if rows differ only through writes made during the repair, because those
+   * writes are mirrored or repaired separately.
+   */
   @Override
   public boolean repair(KeyPrefix key, MissedWrite write, RangeProgress progress) {
     return mend(key, write, false, progress);
@@ -163,8 +167,8 @@ public final class CqlTableCopier implements TableCopier {
   }
 
   /**
-   * A counter can only be added to, so its backfill is a repair of the range. Rows that only the
-   * target has are left to a comparison, which brakes mass deletions.
+   * Backfills a range of a counter table by repairing it, because a counter can only be added to.
+   * Rows that only the target has are left to a comparison, which guards against mass deletions.
    */
   private RangeResult copyCounters(TokenRange range, RangeProgress progress) {
     var search = new Search(quorums, range, ttls, progress);

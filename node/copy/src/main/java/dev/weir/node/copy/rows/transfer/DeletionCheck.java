@@ -32,7 +32,10 @@ final class DeletionCheck {
     this.allReplicas = new ProbingBreaker(clock.nanoTime()::getAsLong, 1, FIRST_REST, MAX_REST);
   }
 
-  /** Call this after the read of the target. */
+  /**
+   * Reads the source's rows at ALL. While such reads fail, it uses LOCAL_QUORUM if every mirrored
+   * write has reached a quorum. Call this after the read of the target.
+   */
   List<Optional<TableRow>> look(List<KeyPrefix> keys, Runnable onRead) {
     boolean isAdmitted = allReplicas.tryAcquire();
     if (isAdmitted || !quorumSuffices.getAsBoolean()) {

@@ -18,7 +18,7 @@ import java.util.Set;
  * both again.
  */
 final class Repair {
-  /** Receives each key that no look has found equal. */
+  /** Receives each key that no read has found equal. */
   interface Listener {
     /**
      * Runs once for a key.
@@ -60,9 +60,9 @@ final class Repair {
   }
 
   /**
-   * Mends one row.
+   * Repairs one row.
    *
-   * @param marker the row's, if a statement has told it
+   * @param marker the row marker's times, if the missed statement gave them
    * @param lateMicros the time of the tombstones for what the source lacks; or {@link
    *     MissedWrite#NOT_LATE}
    */
@@ -82,7 +82,10 @@ final class Repair {
     }
   }
 
-  /** The second round deals with row markers, whose times no read tells. */
+  /**
+   * Repairs rows in two rounds, and reports those that still differ. CQL cannot read a row marker's
+   * write time, so the second round tries a later timestamp.
+   */
   private void mend(List<Look> first, Optional<Marker> marker) {
     List<Look> second = round(first, marker, false);
     for (Look last : round(second, marker, true)) {
@@ -91,7 +94,7 @@ final class Repair {
     }
   }
 
-  /** Returns what differs afterwards. */
+  /** Writes the differences to the target, and returns the rows that differ in a new read. */
   private List<Look> round(List<Look> looks, Optional<Marker> marker, boolean isSecondRound) {
     List<KeyPrefix> mended = new ArrayList<>();
     for (Look look : sides.confirmDeletions(looks, onRead)) {

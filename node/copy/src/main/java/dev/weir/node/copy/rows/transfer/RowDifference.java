@@ -55,7 +55,7 @@ record RowDifference(
   }
 
   /**
-   * Compares values, and write times and expiry where both databases tell them.
+   * Compares values, and write times and expiry where both databases return them.
    *
    * @param graceSeconds a cell that expires within this time may be absent on the other side
    */
@@ -83,7 +83,7 @@ record RowDifference(
     return target != null ? target : requireNonNull(source);
   }
 
-  /** Whether mending would take something from the target for good. */
+  /** Whether a repair would take something from the target for good. */
   boolean deletes() {
     if (source == null) {
       return true;
@@ -97,7 +97,7 @@ record RowDifference(
   }
 
   /**
-   * Returns hashes of the mismatches. A later look has one of them too if that cell still differs
+   * Returns hashes of the mismatches. A later read has one of them too if that cell still differs
    * and neither side has changed it.
    */
   Set<Integer> fingerprints() {

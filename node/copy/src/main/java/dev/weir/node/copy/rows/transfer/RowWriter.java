@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * Chooses the statements that write a row to the target, and their timestamps.
  *
  * <p>A cell is written, and deleted, at its own write time. So a live write that is newer wins,
- * whether it reaches the target before or after. Where no read tells the time, the writer takes one
- * that is older than any write that the read can have missed.
+ * whether it reaches the target before or after. Where CQL cannot read the time, the writer takes
+ * one that is older than any write that the read can have missed.
  */
 final class RowWriter {
   /** Older than every write of the application. */
@@ -90,7 +90,7 @@ final class RowWriter {
   /**
    * Writes a row. A repetition changes nothing. Not for counters.
    *
-   * @param cells the row's; they get the times that the source does not tell
+   * @param cells the row's; they get the times that the source does not return
    * @param inTarget reads the target's cells of the row, which only a long list needs
    * @return false if the row's marker needs a rule; nothing is written then
    */
@@ -163,7 +163,7 @@ final class RowWriter {
     mendCells(difference, new Stamp(guessedTime, ttls.ofElements(row, cells)), marker);
   }
 
-  /** Writes a marker whose times a statement has told, unless it has expired. */
+  /** Writes a row marker with the times of the missed statement, unless it has expired. */
   void mark(TableRow row, Marker marker) {
     if (!hasCounters && marker.expirySeconds() > clock.seconds()) {
       send(
@@ -174,7 +174,7 @@ final class RowWriter {
 
   /**
    * Returns, with their new times, the elements that a repair writes again although their values
-   * are equal. A missed write may have changed only their TTL, which no look shows if either side
+   * are equal. A missed write may have changed only their TTL, which no read shows if either side
    * hides it.
    */
   List<Cell> renewals(Look look) {
@@ -268,7 +268,10 @@ final class RowWriter {
     write(row, missing, marker);
   }
 
-  /** No read tells the write time of a row's marker. The oldest cell most likely came with it. */
+  /**
+   * Returns the cells' oldest known write time, or {@code otherwise}. It stands for the row
+   * marker's time, which CQL cannot read: the oldest cell most likely came with the marker.
+   */
   private static long oldestTime(List<Cell> cells, long otherwise) {
     long oldest = Cell.UNKNOWN;
     for (Cell cell : cells) {
@@ -322,7 +325,10 @@ final class RowWriter {
     return true;
   }
 
-  /** Appending twice gives duplicates even at one write time, so the old elements go first. */
+  /**
+   * Removes a list's old elements, and then appends the new ones. Appending twice would give
+   * duplicates, even at one write time.
+   */
   private void replaceList(TableRow row, Column list, List<Cell> old, List<Cell> elements) {
     if (old.isEmpty() && elements.isEmpty()) {
       return;
@@ -362,7 +368,10 @@ final class RowWriter {
     batches.add(row.token(), List.of(write), !hasCounters);
   }
 
-  /** A TTL of 0 is sent too, because it overrides the table's default. */
+  /**
+   * Returns the TTL in seconds for an expiry. No expiry gives 0, which overrides the table's
+   * default TTL.
+   */
   private int ttl(long expiry) {
     return expiry == Cell.NEVER ? 0 : Math.clamp(expiry - clock.seconds(), 1, MAX_TTL_SECONDS);
   }

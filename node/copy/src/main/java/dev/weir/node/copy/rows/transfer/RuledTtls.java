@@ -30,7 +30,7 @@ final class RuledTtls {
     this.hasRuledMarkers = rules.rowTtl().isPresent() && !source.has(Kind.COUNTER);
   }
 
-  /** Whether the table has elements whose times the source does not tell. */
+  /** Whether the table has elements whose times the source does not return. */
   boolean hasElements() {
     return hasElements;
   }

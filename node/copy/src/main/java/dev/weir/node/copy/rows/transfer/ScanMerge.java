@@ -60,7 +60,10 @@ final class ScanMerge {
     releaseAll();
   }
 
-  /** Within a token, the side with fewer waiting rows catches up. */
+  /**
+   * Whether the source's row is taken next. The lower token goes first, and within a token the side
+   * with fewer waiting rows.
+   */
   private boolean goesFirst(TableRow fromSource, TableRow fromTarget) {
     return fromSource.token() == fromTarget.token()
         ? source.waiting.size() <= target.waiting.size()

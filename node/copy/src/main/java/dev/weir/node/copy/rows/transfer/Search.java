@@ -113,7 +113,9 @@ final class Search {
     return lacking >= MISSING_RANGE_ROWS && 2 * lacking > sourceRows;
   }
 
-  /** A look at such a row could fail, and with it the whole range. */
+  /**
+   * Whether a scan has failed at the row's token. Rereading such a row could fail the whole range.
+   */
   private boolean isLeftOut(TableRow row) {
     return failures().anyMatch(failure -> failure.range().has(row.token()));
   }
