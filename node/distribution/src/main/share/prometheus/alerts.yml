@@ -47,7 +47,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: '{{ $value }} nodes of {{ $labels.home_region }} have left their database.'
+          summary: '{{ $value }} nodes of {{ $labels.home_region }} have ejected their database.'
           runbook: docs/operations/runbooks.md#a-database-is-down
           command: 'weir advise'
 

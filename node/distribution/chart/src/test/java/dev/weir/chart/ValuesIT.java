@@ -98,7 +98,7 @@ class ValuesIT {
   void cqlEndpoint_advertisesThePodsAddress() throws IOException {
     CqlConfig cql = kubelet.load(Release.of("cql")).cql().orElseThrow();
     assertThat(cql.advertise()).hasValue(new NodeAddress(FakeKubelet.POD_IP, cql.listen().port()));
-    assertThat(cql.share()).isEqualTo(CoalescingMode.OFF);
+    assertThat(cql.coalescing()).isEqualTo(CoalescingMode.OFF);
     assertThat(cql.tables()).containsOnly("chat.messages", "chat.users");
   }
 
