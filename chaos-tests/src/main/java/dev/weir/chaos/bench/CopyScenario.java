@@ -30,8 +30,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Measures {@code weir copy}: its cost against DSBulk's, and what an application notices of a
  * target that has failed. Two nodes serve the same source, and only one of them copies it to the
- * target. The copy is paused while the other node is measured, or its repairs would slow both
- * alike.
+ * target. The copy is paused while the other node is measured. Otherwise its repairs would slow
+ * both alike.
  */
 final class CopyScenario implements BenchScenario {
 

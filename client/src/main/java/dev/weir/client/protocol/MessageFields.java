@@ -129,7 +129,7 @@ final class MessageFields {
     long seconds = at.getEpochSecond();
     long micros = at.getNano() / NANOS_PER_MICRO;
     if (seconds < 0) {
-      // Round towards zero, or the earliest representable second would overflow.
+      // Round towards zero. Otherwise the earliest representable second would overflow.
       seconds++;
       micros -= MICROS_PER_SECOND;
     }

@@ -323,7 +323,7 @@ public final class CqlEndpoint implements AutoCloseable {
         : nodes;
   }
 
-  /** Returns the way to the other regions' endpoints. Any thread may call. */
+  /** Returns the connection pools to the other regions' endpoints. Any thread may call. */
   public OtherRegions regions() {
     return context.regions();
   }

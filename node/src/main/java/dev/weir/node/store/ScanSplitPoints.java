@@ -77,7 +77,7 @@ final class ScanSplitPoints {
         buckets.get(new Partition(channel, bucket), _ -> new ConcurrentSkipListMap<>());
     points.put(point, ticker.nanos() + cause.lasts.toNanos());
     if (points.size() > MAX_POINTS) {
-      // Never evict the new split point, or the scan would fail there again.
+      // Never evict the new split point. Otherwise the scan would fail there again.
       Map.Entry<Long, Long> lowest = points.firstEntry();
       var _ =
           lowest != null && lowest.getKey() == point

@@ -5,9 +5,10 @@ import java.util.OptionalLong;
 /**
  * When the members of a cluster view converged on one range table (I18).
  *
- * @param region the name of the region, or the members' names
+ * @param region the members' names
  * @param viewNanos when all members had the view and could reach each other
- * @param agreedNanos when all members had the same table; empty if never
+ * @param agreedNanos {@code viewNanos} plus the members' longest disagreement; empty if they never
+ *     agreed
  * @param untilNanos the end of the observation
  */
 public record TableAgreement(

@@ -113,7 +113,9 @@ final class RangeWork {
     }
   }
 
-  /** Finds candidates. Retries come last, or a few slow ones would keep a pass from ending. */
+  /**
+   * Finds candidates. Retries come last. Otherwise a few slow ones would keep a pass from ending.
+   */
   private void survey(CopyRecord record) {
     List<Pass> passes = passes(record);
     long now = run.host().millis();

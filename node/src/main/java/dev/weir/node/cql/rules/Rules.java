@@ -85,7 +85,7 @@ public final class Rules {
     resize();
   }
 
-  /** The endpoints divide each limit. Each keeps one permit, or its drivers would starve. */
+  /** The endpoints divide each limit. Each keeps one permit. Otherwise its drivers would starve. */
   private void resize() {
     for (ActiveRule each : limits) {
       if (each.rule.action() instanceof Action.Limit(int most)) {

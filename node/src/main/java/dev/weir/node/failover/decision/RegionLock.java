@@ -247,7 +247,7 @@ public final class RegionLock implements RegionDecision {
     RoutingMode routingMode = wantedMode();
     boolean away = routingMode == RoutingMode.AWAY && held.routingMode() == RoutingMode.AWAY;
     LwtRegion lwtRegion = wantedLwtRegion(away);
-    // Only a holder marks the LWTs as moved, or a stale claim would justify itself.
+    // Only a holder marks the LWTs as moved. Otherwise a stale claim would justify itself.
     boolean atFailoverRegion =
         lwtRegion == LwtRegion.REFUGE && held.lwtRegion() == LwtRegion.REFUGE;
     return new Rights(routingMode, lwtRegion, away && atFailoverRegion);

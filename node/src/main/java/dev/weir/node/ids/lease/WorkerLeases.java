@@ -23,10 +23,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leases a region's worker numbers, and eighths of them, from its database. Thread-safe.
+ * Leases a region's worker numbers, which keep message ids unique, from its database. Numbers are
+ * scarce, so a client leases an eighth: 128 of a number's 1,024 ids per millisecond. Thread-safe.
  *
- * <p>This class searches for a free {@linkplain LeaseSlots slot}. {@link LeaseTransactions} keeps
- * the leases of one slot apart. {@link DividedNumbers} keeps a number apart from its eighths.
+ * <p>This class searches for a free {@linkplain LeaseSlots slot}. {@link LeaseTransactions}
+ * prevents overlapping leases of one slot. {@link DividedNumbers} reserves a number while clients
+ * lease its eighths.
  */
 public final class WorkerLeases {
 
@@ -107,8 +109,9 @@ public final class WorkerLeases {
   }
 
   /**
-   * The lease duration for a clock drift. A holder with a fast clock loses one drift at the start.
-   * It needs another to spare when it renews at half time.
+   * Returns the lease duration: four times {@code clockDrift}, and at least five minutes. A holder
+   * renews halfway through its lease. Even with a clock that is {@code clockDrift} ahead, it then
+   * has {@code clockDrift} left.
    */
   public static Duration life(Duration clockDrift) {
     Duration needed = clockDrift.multipliedBy(4);

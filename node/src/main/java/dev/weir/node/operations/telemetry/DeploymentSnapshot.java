@@ -57,7 +57,7 @@ public record DeploymentSnapshot(
       node = BoundedText.name(node);
     }
 
-    /** Puts the requests of a wrong clock last, or they would keep all later ones out. */
+    /** Puts the requests of a wrong clock last. Otherwise they would keep all later ones out. */
     static List<Slow> latest(Stream<Slow> requests, long nowMillis) {
       return requests
           .distinct()

@@ -91,7 +91,7 @@ final class RegionFormatter {
     printSteps(output, decision);
   }
 
-  /** Prints what the region's decision leaves to an operator. */
+  /** Prints the steps of a CQL failover that need an operator. */
   static void printSteps(Output output, DecisionView decision) {
     for (DecisionView.Step step : decision.next()) {
       output.line(step.cause());

@@ -29,7 +29,7 @@ public final class Pacer {
 
   /**
    * Beyond this slowdown, the best time may stem from other rows or hardware, so it rises. Below
-   * it, the best time stays, or a long copy would get used to the delay that it causes.
+   * it, the best time stays. Otherwise a long copy would get used to the delay that it causes.
    */
   private static final double LASTING_SLOWDOWN = 3;
 

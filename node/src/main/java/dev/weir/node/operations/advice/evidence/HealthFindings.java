@@ -28,7 +28,7 @@ public final class HealthFindings {
         reporter.command("weir status"));
   }
 
-  /** The tasks that the region's decision leaves to an operator. */
+  /** Returns advice for each step of a CQL failover that needs an operator. */
   public static Stream<Advice> decision(Reporter reporter, DecisionView view) {
     return view.next().stream()
         .map(step ->

@@ -34,7 +34,7 @@ final class Repair {
   private final Runnable onRead;
   private final Listener listener;
 
-  /** Holds each key once, or the difference of a counter would be added twice. */
+  /** Holds each key once. Otherwise the difference of a counter would be added twice. */
   private final Set<KeyPrefix> suspects = new LinkedHashSet<>();
 
   Repair(
