@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -32,6 +33,7 @@ final class RegionCommandParser {
   private static final String NODE = "node";
   private static final String BY = "by";
   private static final Duration MAX_EXPIRES = Duration.ofDays(30);
+  private static final Set<String> YES = Set.of("", "true", "yes", "on", "1");
   private static final int MAX_BY = 64;
 
   /**
@@ -81,12 +83,22 @@ final class RegionCommandParser {
       case "forget" -> only(values, Set.of(BY, NODE, SURE), forget(values));
       case "declare-back" -> only(values, Set.of(BY), new RegionCommand.DeclareBack());
       default -> {
-        if (!values.containsKey(SURE)) {
+        if (!hasFlag(values, SURE)) {
           throw WeirException.invalid("declare-lost: add ?sure to confirm");
         }
         yield only(values, Set.of(BY, SURE), new RegionCommand.DeclareLost());
       }
     };
+  }
+
+  /** A flag counts by its presence, so {@code sure=false} is refused instead of confirming. */
+  private static boolean hasFlag(Map<String, String> values, String name) {
+    String value = values.get(name);
+    if (value != null && !YES.contains(value.toLowerCase(Locale.ROOT))) {
+      throw WeirException.invalid(
+          "%s=%s: give %s without a value, or omit it".formatted(name, value, name));
+    }
+    return value != null;
   }
 
   private static RegionCommand restore(@Nullable String outage) {
@@ -97,7 +109,7 @@ final class RegionCommandParser {
 
   private static RegionCommand forget(Map<String, String> values) {
     String node = values.get(NODE);
-    if (node == null || !values.containsKey(SURE)) {
+    if (node == null || !hasFlag(values, SURE)) {
       throw WeirException.invalid("forget: add ?node=NAME&sure to confirm");
     }
     try {
@@ -126,7 +138,7 @@ final class RegionCommandParser {
             lasts,
             percents,
             Duration.ofMillis(number(STEP, values.getOrDefault(STEP, "30000"))),
-            values.containsKey(FORCE)));
+            hasFlag(values, FORCE)));
   }
 
   private static long number(String name, String text) {

@@ -275,7 +275,10 @@ class AdminServerTest {
         "evacuate?expires_s=60&speed=1",
         "evacuate?expires_s=60&by=%0A",
         "declare-lost",
-        "restore?force"
+        "restore?force",
+        "declare-lost?sure=false",
+        "forget?node=a&sure=0",
+        "evacuate?expires_s=60&force=no"
       })
   void invalidOverrides_areRefused(String order) throws Exception {
     HttpResponse<String> answer = post("/regions/eu/" + order);
