@@ -2,6 +2,7 @@ package dev.weir.node.admission;
 
 import dev.weir.messages.Answer;
 import dev.weir.messages.Call;
+import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.Durability;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
@@ -98,6 +99,7 @@ public record NativeWork<A extends Answer>(Request<A> request, Call call, Placem
   private boolean spansRegions() {
     return isWrite()
         ? call.durability().filter(Durability.EVERY_REGION::equals).isPresent()
+            || (request instanceof DeleteBulk bulk && bulk.selection() instanceof DeleteBulk.Before)
         : call.level() == ReadLevel.STRONG
             || (call.level() == ReadLevel.SESSION
                 && !call.tokens().outside(placement.region()).isEmpty());

@@ -2,7 +2,7 @@
  * What every other folder may use: configuration, metrics, authentication, threads, breakers and
  * text.
  *
- * <p>This package holds no class. Its sub-packages use no other folder of the node.
+ * <p>It uses no other folder of the node.
  */
 @NullMarked
 package dev.weir.node.foundation;
