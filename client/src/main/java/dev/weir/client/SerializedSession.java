@@ -13,12 +13,14 @@ import java.util.OptionalLong;
  * A session in portable form. The string is unpadded base64url of: version u8, {@code more} flag
  * u8, clock i64, then region u8, incarnation i64 and sequence i64 per token.
  *
- * <p>Two optional pseudo tokens end the list, with {@code replacedMicros} and {@code moreMicros} as
- * their sequences. Their incarnation is the masked clock, so they are valid only in the string that
- * they were written for. Older clients read them as tokens of unknown nodes, which is safe.
+ * <p>The {@code more} flag says that tokens were dropped for lack of space. The format has no
+ * fields for {@code replacedMicros} and {@code moreMicros}. Each is therefore the sequence of an
+ * optional pseudo token at the end of the list. The pseudo tokens' incarnations are {@code
+ * clockMicros} XOR a mask, so they are recognised only in a string with the same clock. Older
+ * clients read them as tokens of unknown nodes, which is safe.
  *
  * @param clockMicros the client's hybrid clock, 0 or more
- * @param moreMicros when a token was last dropped for lack of space; {@code clockMicros} if unknown
+ * @param moreMicros when the latest dropped token arrived; {@code clockMicros} if unknown
  * @param replacedMicros see {@link SessionTokenStore#widen}; 0 if none. Takes one token's space
  */
 record SerializedSession(Tokens tokens, long clockMicros, long moreMicros, long replacedMicros) {

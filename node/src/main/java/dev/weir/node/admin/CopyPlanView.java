@@ -5,9 +5,10 @@ import java.util.List;
 /**
  * The response of {@code /copy/plan}: what a copy would move.
  *
- * @param target the target's contact points, or {@code weir}
+ * @param target the target's contact points, or {@code weir} for a copy into Weir's message tables
  * @param obstacles why the copy cannot start; a plan with obstacles is not saved
- * @param seconds how long the backfill would take at the speed of a short read of the source
+ * @param seconds the backfill's estimated duration, if each node reads the source as fast as the
+ *     plan read its sample
  * @param nodes the nodes that would share the work
  */
 public record CopyPlanView(

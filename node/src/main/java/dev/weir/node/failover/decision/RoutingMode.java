@@ -2,20 +2,25 @@ package dev.weir.node.failover.decision;
 
 /** How a node serves {@code LOCAL_ONE} and {@code LOCAL_QUORUM}. The names are stored. */
 public enum RoutingMode {
-  /** Unchanged, at the local database. */
+  /** Statements run at the local database, at their own consistency level. */
   HOME,
   /**
-   * Writes wait, because the region may be about to leave. Reads try {@link #BOTH}. As a claim, it
-   * claims nothing.
+   * Writes wait, because the region may be about to fail over. {@code LOCAL_QUORUM} reads wait too,
+   * unless {@code cql.failover: auto} allows a marked fallback. {@code LOCAL_ONE} reads run in any
+   * region. In a {@link Claim}, this value means that the node asks for no mode.
    */
   WAITING,
-  /** Unchanged, at the failover region. */
+  /** Statements run in the failover region, at their own consistency level. */
   AWAY,
-  /** On a quorum of every region, which is safe whatever the other nodes do. */
+  /**
+   * Statements run on a quorum of every region, which is safe whatever the other nodes do. {@code
+   * LOCAL_ONE} reads keep their level.
+   */
   BOTH,
 
   /**
-   * At the local database, with the fallback mark, because the node has no lease. No claim has this
+   * Statements run at the local database, because the node has no valid {@link ClaimLease}. Their
+   * answers carry the fallback mark, which says that another region may disagree. No claim has this
    * value.
    */
   FALLBACK;
