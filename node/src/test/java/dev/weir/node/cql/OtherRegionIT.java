@@ -216,7 +216,9 @@ class OtherRegionIT {
     }
     fresh.call(new Register(List.of(EventType.SCHEMA_CHANGE)));
     direct("CREATE TYPE abroad.announced (a int)");
-    assertThat(RawDriver.text(fresh.receive())).contains("announced");
+    // Other tests change the shared database's schema at the same time.
+    Frame event = fresh.receiveUntil(frame -> RawDriver.text(frame).contains("announced"));
+    assertThat(event.opcode()).isEqualTo(Opcode.EVENT);
 
     link.close();
     // A request that meets the dying connections reports their loss, and closes nothing.
