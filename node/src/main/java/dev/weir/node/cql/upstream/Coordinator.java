@@ -144,7 +144,7 @@ final class Coordinator {
   void onSuccess(boolean probe) {
     if (probe) {
       stepsLeft.set(RAMP_STEPS);
-      log.info("taking {} back", this);
+      log.info("readmitting {}", this);
     }
     if (probe || !isEjected()) {
       breaker.onSuccess();
@@ -155,7 +155,7 @@ final class Coordinator {
     if (probe || !isEjected()) {
       breaker.onFailure();
       if (!probe && isEjected()) {
-        log.warn("leaving {}: its requests fail", this);
+        log.warn("ejecting {}: its requests fail", this);
       }
     }
   }
@@ -189,7 +189,7 @@ final class Coordinator {
 
   private void leave(String reason) {
     if (!isEjected()) {
-      log.warn("leaving {}: {}", this, reason);
+      log.warn("ejecting {}: {}", this, reason);
       breaker.open();
     }
   }
