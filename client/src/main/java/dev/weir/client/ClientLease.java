@@ -17,8 +17,9 @@ import java.util.random.RandomGenerator;
 
 /**
  * Acquires, renews and releases the client's lease of a worker number, the part of a message id
- * that keeps it unique. The client always asks for an eighth of a number. A node that predates
- * eighths grants a whole number, and any renewal may switch between the two. Thread-safe.
+ * that keeps it unique. The client always asks for an eighth: 128 of a number's 1,024 ids per
+ * millisecond. A node that predates eighths grants a whole number, and any renewal may switch
+ * between the two. Thread-safe.
  */
 final class ClientLease {
 

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 
 /**
  * The connections to one region, one per address. The addresses are the contact points, then the
- * members of the range table. {@link ClientConfig#MAX_CONTACTS} and {@link RangeTable#MAX_MEMBERS}
- * bound their number.
+ * nodes (members) of the range table, which assigns channels to nodes. {@link
+ * ClientConfig#MAX_CONTACTS} and {@link RangeTable#MAX_MEMBERS} bound their number.
  *
  * <p>Members are dialled on demand. While no connection is healthy, the pool dials all addresses,
  * fewest failures first and 250 ms apart (as in RFC 8305). Failed addresses back off.

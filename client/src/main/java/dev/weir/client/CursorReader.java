@@ -54,7 +54,7 @@ final class CursorReader {
   private final LongUnaryOperator nodeMillis;
   private final CursorRegistry cursors = new CursorRegistry();
 
-  /** The readers of a flight get the same reply, so they can share a cursor and its state too. */
+  /** Coalesced reads get the same reply, so they can share a cursor and its state too. */
   private volatile @Nullable Tracked lastTracked;
 
   /** The result of {@link #trackCursor} for a reply without rescans. */

@@ -16,7 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The state behind a {@code newer} cursor: its position, and the delivered ids below it. The ids
+ * The state behind a {@link Page#newer} cursor, with which an application (a follower) polls a
+ * channel for new messages. It holds the cursor's position, and the delivered ids below it. The ids
  * are needed because a message can be stored after higher ids were read. Immutable.
  *
  * <pre>

@@ -5,8 +5,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The ids of the messages that a follower has received. Immutable: each addition copies the latest
- * ids, and every {@value #LATEST} messages all ids are copied.
+ * The ids of the messages that an application has received while polling a channel. {@link
+ * CursorState} rereads recent messages to find late ones, and skips these ids. Immutable: each
+ * addition copies the latest ids, and every {@value #LATEST} messages all ids are copied.
  */
 final class DeliveredIds {
 

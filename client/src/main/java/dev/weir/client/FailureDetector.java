@@ -16,8 +16,8 @@ import java.util.Optional;
  * </ul>
  *
  * <p>The detector reads the socket before each verdict, because a busy process may starve the
- * selector thread while callers run turns. A check that runs late by its own period indicates a
- * local pause, and is postponed. Event loop only.
+ * selector thread while callers run the event loop on their own threads. A check that runs late by
+ * its own period indicates a local pause, and is postponed. Event loop only.
  */
 final class FailureDetector {
 

@@ -12,8 +12,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Identical reads that are coalesced into one request. The request carries the tokens of all
- * waiters and the latest of their deadlines. Event loop only.
+ * Identical reads that are coalesced into one request. The request carries the latest deadline of
+ * these reads (the waiters), and all their session tokens, which say how fresh the answer must be.
+ * Event loop only.
  */
 final class Flight {
 

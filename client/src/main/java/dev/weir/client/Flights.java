@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Coalesces the identical reads of one client into one request. A read joins only a {@link Flight}
  * that is not sent yet, so it gets an answer that its own request could have got. Joining later
- * would break a guarantee, whatever the tokens say:
+ * would break a guarantee, whatever the session tokens say:
  *
  * <ol>
  *   <li>The client sends request R, and the node's query reads.
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * #MAX_SENT} identical requests are unanswered, it waits for the next answer, a millisecond at
  * most.
  *
- * <p>A waiter has no frame and no timer. Event loop only.
+ * <p>A read in a flight (a waiter) has no frame or timer of its own. Event loop only.
  */
 final class Flights {
 

@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Enforces {@link ClientConfig.Limits} on requests and their bytes. Each read of a {@link Flight}
- * counts as a request, and their one frame counts as bytes. Thread-safe.
+ * Enforces {@link ClientConfig.Limits} on requests and their bytes. Reads that are coalesced into a
+ * {@link Flight} each count as a request, but the bytes of their one frame count once. Thread-safe.
  */
 final class InFlightLimit {
 

@@ -22,11 +22,11 @@ import java.util.concurrent.TimeUnit;
  * Delays requests for message ids, so that the ids' timestamps stay close to real time.
  * Thread-safe.
  *
- * <p>A client leases an eighth of a worker number. An eighth has 128 ids per millisecond, and
- * further ids take the following milliseconds. That moves the clock of every reader of those
- * messages. A burst may therefore run {@value #MAX_LEAD_MILLIS} ms ahead, which holds as many ids
- * as a millisecond of a whole number. Later requests wait in order, and get 128 ids for each
- * millisecond that passes.
+ * <p>A worker number keeps ids unique, and has 1,024 ids per millisecond. A client leases an eighth
+ * of them, 128. Further ids take the following milliseconds. That moves the clock of every reader
+ * of those messages. A burst may therefore run {@value #MAX_LEAD_MILLIS} ms ahead, which holds as
+ * many ids as a millisecond of a whole number. Later requests wait in order, and get 128 ids for
+ * each millisecond that passes.
  */
 final class MessageIdPacer {
 

@@ -16,7 +16,8 @@ import java.util.function.Consumer;
 
 /**
  * Provides message ids that sort after everything the client has read. The client generates them
- * while it holds a worker lease, and otherwise requests them from a node. Thread-safe.
+ * while it leases a worker number, which keeps its ids unique, and otherwise requests them from a
+ * node. Thread-safe.
  */
 final class MessageIdSource {
 

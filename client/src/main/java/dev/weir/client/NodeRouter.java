@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
  *
  * <ol>
  *   <li>For a read of a hot channel, this client's node among those that serve the channel.
- *   <li>The channel's owner.
+ *   <li>The channel's owner: the node at which its reads meet to be coalesced.
  *   <li>If the owner is failing, its standby, which then serves the request itself.
  *   <li>The first connected node, which forwards to the owner. Nodes that have failed this request
  *       come later, and stalled ones last.

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
  * once. The calling thread creates it. After that, everything but {@link #outcome} is confined to
  * the event loop.
  *
- * <p>A read that waits for a {@link Flight} is never encoded. The flight sends a request of its
- * own.
+ * <p>A read that is coalesced with others into a {@link Flight} is never encoded. The flight sends
+ * a request of its own.
  */
 final class PendingRequest {
 

@@ -120,7 +120,7 @@ public final class RegionLink implements Room, AutoCloseable {
 
   /**
    * Leases a worker number of the remote region for the local node. The request is not passed to a
-   * third region. Fails like {@link #pass}.
+   * third region. Fails like {@link #handle}.
    *
    * @param holder the local node's random holder id
    * @param kept the worker number to renew, if any

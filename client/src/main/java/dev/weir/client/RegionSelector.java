@@ -15,8 +15,8 @@ import java.util.function.IntPredicate;
  * {@link GradualReturn}. All clients move the same channels first, so the reads of one channel
  * still coalesce in one region.
  *
- * <p>During an evacuation, the local region advises a percentage of channels to send away. The
- * advice holds for {@link #ADVICE_NANOS} after the last answer that carried it.
+ * <p>While an operator evacuates the local region, its responses advise a percentage of channels to
+ * send away. The advice holds for {@link #ADVICE_NANOS} after the last answer that carried it.
  *
  * <p>Time is an argument. Not thread-safe.
  */
@@ -35,10 +35,13 @@ final class RegionSelector {
   static final int HOME = 0;
   static final int ALL = 100;
 
-  /** A restarted process that crashes again usually does so within this time. */
+  /**
+   * The least time for which channels stay away after the local region is lost. A restarted process
+   * that crashes again usually does so within this time.
+   */
   private static final Duration HOLD_DOWN = Duration.ofSeconds(2);
 
-  /** With the 2 s of the steps, all channels are back 10 s after the last loss. */
+  /** Repeated outages raise that time up to this. The gradual return takes 2 s more. */
   private static final Duration MAX_HOLD_DOWN = Duration.ofSeconds(8);
 
   private static final long ADVICE_NANOS = TimeUnit.SECONDS.toNanos(5);

@@ -17,8 +17,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * One user's consistent view of the messages. The session keeps a few tokens from its responses and
- * sends them with later reads. Create one with {@link WeirClient#session()}.
+ * One user's consistent view of the messages. The session keeps a few session tokens, which mark
+ * how recent its responses were, and sends them with later reads. Create one with {@link
+ * WeirClient#session()}.
  *
  * <pre>{@code
  * Session session = weir.session();
@@ -94,8 +95,8 @@ public final class Session implements Room {
   }
 
   /**
-   * As {@link WeirClient#pass}, in this session. Use it for custom deadlines, pre-generated ids or
-   * receipts. The call's own tokens are sent too.
+   * As {@link WeirClient#handle}, in this session. Use it for custom deadlines, pre-generated ids
+   * or receipts. The call's own tokens are sent too.
    */
   @Override
   public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {

@@ -16,7 +16,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A session's tokens by channel, which give it monotonic reads. A query that starts after all of a
+ * A session's tokens by channel, which give it monotonic reads. A session token names a node and a
+ * time (its sequence), and marks how recent a response was. A query that starts after all of a
  * channel's tokens sees everything the session has seen there.
  *
  * <p>Responses can overtake each other. So a response's token replaces only the tokens known when
@@ -30,8 +31,8 @@ import java.util.concurrent.TimeUnit;
  * </ol>
  *
  * <p>Holds {@value #MAX_CHANNELS} channels. Tokens of the least recently used channel move to its
- * range, and then apply to every channel in that range. A range has one owner, so it needs few
- * tokens.
+ * hash range, and then apply to every channel in that range. One node owns a range, so the range
+ * needs few tokens.
  *
  * <p>Thread-safe. The lock covers only the maps.
  */
@@ -128,8 +129,8 @@ final class SessionTokenStore {
   }
 
   /**
-   * Extends a degraded mark to writes whose tokens were replaced. A node takes the mark's time from
-   * the request's tokens, which can be too early:
+   * Extends an answer's warning of missing writes (its degraded mark) to writes whose tokens were
+   * replaced. A node takes the mark's time from the request's tokens, which can be too early:
    *
    * <ol>
    *   <li>Node A acknowledges a write with a token of time 18 s.

@@ -15,8 +15,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Runs the event loop on a selector thread. While that thread sleeps, the caller of {@link #wake}
- * runs the turn itself, because waking a thread costs more than writing a request. The idea is flat
- * combining (Hendler, Incze, Shavit and Tzafrir, 2010).
+ * runs the loop's next iteration (a turn) itself, because waking a thread costs more than writing a
+ * request. The idea is flat combining (Hendler, Incze, Shavit and Tzafrir, 2010).
  *
  * <p>No wake-up is lost. A caller sets {@code turnRequested} before it checks whether another
  * thread is active. Every thread checks the flag after its turn.

@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionStage;
  */
 record TextEdit(Session session, Edit edit, Call write, Deadline halfway) {
 
-  /** Blocks. */
+  /** Reads the payload and writes the edit. Blocks. */
   void run() {
     Found found;
     try {
@@ -81,7 +81,7 @@ record TextEdit(Session session, Edit edit, Call write, Deadline halfway) {
 
   /**
    * Treats a FORBIDDEN read as not found, because an access token with only the role "write" may
-   * edit. Throws any other failure.
+   * edit. Such an edit stores an empty payload. Throws any other failure.
    */
   private static Found nothingIfForbidden(WeirException failure) {
     if (failure.code() != ErrorCode.FORBIDDEN) {

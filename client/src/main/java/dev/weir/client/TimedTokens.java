@@ -8,9 +8,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The latest session token of each node incarnation, with arrival times. Immutable and bounded: an
- * excess token is dropped and sets {@code more}. The highest sequence of each region always stays.
- * Sequences are timestamps, so a remote region can still report up to when writes may be missing.
+ * The {@linkplain Token session tokens} that a session has received, with their arrival times.
+ * Later reads present them, so that they are not coalesced into an older query. Only the latest
+ * token of each incarnation (one run of a node) is kept.
+ *
+ * <p>Immutable and bounded: an excess token is dropped and sets {@code more}. The highest sequence
+ * of each region always stays. Sequences are timestamps, so a remote region can still report up to
+ * when writes may be missing.
  *
  * @param listed at most {@value Tokens#MAX}, one per incarnation
  * @param more whether tokens were dropped before they expired
@@ -19,8 +23,9 @@ import java.util.concurrent.TimeUnit;
 record TimedTokens(List<TimedToken> listed, boolean more, long moreNanos) {
 
   /**
-   * How long a token is kept; no joinable flight is older. A node lets reads join for at most 30 s,
-   * and that flight may have joined another node's. The second minute covers clock skew.
+   * How long a token is kept; no query that a read could join is older. A node lets reads join a
+   * running query for at most 30 s, and that query may have joined another node's. The second
+   * minute covers clock skew.
    */
   static final Duration MEMORY = Duration.ofMinutes(2);
 
@@ -130,7 +135,7 @@ record TimedTokens(List<TimedToken> listed, boolean more, long moreNanos) {
     return new TimedTokens(next, true, latestMore(true, forgotten.atNanos()));
   }
 
-  /** Removes a region's tokens that a request knew, because its response supersedes them. */
+  /** Removes a region's tokens that a request presented, because its response supersedes them. */
   TimedTokens without(int region, Tokens known) {
     List<TimedToken> left = new ArrayList<>(listed.size());
     for (TimedToken each : listed) {
@@ -143,8 +148,8 @@ record TimedTokens(List<TimedToken> listed, boolean more, long moreNanos) {
   }
 
   /**
-   * Removes tokens older than {@link #MEMORY}, except the highest of each region. No flight is that
-   * old, but replication to a remote region can lag that much.
+   * Removes tokens older than {@link #MEMORY}, except the highest of each region. No running query
+   * is that old, but replication to a remote region can lag that much.
    */
   TimedTokens recent(long nowNanos) {
     if (listed.size() <= 1 && !more) {

@@ -51,7 +51,7 @@ final class Timers {
     persistent.add(after(delay.toNanos(), task));
   }
 
-  /** Drops all timers except the persistent ones. */
+  /** Drops all timers except the persistent ones, when the event loop restarts after a failure. */
   void reset() {
     TreeSet<Timer> kept = new TreeSet<>(ORDER);
     kept.addAll(persistent);

@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 
-/** Wraps a platform so that its sockets use TLS. */
+/** Wraps the client's platform (its clocks, sockets and I/O thread) so that its sockets use TLS. */
 record TlsPlatform(Ground platform, Tls tls) implements Ground {
 
   @Override
@@ -44,7 +44,7 @@ record TlsPlatform(Ground platform, Tls tls) implements Ground {
 
   /**
    * Wraps a driver to run certificate work in the background and deliver its results before each
-   * turn. That work takes milliseconds and must not delay other connections.
+   * iteration of the event loop. That work takes milliseconds and must not delay other connections.
    */
   private static final class TlsLoopDriver implements Driver, Turns, TlsSocket.Offloader {
 
@@ -53,7 +53,7 @@ record TlsPlatform(Ground platform, Tls tls) implements Ground {
     private final Executor spare;
     private final Driver driver;
 
-    /** At most one entry per connecting socket. */
+    /** The callbacks of finished background work; at most one per connecting socket. */
     private final Queue<Runnable> done = new ConcurrentLinkedQueue<>();
 
     TlsLoopDriver(Ground platform, Tls tls, Turns turns) {

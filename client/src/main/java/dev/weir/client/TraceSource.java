@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The application's supplier of trace contexts; see {@link ClientConfig#withTrace}.
  *
- * <p>The configuration holds it in place of {@link ClientConfig#callbacks}, because another record
- * component would break programs that match on the record.
+ * <p>It is an {@link Executor} only so that it can be stored in {@link ClientConfig#callbacks},
+ * where it wraps the real executor. Another component of that record would break programs that use
+ * record patterns on it.
  *
  * @param callbacks the configured executor
  */
@@ -32,7 +33,10 @@ record TraceSource(Supplier<? extends @Nullable String> traceparent, Executor ca
         : callbacks;
   }
 
-  /** Adds the current thread's trace context, unless the call has been given one or none. */
+  /**
+   * Adds the current thread's trace context, unless the call has one or has already passed through
+   * here.
+   */
   static Call attach(ClientConfig config, Call call) {
     Caller caller = call.caller();
     return config.callbacks() instanceof TraceSource source

@@ -6,7 +6,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets one thread at a time run the event loop's turn. Not reentrant; one thread may wait for it.
+ * Lets one thread at a time run a turn, which is one iteration of the client's event loop. The I/O
+ * thread competes with application threads that write their own requests. Not reentrant; one thread
+ * may wait for it.
  *
  * <p>An application's thread may hold it with a nearly full stack, where any method call can
  * overflow. So the holder releases it by setting {@link #holder} to null, which needs no call.

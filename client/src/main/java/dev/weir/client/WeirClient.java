@@ -34,7 +34,8 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
- * The Weir client. Create one per process, share it among threads, and close it at the end.
+ * The client for Weir's tables of chat messages. Create one per process, share it among threads,
+ * and close it at the end.
  *
  * <pre>{@code
  * try (WeirClient weir = WeirClient.connect(ClientConfig.of("localhost:7400"))) {
@@ -45,10 +46,11 @@ import java.util.random.RandomGenerator;
  * }
  * }</pre>
  *
- * <p><b>Routing.</b> Once the client has the range table, each request goes directly to its
- * channel's owner. Requests are pipelined over one connection per node. If a connection breaks or
- * stalls, its requests are retried, preferably on another node. Retries are safe, because each
- * write carries its message id and timestamp. Every request completes by its deadline.
+ * <p><b>Routing.</b> Each channel has an owner, the node that coalesces its reads. Once the client
+ * has the table of owners, each request goes directly there. Requests are pipelined over one
+ * connection per node. If a connection breaks or stalls, its requests are retried, preferably on
+ * another node. Retries are safe, because each write carries its message id and timestamp. Every
+ * request completes by its deadline.
  *
  * <p><b>Failover.</b> The client keeps a connection to every configured region. While no local node
  * is reachable, requests go to the next region immediately. They return gradually once the local
@@ -190,9 +192,10 @@ public final class WeirClient implements Room, AutoCloseable {
 
   /**
    * Generates a message id that sorts after everything the client has read. An append with this id
-   * can be retried after any failure. After a few messages the client leases an eighth of a worker
-   * number and generates ids locally, 128,000 a second. Faster requests wait their turn. Without a
-   * lease, a node generates the id within the configured timeout, and this call blocks.
+   * can be retried after any failure. After a few messages the client leases {@linkplain
+   * dev.weir.messages.EighthGrant a part of the id space} and generates ids locally, 128,000 a
+   * second. Faster requests wait their turn. Without a lease, a node generates the id within the
+   * configured timeout, and this call blocks.
    */
   public MessageId newMessageId() {
     return generateId(call());

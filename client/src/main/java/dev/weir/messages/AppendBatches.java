@@ -9,8 +9,9 @@ import java.util.concurrent.CompletionStage;
  * Stores messages of several channels, for imports of many small channels. The request is not
  * atomic, and is safe to retry.
  *
- * <p>Any node serves it, so the channels' owners do not see the write. A read without its session
- * token may join a flight that started earlier.
+ * <p>Any node serves it, so the owner nodes, which coalesce the channels' reads, do not see the
+ * write. A read without the write's session token may thus join an earlier query and miss the
+ * write.
  *
  * @param batches 1 to {@value #MAX_BATCHES}; the limits of {@link AppendAll} apply to their total
  */

@@ -6,8 +6,8 @@ import java.util.Optional;
  * The options of one request: deadline, consistency and routing. They pass through every handler
  * and go over the wire. Of {@code caller}, only the trace context does.
  *
- * @param forwarded the receiving node serves the request even if it is not the owner. This limits
- *     forwarding to one hop when range tables differ
+ * @param forwarded the receiving node serves the request even if it is not the channel's owner.
+ *     This limits forwarding to one hop when nodes disagree on the owner
  * @param regional the receiving region serves the request without failing over. This limits
  *     failover to one hop when two regions each prefer the other
  * @param durability for writes; empty for the deployment's default

@@ -22,8 +22,8 @@ public interface Caller {
   boolean isGone();
 
   /**
-   * The preferred thread for completion; only a hint. Waiters with the same answer and thread are
-   * completed in one batch.
+   * The preferred thread for completion; only a hint. Coalesced reads with the same answer and
+   * thread are completed in one batch.
    */
   default Executor thread() {
     return ANY_THREAD;

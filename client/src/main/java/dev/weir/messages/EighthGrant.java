@@ -3,7 +3,9 @@ package dev.weir.messages;
 import java.time.Duration;
 
 /**
- * A granted lease of an eighth of a worker number. Other processes hold the other eighths.
+ * A granted lease of an eighth of a worker number, the part of a {@link MessageId} that keeps it
+ * unique. Numbers are scarce, so a client gets 128 of a number's 1,024 ids per millisecond. Other
+ * processes may hold the other eighths.
  *
  * @param eighth 0 to 7; the top three sequence bits of the holder's ids
  */

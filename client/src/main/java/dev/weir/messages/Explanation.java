@@ -16,7 +16,7 @@ public record Explanation(List<Step> steps) {
   /** A request visits at most the receiving node and the owner. */
   public static final int MAX_STEPS = 2;
 
-  /** A read's role in coalescing. */
+  /** A read's role in coalescing. A flight is one running query and the reads that wait for it. */
   public enum Role {
     /** The read started a flight, which others may have joined. */
     LED(0),
@@ -48,7 +48,7 @@ public record Explanation(List<Step> steps) {
    * What one node did.
    *
    * @param owner the channel's owner in the node's range table
-   * @param epoch that table's epoch
+   * @param epoch that table's version
    * @param ageMicros the flight's age when the read joined it
    * @param waiters how many reads got this answer; 1 without coalescing
    * @param consistency the database consistency level; empty if the node forwarded the read

@@ -2,7 +2,10 @@ package dev.weir.messages;
 
 import java.time.Duration;
 
-/** A granted lease of a whole worker number, or of an eighth of one. */
+/**
+ * A granted lease of a whole worker number, or of an eighth of its ids. The number lets a process
+ * generate unique {@link MessageId}s without coordination.
+ */
 public sealed interface Grant permits WorkerGrant, EighthGrant {
 
   /** The worker number and the period. */

@@ -7,9 +7,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Claims many channels for an import. The answer lists those with deleted messages; {@link
- * ImportInto} returns the deletions. Fails with {@link ErrorCode#IMPORT_UNDER_WAY} if another
- * running import holds one of the channels.
+ * Reserves many channels for one import of messages. The answer lists the channels with deleted
+ * messages, which the import must not restore; {@link ImportInto} returns the deletions. Fails with
+ * {@link ErrorCode#IMPORT_UNDER_WAY} if another running import holds one of the channels.
  *
  * @param importId the random id of the import run
  * @param channels 1 to {@value #MAX_CHANNELS}

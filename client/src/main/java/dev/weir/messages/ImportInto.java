@@ -6,9 +6,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Claims a channel for an import and returns its deletions. Fails with {@link
- * ErrorCode#IMPORT_UNDER_WAY} while another running import holds the channel. {@link
- * ImportProgress} keeps the claim alive.
+ * Claims a channel for one import of messages, and returns the deleted messages that the import
+ * must not restore. Fails with {@link ErrorCode#IMPORT_UNDER_WAY} while another running import
+ * holds the channel. {@link ImportProgress} keeps the claim alive.
  *
  * @param importId the random id of the import run
  * @param from the lowest id that the import will still store in the channel

@@ -6,8 +6,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Records an import's progress. A running import sends it every 10 s; its claims expire after a
- * minute without it.
+ * Records an import's progress. A running import sends it every 10 s; its exclusive claims on
+ * channels expire after a minute without it.
  *
  * @param importId the random id of the import run
  * @param previous the interrupted run that this one resumes. Fails with {@link

@@ -11,8 +11,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Acquires and renews a worker lease, for clients and nodes. Renews at half of the lease's
- * duration, and retries failures with exponential backoff.
+ * Acquires and renews the {@link WorkerLease} that lets a client or node generate unique message
+ * ids. Renews at half of the lease's duration, and retries failures with exponential backoff.
  *
  * <pre>
  *   request ──granted──► hold for half of the duration ──► request renewal ──► …
@@ -77,7 +77,8 @@ public final class LeaseKeeper {
   }
 
   /**
-   * Creates an idle instance whose lessor may also grant eighths.
+   * Creates an idle instance whose lessor may also grant {@linkplain EighthGrant eighths} of a
+   * number.
    *
    * @param namer receives each lease
    * @param lessor as {@link Lessor#lease}, for one holder

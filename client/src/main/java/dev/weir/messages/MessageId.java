@@ -12,6 +12,8 @@ import java.time.Instant;
  * └────────────────────────────────────────────┴───────┴────────────┴────────────┘
  * </pre>
  *
+ * <p>The worker number keeps ids unique: the generating process {@linkplain WorkerLease leases} it.
+ *
  * <p>Messages older than 2015 have negative ids; ids compare as signed numbers. Valid ids date from
  * 1970 or later, because the id's time is also the write timestamp.
  */

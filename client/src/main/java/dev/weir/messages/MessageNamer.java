@@ -6,13 +6,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Generates unique message ids from a leased worker number, or an eighth of one. Ids follow the
+ * Generates unique message ids without coordination. The process leases a worker number, which is a
+ * field of the {@link MessageId}, or an eighth of that number's sequence values. Ids follow the
  * hybrid clock, so they sort after every message read before.
  *
  * <p>Two checks enforce the lease. First, every id's time lies within the lease period. This alone
  * keeps ids unique, despite wrong clocks or long pauses before sending. Second, generation stops
- * when the lease expires on the ticker. A wall clock that stopped or was set back therefore cannot
- * keep producing old ids.
+ * when the lease expires on the ticker, a monotonic clock. A wall clock that stopped or was set
+ * back therefore cannot keep producing old ids.
  *
  * <p>One counter spans all leases of a process, so a new lease never repeats an id. Beyond 1,024
  * ids per millisecond, or 128 with an eighth, the generator advances the clock instead of waiting.

@@ -11,9 +11,10 @@ import java.util.Optional;
  *     node knows that nothing older exists; otherwise it may still lead to a final empty page.
  *     After a complete {@link Slice.Since} page, it continues at that slice's id
  * @param newer the cursor towards the present; poll it to follow the channel. Empty only if the
- *     channel is empty. The client tracks delivered messages by this object's identity. The next
- *     page thus includes messages stored up to two minutes after their id's time. They come last in
- *     the list, and {@code older} ignores them
+ *     channel is empty. A slow write can store a message behind this cursor. The next page includes
+ *     such messages if they were stored within two minutes of their id's time. That needs this very
+ *     object, because the client tracks delivered messages by its identity. Late messages come last
+ *     in the list, and {@code older} ignores them
  * @param partial whether a node limit on rows, bytes or queries ended the page early. The cursors
  *     then lead to more, even if the page is empty
  */

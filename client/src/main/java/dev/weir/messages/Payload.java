@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.util.Arrays;
 
-/** Opaque application bytes, such as attachments, embeds or flags. Immutable. */
+/** Immutable bytes, such as a message's attachments, encoded text or a client's credentials. */
 public final class Payload {
 
   /** The empty payload. */

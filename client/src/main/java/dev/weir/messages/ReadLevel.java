@@ -4,7 +4,7 @@ package dev.weir.messages;
 public enum ReadLevel {
   /** Reads one replica, which may be stale. */
   EVENTUAL,
-  /** Read-your-writes and monotonic reads within a session. The default. */
+  /** Reads a local quorum, with read-your-writes and monotonic reads in a session. The default. */
   SESSION,
   /** Sees every acknowledged write, or fails. */
   STRONG

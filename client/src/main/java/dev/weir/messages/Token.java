@@ -2,7 +2,9 @@ package dev.weir.messages;
 
 /**
  * A session token: the moment at which one node completed a read or write. Each answer carries one.
- * A request that presents it is served by a query that started after that moment.
+ * A request that presents it is served by a query that started after that moment. Otherwise a read
+ * could be coalesced into an older query, and miss the session's own write. It is unrelated to
+ * partition tokens and access tokens.
  *
  * @param region the number of the database's region, 0 to {@value #MAX_REGION}
  * @param incarnation a random id, new at each start of the node

@@ -5,10 +5,12 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The session tokens that a read must start after: the latest one per node incarnation. Immutable.
+ * The {@linkplain Token session tokens} of a read: the moments after which its query must have
+ * started. Holds the latest token per incarnation, which is one run of a node. Immutable.
  *
  * @param listed at most {@value #MAX}, one per incarnation
- * @param more whether tokens were dropped for lack of space; no running flight covers those
+ * @param more whether tokens were dropped for lack of space; the read then cannot join a query that
+ *     is already running
  */
 public record Tokens(List<Token> listed, boolean more) {
 

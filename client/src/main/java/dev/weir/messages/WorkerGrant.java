@@ -3,7 +3,8 @@ package dev.weir.messages;
 import java.time.Duration;
 
 /**
- * A granted lease of a whole worker number.
+ * A granted lease of a whole worker number, which lets its holder generate 1,024 unique {@link
+ * MessageId}s per millisecond.
  *
  * @param left its duration on the requester's ticker, counted from before the request was sent
  */

@@ -4,7 +4,10 @@ import dev.weir.node.coalesce.CrossRegionReads.AllRegionsGate;
 import dev.weir.node.failover.AllRegionsBreaker;
 import dev.weir.node.store.Store;
 
-/** Allows reads of all regions if the keyspace has remote replicas and their breaker permits it. */
+/**
+ * Decides whether a read may ask the replicas of all regions, to see writes that may not have
+ * replicated yet. The keyspace needs remote replicas, and the circuit breaker must permit the read.
+ */
 record AllRegionsAvailability(Store store, AllRegionsBreaker breaker) implements AllRegionsGate {
 
   @Override

@@ -11,7 +11,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Compares the node's clock with other clocks once a second, on its own thread. */
+/**
+ * Compares the node's clock with those of the database and other nodes, because message ids and
+ * write timestamps come from it. Runs once a second, on its own thread.
+ */
 final class ClockComparisonTask {
 
   private static final Duration INTERVAL = Duration.ofSeconds(1);

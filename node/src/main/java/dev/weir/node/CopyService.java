@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Lets a node take part in {@code weir copy}. The module {@code weir-copy} provides it through
- * {@link java.util.ServiceLoader}, so that the server compiles without the copy.
+ * Lets a node take part in {@code weir copy}, which copies tables while applications write to them.
+ * The module {@code weir-copy} provides it through {@link java.util.ServiceLoader}, so that the
+ * server compiles without the copy.
  */
 public interface CopyService {
 

@@ -118,8 +118,8 @@ public record CqlEndpointFactory(
   }
 
   /**
-   * Joins the region's decision through a started endpoint. The core's next announcement names its
-   * address.
+   * Connects a started endpoint to the region's decision, by which the nodes agree where {@code
+   * LOCAL_*} statements run. The core's next announcement names the endpoint's address.
    */
   public void attach(CqlEndpoint endpoint, NodeAddress address) {
     core.decision().ifPresent(decision -> connect(decision, endpoint));

@@ -33,10 +33,15 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * A CQL endpoint without a node. It has no store, so it creates and writes nothing in the database.
+ * Runs a CQL endpoint without the rest of a node, so that a user can see what Weir would save. It
+ * passes on the drivers' statements, and creates no tables or rows of its own.
  */
 public final class CqlTrial implements AutoCloseable {
-  /** What the endpoint has seen since its start. */
+  /**
+   * What the endpoint has seen since its start.
+   *
+   * @param slower the reads that coalescing would save if the database were slower
+   */
   public record Report(
       CqlView reads,
       TrafficView traffic,

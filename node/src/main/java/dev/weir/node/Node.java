@@ -289,8 +289,8 @@ public final class Node implements AutoCloseable {
   }
 
   /**
-   * The claim is retired after the last statement, while the endpoint still reaches the failover
-   * region.
+   * Retires the node's claim, the database row that says where it runs {@code LOCAL_*} statements.
+   * That happens after the last statement, while the endpoint still reaches the failover region.
    */
   private void retireClaimAtStop(RegionLock lock) {
     started.add(() ->
@@ -342,7 +342,7 @@ public final class Node implements AutoCloseable {
         registry);
   }
 
-  /** Waits for the first worker lease. */
+  /** Waits for the first lease of a worker number, which keeps the node's message ids unique. */
   private static void awaitLease(NodeCore core, Duration limit) {
     var leased = core.leased().thenAccept(it -> log.info("generating message ids with {}", it));
     failure(leased, limit)
@@ -373,7 +373,7 @@ public final class Node implements AutoCloseable {
     return Optional.empty();
   }
 
-  /** Starts the bridge, if one is configured. */
+  /** Starts the bridge, over which regions exchange status reports, if one is configured. */
   private Optional<RegionBridge> bridge(
       NodeCore core, PendingStore store, Supplier<List<ReadinessCheck>> checks) {
     if (config.bridge().isEmpty()) {

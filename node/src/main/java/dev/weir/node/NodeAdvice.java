@@ -39,7 +39,10 @@ final class NodeAdvice {
 
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
-  /** A spread shrinks late, so each of its nodes may see only this fraction of a hot rate. */
+  /**
+   * Divides the read rate at which a channel counts as hot. Its readers are spread over several
+   * nodes, whose number shrinks late, so each node may see only a quarter of that rate.
+   */
   private static final int SPREAD_MARGIN = 4;
 
   private final NodeConfig config;

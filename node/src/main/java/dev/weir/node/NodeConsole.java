@@ -34,7 +34,10 @@ record NodeConsole(NodeConfig config, NodeAddress listening, PendingStore store,
     return new Console(admin, sources, ground.wall());
   }
 
-  /** Asks the store directly, so that a viewer trips no breaker and reaches no other node. */
+  /**
+   * Looks up channel names directly in the store, so that a viewer trips no breaker and reaches no
+   * other node.
+   */
   private HotChannelNames names() {
     Ticker ticker = ground.ticker();
     return new HotChannelNames(

@@ -63,7 +63,7 @@ final class NodeCopy implements AutoCloseable {
     database.whenOpen(_ -> worker.ifPresent(some -> some.start(late)));
   }
 
-  /** The routes refuse until a worker replaces them. */
+  /** Adds the {@code /copy} routes, which refuse requests until a worker replaces them. */
   void serve(AdminServer admin) {
     Supplier<Object> refusal =
         () -> {

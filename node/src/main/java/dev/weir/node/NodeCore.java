@@ -295,7 +295,8 @@ public final class NodeCore implements AutoCloseable {
   }
 
   /**
-   * Includes readers that may fail over from remote regions in the spreading.
+   * Counts the readers that may fail over from remote regions when the node decides how many nodes
+   * serve a hot channel.
    *
    * @param perSecond a channel's expected reads per second; called for every answer
    */
@@ -328,7 +329,10 @@ public final class NodeCore implements AutoCloseable {
     return overrides;
   }
 
-  /** Returns the region's decision; empty without {@code cql.failover: auto} or {@code region}. */
+  /**
+   * Returns the nodes' agreement on where {@code LOCAL_*} statements run; empty without {@code
+   * cql.failover: auto} or {@code region}.
+   */
   public Optional<DecisionOperations> decision() {
     return decision;
   }

@@ -63,8 +63,9 @@ final class NodeFailover {
   }
 
   /**
-   * Whether statements need a quorum in every region, because the node cannot read the claims and
-   * has {@code cql.failover: region}.
+   * Whether statements need a quorum in every region, because the node has {@code cql.failover:
+   * region} and cannot read the claims. Those rows say where the region's nodes run {@code LOCAL_*}
+   * statements.
    */
   private boolean needsAllRegions() {
     RegionLock.Status status = decision.lock().status();

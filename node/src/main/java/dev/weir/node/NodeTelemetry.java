@@ -40,7 +40,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Runs {@link Telemetry} on a thread of its own, and shows it the running node. */
+/**
+ * Supplies this node's state to {@link Telemetry}, which combines all nodes' states into one
+ * snapshot for the console and the advisor. Runs on its own thread.
+ */
 final class NodeTelemetry implements AutoCloseable {
 
   private static final long CLOSE_TIMEOUT_SECONDS = 1;
@@ -94,7 +97,10 @@ final class NodeTelemetry implements AutoCloseable {
     return telemetry.snapshot();
   }
 
-  /** Leaves the peer channel, so that another node collects while this one finishes requests. */
+  /**
+   * Leaves the peer channel, so that another node collects the samples while this one finishes
+   * requests.
+   */
   @Override
   public void close() {
     thread.shutdown();

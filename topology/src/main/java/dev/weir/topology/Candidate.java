@@ -1,7 +1,7 @@
 package dev.weir.topology;
 
 /**
- * A member that can be assigned ranges.
+ * A Weir node to which {@link Placement} can assign ranges of channels.
  *
  * @param weight its relative capacity, 1 to {@value #MAX_WEIGHT}
  */

@@ -1,7 +1,8 @@
 package dev.weir.topology;
 
 /**
- * One of {@code count} equal parts of the channel hash space; the unit of ownership.
+ * One of {@code count} equal parts of the channel hash space. One Weir node per region owns a range
+ * and coalesces its channels' reads. Ranges are unrelated to the database's token ranges.
  *
  * <p>A channel with hash {@code h} lies in range {@code ((h >>> 32) * count) >>> 32} (Lemire's
  * multiply-shift). For a power of two, these are the hash's top bits.

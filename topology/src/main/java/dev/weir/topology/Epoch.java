@@ -3,8 +3,9 @@ package dev.weir.topology;
 import java.util.Comparator;
 
 /**
- * The version of a range table. A higher number is newer. The coordinator's name breaks ties after
- * a network partition, so all nodes prefer the same table.
+ * The version of a {@link RangeTable}, which assigns channels to Weir nodes. A higher number is
+ * newer. The coordinator's name breaks ties after a network partition, so all nodes prefer the same
+ * table.
  *
  * @param number increases by one per table; 0 before the region's first table
  * @param coordinator the node that computed the table

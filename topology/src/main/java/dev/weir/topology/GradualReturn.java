@@ -3,8 +3,8 @@ package dev.weir.topology;
 import java.time.Duration;
 
 /**
- * The percentage of channels that a region gets back after an outage. Clients and nodes take the
- * same steps.
+ * Returns traffic to a region in steps after its outage, as a percentage of the channels. Clients
+ * and nodes take the same steps.
  *
  * <pre>
  * outage ─ hold-down ─► 25 % ─ 1 s ─► 50 % ─ 1 s ─► 100 %

@@ -1,7 +1,7 @@
 package dev.weir.topology;
 
 /**
- * A node and the address at which clients and peers reach it.
+ * A Weir node and the address at which clients and peers reach it.
  *
  * @param address must have a nonzero port
  */

@@ -1,6 +1,10 @@
 package dev.weir.topology;
 
-/** The first step of placement: assigns an owner to each range. */
+/**
+ * The first step of {@link Placement}: assigns an owner node to each range of channels. Nodes that
+ * leave or exceed their quota release ranges. A free range goes to its standby if that node is
+ * below its quota, or else to another node that is.
+ */
 final class OwnerAssignment {
 
   private static final int NONE = -1;
@@ -10,7 +14,10 @@ final class OwnerAssignment {
   private final int[] standbys;
   private int next;
 
-  /** Updates {@code owners} in place. {@code standbys} come from the previous table. */
+  /**
+   * Updates {@code owners} in place. {@code standbys} come from the previous table. Both hold a
+   * candidate's index per range, or −1.
+   */
   OwnerAssignment(RangeQuotas quotas, int[] owners, int[] standbys) {
     this.quotas = quotas;
     this.owners = owners;

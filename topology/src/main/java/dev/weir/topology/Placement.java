@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Computes range tables as a pure function of the previous table, the members and their weights.
+ * Decides which Weir node owns each range of channels, and which is its standby. Moving a range
+ * redirects requests and moves no data. The {@link RangeTable} is a pure function of the previous
+ * table, the members and their weights.
  *
  * <ul>
  *   <li>Each member that takes ranges gets its weighted share, to within one range.

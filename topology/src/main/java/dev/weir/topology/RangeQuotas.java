@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Computes how many ranges each candidate should own, by weight. Rounding favours current owners,
- * which minimises moves.
+ * Computes how many ranges of channels each {@linkplain Candidate candidate node} should own, by
+ * weight. Rounding favours current owners, which minimises moves.
  */
 final class RangeQuotas {
 

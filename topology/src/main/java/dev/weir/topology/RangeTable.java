@@ -7,11 +7,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A region's range ownership and member addresses at one epoch. Clients use it to send requests
- * directly to owners. Immutable; owner lookups need no locks or allocation.
+ * Assigns each {@linkplain ChannelRange range of channels} to one of a region's Weir nodes, its
+ * owner. The epoch is the table's version. Clients use the table to send requests directly to
+ * owners. Immutable; owner lookups need no locks or allocation.
  *
- * <p>Every range has an owner, and a standby unless the region has only one node. Ownership decides
- * where a channel's requests coalesce. Correctness never depends on it.
+ * <p>Every range has an owner, and a standby unless all other nodes are leaving or there are none.
+ * Ownership decides where a channel's requests coalesce. Correctness never depends on it.
  */
 public final class RangeTable {
 
@@ -127,12 +128,12 @@ public final class RangeTable {
     return members.get(owners[range]);
   }
 
-  /** The member that takes over if the channel's owner fails; empty in a region of one node. */
+  /** The member that takes over if the channel's owner fails; empty if no other node can. */
   public Optional<Member> standbyOf(ChannelId channel) {
     return standbyOf(rangeOf(channel));
   }
 
-  /** The standby of the range with this index; empty in a region of one node. */
+  /** The standby of the range with this index, if it has one. */
   public Optional<Member> standbyOf(int range) {
     int standby = standbys[range];
     return standby == NONE ? Optional.empty() : Optional.of(members.get(standby));

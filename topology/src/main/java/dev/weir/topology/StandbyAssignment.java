@@ -3,8 +3,9 @@ package dev.weir.topology;
 import java.util.Arrays;
 
 /**
- * The second step of placement: assigns a standby to each range. Each candidate covers at most its
- * share of one owner's ranges, rounded up. Existing standbys stay if they fit.
+ * The second step of {@link Placement}: assigns each range of channels a standby, the node that
+ * takes over if the owner fails. Each candidate covers at most its weighted share of one owner's
+ * ranges, rounded up, so a failed owner's load is spread. Existing standbys stay if they fit.
  */
 final class StandbyAssignment {
 

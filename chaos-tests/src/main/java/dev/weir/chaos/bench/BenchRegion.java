@@ -65,7 +65,7 @@ record BenchRegion(RegionPlan plan, LocalCluster cluster, Ticker ticker, Consume
     cluster.start(alone(node).with(settings), node);
   }
 
-  /** Starts it from a directory of jars, without a start-up cache. */
+  /** Starts such a node from a directory of jars, without the JVM's start-up cache. */
   void startIsolated(Path jars, NodePlan node, Map<String, String> settings) {
     cluster.startFrom(jars, alone(node).with(settings), node);
   }

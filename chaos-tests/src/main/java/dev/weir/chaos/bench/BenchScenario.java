@@ -40,7 +40,10 @@ interface BenchScenario {
     return report.exitStatus();
   }
 
-  /** Bypasses the usual error handling, whose exit status could suggest a retry. */
+  /**
+   * Reports an invalid measurement. The usual error handling could return an exit status that
+   * suggests a retry.
+   */
   static int reportInvalid(Output output, String scenario, InvalidMeasurementException failure) {
     String why = String.valueOf(failure.getMessage());
     output.note("weir: " + why);

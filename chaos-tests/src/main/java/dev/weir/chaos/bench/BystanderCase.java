@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The values of the bystander scenario's {@code --case}: what the crowd of callers does. Reads come
- * first, because writes leave compactions behind.
+ * The loads of {@link BystanderScenario}, as {@code --case} names them. A <i>crowd</i> of callers
+ * makes one partition hot, while one caller, the <i>bystander</i>, reads others. Reads come first,
+ * because writes leave compactions behind.
  */
 enum BystanderCase {
 
@@ -33,7 +34,7 @@ enum BystanderCase {
 
   private static final int FEW_CALLERS = 32;
 
-  /** The way of the crowd and the bystander to the database. */
+  /** The compared routes to the database. The endpoint is a Weir node's CQL port. */
   enum Side {
     /** CQL without Weir. */
     DIRECT,
@@ -126,6 +127,7 @@ enum BystanderCase {
     };
   }
 
+  /** Whether the load runs without a bystander. */
   boolean isAlone() {
     return this == SCAN || this == BULK || this == BULK_REWRITES;
   }

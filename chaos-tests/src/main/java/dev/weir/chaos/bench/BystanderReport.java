@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The figures and targets of the bystander scenario. A ratio is left out unless both its sides ran.
+ * The figures and targets of {@link BystanderScenario}: the throughput of the crowd on a hot
+ * partition, and the latency of the bystander, which reads other partitions. A side is a route to
+ * the database, with or without Weir. A ratio is left out unless both its sides ran.
  */
 final class BystanderReport {
 
@@ -100,7 +102,7 @@ final class BystanderReport {
 
   /**
    * Adds the ratio of the bystander's p99 to its p99 without Weir, either under the same crowd or
-   * without a crowd. Meeting either bound suffices, so the report shows the higher one.
+   * without a crowd. Meeting either bound suffices, so the report uses the more lenient bound.
    */
   private void judgeLatency(
       BystanderCase load, Side side, List<CrowdRound> rounds, List<CrowdRound> direct) {

@@ -33,7 +33,10 @@ import java.util.stream.Gatherers;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** The data, connections and requests of the bystander scenario. The node has its defaults. */
+/**
+ * The data, connections and requests of {@link BystanderScenario}, in which a crowd of callers
+ * loads one partition and a bystander reads others. The node has its default settings.
+ */
 final class BystanderSetup implements AutoCloseable {
 
   private static final int CONNECTIONS = 50;

@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The table that both tools copy, in the source and in the target. One row in ten has a TTL, and
- * one in ten an edit. It has no collection, because DSBulk cannot keep the write times of one.
+ * The table that Weir and DSBulk copy in {@link CopyCostTrial}, in the source and target databases.
+ * One row in ten has a TTL, and one in ten an edit. It has no collection, because DSBulk cannot
+ * keep the write times of one.
  */
 final class CopiedTable {
 

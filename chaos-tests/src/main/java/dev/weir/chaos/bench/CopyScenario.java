@@ -28,10 +28,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Measures {@code weir copy}: its cost against DSBulk's, and what an application notices of a
- * target that has failed. Two nodes serve the same source, and only one of them copies it to the
- * target. The copy is paused while the other node is measured. Otherwise its repairs would slow
- * both alike.
+ * Measures {@code weir copy}, which copies live tables to another cluster. The report shows its
+ * cost against DSBulk's, and what an application notices of a target that has failed. Two nodes
+ * serve the same source, and only one of them copies it to the target. The copy is paused while the
+ * other node is measured. Otherwise recopying the writes that the target missed would slow both
+ * nodes alike.
  */
 final class CopyScenario implements BenchScenario {
 

@@ -23,7 +23,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 
-/** A second database, and the copies that one node makes to it. Methods block. */
+/**
+ * The target database of {@link CopyScenario}, and the admin calls that control a node's copy of a
+ * table to it. Methods block.
+ */
 final class CopyTarget implements AutoCloseable {
 
   static final String ADDRESS = "127.0.1.20";

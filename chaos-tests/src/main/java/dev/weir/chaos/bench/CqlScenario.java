@@ -221,7 +221,10 @@ final class CqlScenario implements BenchScenario {
           .ratios.judgePercentile("writes_p99", 99, atMost(1.3));
     }
 
-    /** The cost of {@code cql.share: measure}. Both nodes are new, so that neither is warmer. */
+    /**
+     * The cost of {@code cql.share: measure}, which only counts the reads that could coalesce. Both
+     * nodes are new, so that neither is warmer.
+     */
     void measureMode() {
       setup.fill(CHANNELS);
       Endpoint off = setup.start("off");
@@ -246,7 +249,10 @@ final class CqlScenario implements BenchScenario {
       setup.stop(off, on);
     }
 
-    /** The cost of 100 rules. Against a build without statistics, it includes theirs. */
+    /**
+     * The cost of 100 statement rules. If the baseline build keeps no statement statistics, the
+     * result includes their cost too.
+     */
     void rules() {
       setup.fill(CHANNELS);
       Endpoint plain = setup.start(options.baseline().orElseGet(CqlSetup::ownJars), Map.of());

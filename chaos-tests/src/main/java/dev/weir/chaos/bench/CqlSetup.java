@@ -32,9 +32,9 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 
 /**
- * One database and its CQL endpoints in separate processes, with a {@link ChatApplication} for each
- * in this process. Each node forms a cluster of its own, so that the load decides where a read
- * lands.
+ * A benchmark's database and Weir nodes in separate processes, with a {@link ChatApplication} for
+ * each in this process. An endpoint is a node's CQL port. The nodes do not know each other, so none
+ * forwards a read to a peer.
  */
 final class CqlSetup implements AutoCloseable {
 
@@ -146,7 +146,7 @@ final class CqlSetup implements AutoCloseable {
     return start(more, region::startIsolated);
   }
 
-  /** Starts it from a directory of jars, without a start-up cache. */
+  /** Starts a node from a directory of jars, without the JVM's start-up cache. */
   Endpoint start(Path jars, Map<String, String> more) {
     return start(more, (node, settings) -> region.startIsolated(jars, node, settings));
   }
@@ -218,6 +218,7 @@ final class CqlSetup implements AutoCloseable {
     return direct.session();
   }
 
+  /** Limits the database to this fraction of one processor. */
   CpuQuota limitDatabase(double coalescingMode) {
     return region.cluster().faults().limitDatabase(region.plan(), coalescingMode);
   }

@@ -29,7 +29,7 @@ final class DemoStartScenario implements BenchScenario {
   private static final int ROUNDS = 7;
   private static final Threshold TARGET = Threshold.atMost(12);
 
-  /** Apart from those of a demo with the defaults. */
+  /** Ports and addresses that do not collide with those of a demo with the defaults. */
   private static final List<String> PLACE = List.of("--base-port", "7460", "--network", "127.0.9");
 
   /** The demo prints this line when it serves. */

@@ -4,8 +4,9 @@ import dev.weir.messages.Message;
 import java.util.List;
 
 /**
- * The right answer to a read. Every reader of every side checks its answer, and a wrong one fails
- * the request. The check reads each text, so a client that decodes lazily pays for it too.
+ * The right answer to a benchmark's read. Every reader checks its answer, with or without Weir, and
+ * a wrong one fails the request. The check reads each text, so a client that decodes lazily pays
+ * for it too.
  */
 final class ExpectedPage {
 

@@ -28,8 +28,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Applies the failover benchmark's targets to the recordings of one drill. They are stricter than a
- * drill file's objectives, which must be met too.
+ * Applies the targets of {@link FailoverScenario} to the recordings of one drill, a fault injected
+ * under load. In an outage, region {@code eu} fails and region {@code us} survives. The targets are
+ * stricter than the drill file's objectives, which must be met too.
  */
 final class FailoverChecks {
 
@@ -51,6 +52,7 @@ final class FailoverChecks {
    * The result of one drill, as printed with {@code -o json}.
    *
    * @param invalid reasons why the drill proves nothing
+   * @param bars each target with its measured value
    * @param timeline second 0 starts with the first fault
    * @param moves circuit breaker transitions since the fault, oldest first
    */
@@ -152,7 +154,7 @@ final class FailoverChecks {
                     "back in the local region after it answers", millis, MAX_RETURN_MILLIS)));
   }
 
-  /** Compares failed-over requests with those that callers sent to us directly in the baseline. */
+  /** Compares the p99 of failed-over requests with that of region {@code us} before the fault. */
   void remoteLatency(DrillRecording run) {
     double remote = run.stats(EU, run.times().fault() + SECOND, run.times().heal()).p99Millis();
     double direct = run.before(US).p99Millis();
@@ -179,7 +181,10 @@ final class FailoverChecks {
             millis -> note("back in the local region %.0f ms after the heal".formatted(millis)));
   }
 
-  /** Counts steps from {@code startNanos}. Returns the milliseconds from ready to the return. */
+  /**
+   * Checks that callers return to {@code eu} in steps, counted from {@code startNanos}. Returns the
+   * milliseconds from {@code readyNanos} until they are back.
+   */
   private OptionalDouble gradualReturn(DrillRecording run, long startNanos, long readyNanos) {
     ReturnDetector detector = new ReturnDetector(run.history(), EU);
     OptionalLong back = detector.at(readyNanos, run.times().end());

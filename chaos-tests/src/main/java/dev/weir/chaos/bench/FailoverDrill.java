@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** The drills of {@code weir bench run failover}, in running order. Each has a drill file. */
+/**
+ * The drills of {@code weir bench run failover}, in running order. A drill injects one fault under
+ * load, as its file of the same name specifies.
+ */
 enum FailoverDrill {
   DATABASE_KILLED,
   DATABASE_FROZEN,

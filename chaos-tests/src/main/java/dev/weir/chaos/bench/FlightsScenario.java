@@ -17,7 +17,8 @@ import java.util.Map;
 
 /**
  * Checks that coalesced reads are cheap, leave other channels unaffected and keep the session
- * guarantees.
+ * guarantees, such as reading one's own writes. A flight is one running query and the reads that
+ * wait for it.
  */
 final class FlightsScenario implements BenchScenario {
 

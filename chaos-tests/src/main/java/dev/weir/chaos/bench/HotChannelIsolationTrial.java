@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 
 /**
  * Checks that a hot channel does not slow down other channels. Measures their read p99 before,
- * during and after a tenfold load on one channel. The load is open-loop. The hot channel has its
- * own client, so only the nodes and the database are shared.
+ * during and after a tenfold load on one channel, the storm. The load is open-loop. The hot channel
+ * has its own client, so only the nodes and the database are shared.
  */
 final class HotChannelIsolationTrial {
 

@@ -17,11 +17,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
- * Reads one channel from both regions during a drill that kills the database of eu. Coalescing must
- * keep the query rate of us nearly constant when the readers of eu fail over.
+ * Reads one channel from both regions during a drill that kills the database of region {@code eu}.
+ * Coalescing must keep the query rate of region {@code us} nearly constant when the readers of
+ * {@code eu} fail over.
  *
- * <p>The reference rate is also measured during the outage, with the readers of eu stopped. Before
- * the fault, the second database competes for CPU time, so queries are slower and fewer.
+ * <p>The reference rate is also measured during the outage, with the readers of {@code eu} stopped.
+ * Before the fault, the second database competes for CPU time, so queries are slower and fewer.
  */
 final class HotChannelProbe implements AutoCloseable {
 
@@ -33,7 +34,7 @@ final class HotChannelProbe implements AutoCloseable {
   /** With more queries per read, the channel is not hot. */
   private static final double MAX_QUERIES_PER_READ = 0.3;
 
-  /** The query rate of us, and the requests of both regions' readers, in one window. */
+  /** The query rate of {@code us}, and the requests of both regions' readers, in one window. */
   private record Window(double queries, LoadStats eu, LoadStats us) {}
 
   private final ScheduledExecutorService scheduler =

@@ -10,9 +10,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The 100 statement rules of the CQL benchmark's case {@code rules}. One limit matches every read
- * and is never reached. The partition rules name other keys of the same table, so each read needs
- * its token.
+ * The 100 rules with which {@link CqlScenario} measures the cost of rule matching. An operator's
+ * rule blocks, limits or tunes the statements that it matches. One limit matches every read and is
+ * never reached. The partition rules name other keys of the same table, so the node must compute
+ * each read's partition token.
  */
 final class HundredRules {
   private static final int COUNT = 100;

@@ -24,8 +24,9 @@ import java.util.function.Consumer;
 /**
  * Measures the processor time and the wake-ups of nodes that get no request. Linux only.
  *
- * <p>One node runs alone. Another is the coordinator, collector and site master of one of two
- * regions, which makes it the busiest kind of idle node.
+ * <p>One node runs alone. Another has all special roles in one of two regions: it assigns channels
+ * to nodes, collects the nodes' status and connects to the other region. That makes it the busiest
+ * kind of idle node.
  */
 final class IdleScenario implements BenchScenario {
 

@@ -34,7 +34,8 @@ import java.util.function.Consumer;
 
 /**
  * Measures import throughput. Each round stores the same messages three times, with equal
- * concurrency: by single inserts of the bare driver, as a dense history, and as a sparse one.
+ * concurrency: by single inserts of the bare driver, by an import into 20 channels (dense), and by
+ * an import of six messages per channel (sparse).
  */
 final class ImportScenario implements BenchScenario {
 

@@ -16,12 +16,13 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Measures a node's goodput when its database is the bottleneck.
+ * Measures a node's goodput, the requests per second answered in time, when its database is the
+ * bottleneck.
  *
  * <p>The peak is measured with the fixed concurrency limit, so that the adaptive limit does not set
- * its own target. Each limit then gets three times the peak, followed by a load below the peak.
- * That is {@code --case native}. {@code --case ports} runs the {@link PortsOverloadTrial}. Both
- * need root, because a cgroup throttles the database.
+ * its own target. Under each limit, the node is then offered three times the peak, followed by a
+ * load below the peak. That is {@code --case native}. {@code --case ports} runs the {@link
+ * PortsOverloadTrial}. Both need root, because a cgroup throttles the database.
  */
 final class OverloadScenario implements BenchScenario {
 

@@ -21,7 +21,8 @@ import java.util.function.Consumer;
 
 /**
  * Measures how long three nodes take to form a region, and how a kill, a freeze and a rolling
- * restart affect callers.
+ * restart affect callers. Each channel's requests go to one node, its owner, so each fault moves
+ * channels to other nodes.
  */
 final class OwnershipScenario implements BenchScenario {
 

@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Overloads a throttled database through both ports of a node with default settings. Even requests
- * are native and odd ones CQL. Each reads a page at its own cursor, so that no reads coalesce.
+ * use Weir's own protocol (here "native"), and odd ones CQL. Each reads a page at its own cursor,
+ * so that no reads coalesce.
  *
  * <p>Each of seven rounds first measures the capacity: the higher rate of 32 and of 128 callers. It
  * then offers three times that rate for 60 s, and a normal load to check the recovery. Goodput

@@ -27,8 +27,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Compares the endpoint with servers that only move bytes. The client decodes nothing, and a
- * server's CPU time leaves out its JIT compilers.
+ * Compares a node's CQL endpoint with servers that only move bytes: HAProxy and {@link
+ * CannedDatabase}. The client decodes nothing, and a server's CPU time leaves out its JIT
+ * compilers.
  */
 final class ProxyTrial implements AutoCloseable {
   private static final RoundPlan SATURATED = new RoundPlan(12, Duration.ofSeconds(1), 30);
@@ -65,7 +66,7 @@ final class ProxyTrial implements AutoCloseable {
     this.report = report;
   }
 
-  /** Unshared reads of the real database, beside HAProxy. */
+  /** Reads of the real database that cannot coalesce, through Weir and through HAProxy. */
   void proxy() throws IOException {
     setup.fill(CHANNELS);
     var reads = new CheckedReads(setup.direct(), DATABASE, CHANNELS);

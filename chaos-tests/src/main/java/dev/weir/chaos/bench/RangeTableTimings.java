@@ -17,7 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Times the planning of range tables and the lookup of a channel's owner. */
+/**
+ * Times the planning of a {@link RangeTable}, which assigns ranges of channels to Weir nodes, and
+ * the lookup of a channel's node.
+ */
 final class RangeTableTimings {
 
   private static final Region REGION = new Region("eu");

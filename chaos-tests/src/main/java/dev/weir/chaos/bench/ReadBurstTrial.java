@@ -19,7 +19,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Counts the queries caused by many readers of one channel. The cases are 10,000 identical reads,
- * the same while the owner is killed and restarted, and 1,000 followers at different positions.
+ * the same while the channel's owner (the node that coalesces its reads) is killed and restarted,
+ * and 1,000 followers, which each read the messages after a different id.
  */
 final class ReadBurstTrial implements AutoCloseable {
 

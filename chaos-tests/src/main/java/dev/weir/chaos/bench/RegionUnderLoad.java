@@ -30,7 +30,8 @@ import java.util.stream.IntStream;
 
 /**
  * A region under load, for injecting faults. Counts every call and remembers every acknowledged
- * message.
+ * message. The region has recovered when its nodes agree on a new range table, which assigns
+ * channels to nodes.
  */
 final class RegionUnderLoad implements AutoCloseable {
 

@@ -14,7 +14,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-/** Turns the rounds of a scenario into its report: a row for each load and side, and the ratios. */
+/**
+ * Turns the rounds of a scenario into its report: a row for each load and side, and the ratios. A
+ * side is one of the compared alternatives, such as Weir or the bare driver.
+ */
 final class ReportBuilder {
 
   private static final List<String> COLUMNS =
@@ -130,7 +133,10 @@ final class ReportBuilder {
     }
   }
 
-  /** Two sides under one load. Their ratios have no figure unless both carried it. */
+  /**
+   * Two sides under one load. Their ratios are withheld unless both <i>carried</i> the load, that
+   * is, reached 95 % of the offered rate.
+   */
   final class Pair {
 
     private final String label;

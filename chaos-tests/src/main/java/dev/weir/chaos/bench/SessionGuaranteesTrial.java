@@ -27,8 +27,9 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.function.Consumer;
 
 /**
- * Records and checks 2,000 sessions that switch between three nodes and an isolated node that owns
- * all ranges too.
+ * Checks that coalescing keeps the session guarantees, such as reading one's own writes, even when
+ * two nodes serve the same channel. 2,000 sessions switch between a region's three nodes and an
+ * isolated node on the same database, which considers itself the owner of every channel.
  */
 final class SessionGuaranteesTrial {
 
@@ -44,7 +45,8 @@ final class SessionGuaranteesTrial {
    * The result of the check.
    *
    * @param violated number of violations; the progress output lists them
-   * @param reads reads that the nodes answered, by their role in a flight
+   * @param seen counts of the reads that could have revealed a violation
+   * @param reads reads that the nodes answered, by their role in coalescing
    */
   record Result(
       long operations,

@@ -19,9 +19,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Many readers of one channel's newest page, in 1, 50 and 200 clients. A closed loop gives the
- * highest throughput. It also makes readers that are answered together ask together, so open loads
- * show how well independent reads coalesce.
+ * Measures many readers of one channel's newest page, in 1, 50 and 200 clients. It compares Weir
+ * with the bare driver, and with coalescing inside each client (single flight). A closed loop gives
+ * the highest throughput. It also makes readers that are answered together ask together, so open
+ * loads show how well independent reads coalesce.
  */
 final class StormScenario {
 
@@ -97,7 +98,9 @@ final class StormScenario {
     load.divide(weirName(clients), rival).judge(id, "reads/s", RoundResult::perSecond, target);
   }
 
-  /** Weir may add as much latency as to a write, and must save what a single flight saves. */
+  /**
+   * Weir may add 15 % to the bare driver's p99, and may send no more queries than single flight.
+   */
   private void open(double rate) {
     ReportBuilder.Load load = openLoad(rate, OPEN, allSides());
     for (int clients : CLIENTS) {

@@ -12,8 +12,10 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
- * The ways to read a hot channel. A client stands for one API process. With Weir it has its own
- * thread and connection. The single-flight clients all use one bare driver, and avoid that cost.
+ * The ways to read a hot channel that {@link StormScenario} compares: the bare driver, Weir, and
+ * {@link SingleFlight}, which coalesces inside one client. A client stands for one API process.
+ * With Weir it has its own thread and connection. The single-flight clients all use one bare
+ * driver, and avoid that cost.
  */
 final class StormSides implements AutoCloseable {
 
@@ -50,7 +52,7 @@ final class StormSides implements AutoCloseable {
     return spread(weirName(count), count, i -> reads(client(i)));
   }
 
-  /** One client in which each reader has a session, and so keeps and sends tokens. */
+  /** One client in which each reader has a Weir session, and so keeps and sends session tokens. */
   Contender weirWithSessions(int readers) {
     return spread(weirName(1) + ", sessions", readers, _ -> reads(client(0).session()));
   }

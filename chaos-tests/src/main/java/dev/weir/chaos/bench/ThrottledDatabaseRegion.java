@@ -53,7 +53,7 @@ final class ThrottledDatabaseRegion implements AutoCloseable {
   private static final Map<String, String> ADAPTIVE =
       Map.of("database.format", "1", "limits.connection-in-flight", "65536");
 
-  /** The messages predate the keyspace, so format 2 would add a statement to each read. */
+  /** The messages predate the keyspace, so storage format 2 would add a statement to each read. */
   private static final Map<String, String> FIXED =
       Map.of(
           "database.format",

@@ -170,7 +170,10 @@ final class WriteScenarios {
     });
   }
 
-  /** Rounds that each start at 0 would repeat their requests, and meet only cached channels. */
+  /**
+   * Numbers the requests across rounds. Otherwise each round would repeat the same requests, and
+   * meet only cached channels.
+   */
   private static RequestSender numberedAcrossRounds(RequestSender requests) {
     AtomicLong sent = new AtomicLong();
     return _ -> requests.send(sent.getAndIncrement());

@@ -14,8 +14,9 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Checks error rate, goodput and latency after the last fault (I12), during a storm (I15), and for
- * callers that a fault should not affect (I19).
+ * Checks error rate, goodput and latency after the last fault (I12), during a storm of requests to
+ * one channel (I15), and for callers that a fault should not affect (I19). The numbers are those of
+ * {@link Invariant}.
  *
  * <p>A period with too few operations is skipped. Its failure rate is still recorded, so that many
  * runs can be added up.

@@ -14,7 +14,10 @@ import dev.weir.chaos.checker.evidence.RetryCounts;
 import dev.weir.chaos.checker.evidence.TableAgreement;
 import java.time.Duration;
 
-/** Checks the observations that need no history, each against its fixed bound. */
+/**
+ * Checks a run's counters, such as retries and peak usage, against fixed bounds. These checks need
+ * no history of operations. Numbers such as I21 name an {@link Invariant}.
+ */
 final class BoundsCheck {
 
   private static final Duration AGREED_WITHIN = Duration.ofSeconds(5);
@@ -23,8 +26,9 @@ final class BoundsCheck {
   private static final int LEAST_COALESCED = 2;
 
   /**
-   * The maximum of database reads per 100 flights. It exceeds 100, because a flight whose readers
-   * have seen a remote region may need a second query.
+   * The maximum of database reads per 100 flights. A flight is one query with the reads that wait
+   * for it. The maximum exceeds 100, because a flight whose readers have seen a remote region may
+   * need a second query.
    */
   private static final int MOST_READS_PERCENT = 125;
 

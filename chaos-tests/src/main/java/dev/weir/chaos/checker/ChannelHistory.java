@@ -9,7 +9,7 @@ import java.util.TreeMap;
 
 /**
  * The operations on one channel and all session hand-overs, in recorded order, with the timeline of
- * each message.
+ * each message. A hand-over passes one session's token to another, and so affects every channel.
  */
 final class ChannelHistory {
 

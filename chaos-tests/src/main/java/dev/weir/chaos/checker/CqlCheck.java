@@ -16,14 +16,16 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Checks a CQL application's registers, counters and locks.
+ * Checks a CQL application's recorded calls for stale reads, writes that took effect twice or after
+ * a refusal, and locks granted twice.
  *
  * <p>The check infers the time of a failover from the answers alone. After a failover, Weir adds a
  * warning that a read may lack writes. The first read with that warning proves the failover, so
  * every write that starts later must stay visible. Once the region is restored, or a series of
  * reads lacks the warning, writes may run in the local region again. A further failover may miss
- * those writes. A read with the fallback mark may miss any write, and a read with the warning may
- * miss a write with that mark.
+ * those writes. A node that cannot keep the {@code LOCAL_*} guarantees adds the fallback mark to
+ * its answers. A read with that mark may miss any write, and a read with the warning may miss a
+ * write with that mark.
  */
 public final class CqlCheck {
   /**

@@ -7,7 +7,8 @@ import java.util.List;
  * The result of checking a CQL history.
  *
  * @param judged the checked cases: answered reads and locks
- * @param excused reads that missed a write from before the failover, and had the warning
+ * @param excused reads that missed an acknowledged write, as their warning or mark allowed; see
+ *     {@link CqlCheck}
  * @param breaches the first {@value Verdict#MAX_REPORTED} violations
  */
 public record CqlVerdict(long judged, long violated, long excused, List<InvariantBreach> breaches) {

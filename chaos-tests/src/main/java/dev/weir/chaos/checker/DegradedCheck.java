@@ -15,7 +15,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Checks that a degraded answer declares everything it lacks (I20).
+ * Checks that a degraded answer declares everything it lacks ({@link Invariant#UNDECLARED}). Weir
+ * marks an answer as degraded if it may lack another region's writes. In calm periods, which have
+ * no recent fault, answers should not be degraded ({@link Invariant#NEEDLESS}).
  *
  * <p>{@code may miss writes of R acknowledged before T} excuses only versions that the session
  * learned from region R before T, by R's clock. It never excuses versions learned from the

@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Checks that each node incarnation adopts only increasing epochs and starts no flight under an
- * outdated one (I10). A former owner may finish its running flights.
+ * Checks that no node adopts or uses an outdated table of channel owners ({@link
+ * Invariant#EPOCHS}). An epoch is that table's version, an incarnation is one start of a node, and
+ * a flight is a query for coalesced reads. A former owner may finish its running flights.
  */
 final class EpochCheck {
 

@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Models one message as two monotonic registers: presence (absent, present, deleted) and content
- * (by version). A strong read observes each register at a separate moment of its span:
+ * Models one message for the {@link LinearizabilityCheck} as two monotonic registers: presence
+ * (absent, present, deleted) and content (by version). A strong read observes each register at a
+ * separate moment of its span:
  *
  * <pre>
  *   presence   ──[ append ]──────[ delete ]───────────────
@@ -26,7 +27,7 @@ final class MessageRegister {
 
   private final MessageTimeline message;
 
-  /** One zone per version, except the deletion. */
+  /** The writes and reads of each version, except the deletion. */
   private final List<Zone> versions = new ArrayList<>();
 
   private final Zone there = new Zone();

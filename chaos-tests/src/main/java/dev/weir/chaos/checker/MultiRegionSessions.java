@@ -9,8 +9,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The sessions that have used several regions, through a failover, a move or a handed-over token.
- * Even minutes later, their reads may need the replicas of all regions.
+ * The sessions that have used several regions, through a failover, a move or another session's
+ * token. Even minutes later, their reads may need the replicas of all regions, so {@link
+ * AvailabilityCheck} allows them more latency.
  */
 final class MultiRegionSessions {
 

@@ -16,9 +16,10 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the session guarantees of one channel by replaying its events in time order. At the start
- * of a read, its recorded answer is compared with the session's view. At the end of an operation,
- * the view is updated.
+ * Checks the session guarantees of one channel by replaying its events in time order. A session
+ * must see its own writes, what it has read, and what a session that handed it its token had seen.
+ * At the start of a read, its recorded answer is compared with the session's view. At the end of an
+ * operation, the view is updated.
  *
  * <pre>
  *   A  ──[ append m ]──────────[ hands its token to B ]

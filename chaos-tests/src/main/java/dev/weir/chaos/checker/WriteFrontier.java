@@ -5,7 +5,8 @@ import java.util.Comparator;
 import java.util.stream.IntStream;
 
 /**
- * The highest message of a channel whose write had started by a given time. Clocks differ, so ids
+ * The highest message of a channel whose write had started by a given time. {@link
+ * LinearizabilityCheck} looks no further for messages that a read lacks. Clocks differ, so ids
  * follow time only roughly: lower messages may start later.
  */
 final class WriteFrontier {

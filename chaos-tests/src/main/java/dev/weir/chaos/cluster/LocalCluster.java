@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 
 /**
  * A multi-region cluster of processes on this machine. Each region has a data centre of the
- * database and some nodes.
+ * database and some Weir nodes. Here "node" means a Weir process, and "member" a Cassandra process.
  */
 public final class LocalCluster implements AutoCloseable {
 

@@ -63,7 +63,7 @@ public final class NodeMetrics {
         .sum();
   }
 
-  /** Returns the epoch of the node's range table. */
+  /** Returns the version of the node's table of channel owners. */
   public long epoch() {
     return (long) value("weir_ownership_epoch");
   }

@@ -5,7 +5,8 @@ import dev.weir.topology.NodeId;
 import java.util.Optional;
 
 /**
- * A node's id and its addresses for clients, operators, peers and remote regions.
+ * A Weir node's id and its addresses: {@code listen} for clients, {@code admin} for operators,
+ * {@code cluster} for its region's other nodes, and {@code bridge} for remote regions.
  *
  * @param namespace the node's network namespace; empty for this process's
  * @param cql the address of the node's CQL endpoint, if it has one

@@ -24,8 +24,8 @@ public record RegionOperator(Region region, List<NodePlan> nodes, AdminHttpClien
   }
 
   /**
-   * Returns the first answering node's decision; empty without {@code cql.failover: auto} or {@code
-   * region}.
+   * Returns the first answering node's view of where {@code LOCAL_*} statements run; empty without
+   * {@code cql.failover: auto} or {@code region}.
    */
   public Optional<DecisionView> decision() {
     return port.get(addresses(), "/regions", RegionsView.class).decision();
@@ -75,7 +75,7 @@ public record RegionOperator(Region region, List<NodePlan> nodes, AdminHttpClien
     return view.next().stream().anyMatch(step -> step.command().contains("--repaired"));
   }
 
-  /** Posts an override, such as {@code restore}, with its parameters. */
+  /** Posts an operator's command for the region, such as {@code restore}, with its parameters. */
   public void order(String override) {
     port.post(addresses(), "/regions/%s/%s".formatted(region, override), OverrideResultView.class);
   }

@@ -7,8 +7,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Remembers that a build's nodes have started on a database, so that its schema is complete. The
- * mark lies in each member's directory, and is deleted with it.
+ * A marker file which says that this build's Weir nodes have created their schema in a database.
+ * With it, {@link LocalCluster} starts the nodes without waiting for the database. The file lies in
+ * each Cassandra node's directory, and is deleted with it.
  *
  * @param build a file whose name changes with the build
  */

@@ -8,7 +8,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A node process with default settings and a CQL endpoint, before a database that the caller runs.
+ * A Weir process with default settings and a CQL endpoint, in front of a database that the caller
+ * runs.
  */
 public final class StandaloneNode implements AutoCloseable {
 

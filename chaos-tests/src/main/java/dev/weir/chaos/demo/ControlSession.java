@@ -14,8 +14,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Executes the commands of one control connection. Closing it heals the remaining faults, because
- * the client may have been killed.
+ * Executes the commands of one connection to the demo's {@link ControlSocket}. Closing it heals the
+ * remaining faults, because the client may have been killed.
  */
 final class ControlSession implements AutoCloseable {
 

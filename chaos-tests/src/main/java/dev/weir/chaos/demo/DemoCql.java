@@ -17,8 +17,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The demo's CQL application, which knows only the first region's endpoints. It takes no locks,
- * because they fail until a region is declared lost. Blocking and thread-safe.
+ * The demo's CQL application, which knows only the first region's endpoints. It runs no lightweight
+ * transactions, because in an outage they fail until the region is declared lost. Blocking and
+ * thread-safe.
  */
 final class DemoCql implements AutoCloseable {
   private static final Duration THINK = Duration.ofMillis(200);

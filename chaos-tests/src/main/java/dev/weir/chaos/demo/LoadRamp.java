@@ -4,8 +4,8 @@ import java.util.OptionalInt;
 import java.util.function.IntPredicate;
 
 /**
- * Warms cold processes with a rising load, and finds a rate that the machine carries calmly. Rates
- * are requests per second and region.
+ * Warms cold processes with a rising load, and finds a rate that the machine sustains calmly:
+ * without errors, queues or failover. Rates are requests per second and region.
  */
 final class LoadRamp {
 

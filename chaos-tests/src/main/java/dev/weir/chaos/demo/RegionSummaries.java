@@ -18,7 +18,10 @@ final class RegionSummaries {
 
   private static final int STEADY_SECONDS = 2;
 
-  /** Traffic that has not settled by then is described as it is. The longest hold-down is 30 s. */
+  /**
+   * Traffic that has not settled by then is described as it is. A circuit breaker delays the return
+   * to a recovered region by up to 30 s.
+   */
   private static final int MAX_WAIT_SECONDS = 40;
 
   private final List<RegionPlan> regions;

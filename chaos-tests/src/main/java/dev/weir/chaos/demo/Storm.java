@@ -55,7 +55,7 @@ final class Storm {
     }
   }
 
-  /** Both sides of both crowds. */
+  /** The results of reading one page and of scrolling, each without and with Weir. */
   record Result(Side direct, Side throughWeir, Side scrollingDirect, Side scrollingThroughWeir) {
 
     TextTable table() {

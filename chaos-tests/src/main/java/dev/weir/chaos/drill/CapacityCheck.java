@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 
 /**
  * Checks with live numbers whether the other regions can take over a region's load, including the
- * drill's. Like an evacuation, it requires a margin of 20 %.
+ * drill's. It requires a margin of 20 %, as an operator's evacuation of a region does.
  *
  * @param explained the numbers in one line
  * @param refusal why the drill is refused; empty if it may run

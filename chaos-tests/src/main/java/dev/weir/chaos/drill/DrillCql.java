@@ -21,8 +21,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A drill's CQL application, which knows only the affected region's endpoints. The same application
- * runs beside it, directly on that region's database. Blocking.
+ * Measures what a drill's fault does to an application with a stock CQL driver. The application
+ * knows only the Weir endpoints of the affected region. For comparison, a second one may run
+ * directly on that region's database. Blocking.
  */
 final class DrillCql implements AutoCloseable {
   private static final Duration THINK = Duration.ofMillis(100);
@@ -136,8 +137,8 @@ final class DrillCql implements AutoCloseable {
   }
 
   /**
-   * Waits until the demo's CQL traffic is back in the local region. On any other cluster, the
-   * catch-up may take long.
+   * Waits until the demo's CQL traffic is back in the local region. On any other cluster it does
+   * not wait, because repairing the outage's writes may take long.
    */
   void failBack() {
     if (load == null) {

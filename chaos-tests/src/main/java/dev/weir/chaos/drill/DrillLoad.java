@@ -154,7 +154,10 @@ final class DrillLoad implements AutoCloseable {
     }
   }
 
-  /** Fills a channel and starts {@code load.scrollers} on the sessions' own connections. Blocks. */
+  /**
+   * Fills a channel and starts {@code load.scrollers} on the sessions' own connections. Each
+   * scroller pages through that channel at its own cursor. Blocks.
+   */
   void startScrollers() {
     if (spec.load().scrollers() > 0) {
       var channel =

@@ -1,8 +1,9 @@
 package dev.weir.chaos.drill;
 
 /**
- * The rate of a surge. It rises by a quarter per step until more than 2 % of the requests fail. A
- * cluster of any size thus ends up slightly overloaded. Not thread-safe.
+ * The rate of the extra requests in an overload drill, the surge. It rises by a quarter per step
+ * until more than 2 % of the requests fail. A cluster of any size thus ends up slightly overloaded.
+ * Not thread-safe.
  */
 final class RisingLoad {
 

@@ -6,7 +6,11 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 
-/** The catalogue of faults that a run can inject, each with a stable number. */
+/**
+ * The catalogue of faults that a run can inject, each with a stable number. A node is a Weir node.
+ * The coordinator is the node that assigns each channel an owner, and a flight is one query with
+ * the reads that wait for it.
+ */
 public enum Fault {
   NODE_KILLED("F1", "a node is killed and restarted"),
   OWNER_KILLED("F2", "a channel's owner is killed during a flight with many waiters"),

@@ -11,14 +11,15 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Counts the reads that needed their own query, from the explanations of their answers. Only
- * simultaneous reads count, because a lone read cannot coalesce.
+ * Measures how well simultaneous reads coalesce into one query. Each answer's {@link Explanation}
+ * says whether its read needed a query of its own. Only large groups count, because a lone read
+ * cannot coalesce.
  */
 final class CoalescingCounter {
 
   private static final Set<Role> OWN_QUERY = EnumSet.of(Role.LED, Role.ALONE);
 
-  /** Minimum simultaneous reads: more than all nodes have flights for one page. */
+  /** The smallest group that counts: more reads than all nodes run queries for one page. */
   private static final int MANY = 16;
 
   private final TreeMap<Long, ReadCounts> byMoment = new TreeMap<>();
@@ -33,8 +34,8 @@ final class CoalescingCounter {
   }
 
   /**
-   * The counts of the large groups of simultaneous reads that began and ended in the period.
-   * Retries can carry a group out of it, and apart.
+   * The counts of the large groups of simultaneous reads that began and ended in the period. A
+   * group that ended later is omitted, because retries may have separated its reads.
    */
   ReadCounts in(Period period) {
     return byMoment.subMap(period.fromNanos(), period.toNanos()).entrySet().stream()

@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 
 /**
  * Finds the periods of a run with no fault or exactly one. Only then is it known which callers
- * should be unaffected (I15, I19).
+ * should be unaffected (invariants I15 and I19).
  */
 final class FaultPeriods {
 
@@ -130,7 +130,10 @@ final class FaultPeriods {
     return new Period(period.fromNanos(), period.fromNanos());
   }
 
-  /** Storms on one channel, without periods of reads that cannot coalesce. */
+  /**
+   * Periods in which reads flood one channel. They exclude overload faults, whose reads cannot
+   * coalesce.
+   */
   List<Period> storms() {
     List<Period> storms = new ArrayList<>();
     simFaults.forEach((planned, simFault) -> {

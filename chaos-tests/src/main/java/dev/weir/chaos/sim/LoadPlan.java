@@ -4,7 +4,7 @@ import dev.weir.chaos.workload.SessionBehaviour;
 import java.time.Duration;
 
 /**
- * The load of a run.
+ * The load of a simulated run. Its users (sessions) act in bursts; see {@link BurstPacing}.
  *
  * @param sessions concurrent sessions
  * @param channels channels that the sessions share

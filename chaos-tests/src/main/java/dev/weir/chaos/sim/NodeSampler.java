@@ -24,7 +24,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Samples the nodes periodically for facts outside the history: epochs, limit usage and retries.
+ * Samples the simulated nodes for facts that the clients' history cannot show: the version (epoch)
+ * of each node's table of channel owners, its use of its limits, and its retries.
  */
 final class NodeSampler {
 

@@ -19,8 +19,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * Draws the cluster and the load of a run. Each concern has its own random stream. All settings
- * stay in ranges that an operator might configure.
+ * Draws the cluster and the load of a simulated run from its seed. Each concern has its own random
+ * stream. All settings stay in ranges that an operator might configure.
  */
 final class PlanGenerator {
 

@@ -3,8 +3,8 @@ package dev.weir.chaos.sim;
 import dev.weir.chaos.checker.evidence.RetryCounts;
 
 /**
- * Finds the period in which a node overspent its retry budget most (I17). Totals would let a long
- * healthy period hide a retry storm.
+ * Finds the period in which a node overspent its retry budget most (invariant I17). Totals would
+ * let a long healthy period hide a retry storm.
  */
 final class RetryAmplification {
 
@@ -20,6 +20,7 @@ final class RetryAmplification {
       return new Tries(first - before.first, repeated - before.repeated);
     }
 
+    /** The retries beyond the budget, in tenths of a retry. */
     long unpaid() {
       return COST * repeated - first;
     }

@@ -22,7 +22,7 @@ import java.util.function.Function;
  * @param traceHash equal for all runs of one plan
  * @param operations completed operations, including failures
  * @param simulated the virtual time that passed
- * @param fired how often each fault had an observable effect
+ * @param fired the number of planned faults of each kind that had an observable effect
  * @param invalid why the run proves nothing: too little traffic, or a fault without effect
  * @param failureRates failure rates by invariant
  * @param judged checked cases by invariant

@@ -43,7 +43,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
- * One run of a plan, from the first node's start to the verdict.
+ * One simulated run of a {@link SimPlan}, from the first node's start to the verdict.
  *
  * <pre>
  *   form cluster ─► load and faults ─► heal ─► load only ─► drain ─► read everything ─► check
@@ -62,7 +62,10 @@ public final class Simulation {
   /** The time allowed for all requests to end and all hints to arrive. */
   private static final Duration ENDING = Duration.ofSeconds(120);
 
-  /** In one region a read passes two flights: at its node and at the owner. */
+  /**
+   * A flight is a running query that other reads may join. In one region a read passes two flights:
+   * at the node that receives it, and at its channel's owner.
+   */
   private static final int FLIGHTS = 2;
 
   /** With several regions a third flight precedes the database. */
@@ -233,7 +236,8 @@ public final class Simulation {
     breaches.addAll(logged);
     collectBreaches();
     RecordedHistory history = load.closeHistory();
-    // With a short lease the format may change under F37, and slow requests then run out of time.
+    // With a short lease the storage format may change while all databases are slow (F37).
+    // Requests then run out of time.
     if (isWithinPromise()
         && config().store().durability() == Durability.REGION
         && !plan.storage().hasShortLease()) {

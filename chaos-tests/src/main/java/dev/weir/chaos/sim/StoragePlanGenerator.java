@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 
-/** Draws the storage formats of a run. */
+/**
+ * Draws a run's {@link StoragePlan}: the format that divides channels into partitions (buckets),
+ * and whether and when an operator changes it.
+ */
 final class StoragePlanGenerator {
 
   private static final List<Course> COURSES =
@@ -28,16 +31,17 @@ final class StoragePlanGenerator {
           Course.DOWNGRADE,
           Course.DOWNGRADE);
 
-  /** An hour's bucket lasts 3 s. */
+  /** The length of a scaled minute, so that a bucket of one hour lasts 3 s. */
   private static final long MINUTE_MILLIS = 50;
 
-  /** About ten messages. */
+  /** The stored bytes per sample of a channel's growth: about ten messages. */
   private static final int SAMPLE_BYTES = 1_000;
 
   private StoragePlanGenerator() {}
 
   /**
-   * Runs whose clocks are off by many seconds keep their format and the real scale.
+   * Draws the plan. A run whose clocks are off by many seconds keeps its format and real bucket
+   * widths, because scaled ones tolerate only small clock errors.
    *
    * @param length the time within which faults start and end
    */

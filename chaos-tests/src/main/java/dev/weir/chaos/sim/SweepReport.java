@@ -24,7 +24,10 @@ final class SweepReport {
 
   private static final Pattern NUMBER = Pattern.compile("(?<![A-Z\\d])-?\\d[\\d,.]*");
 
-  /** Invalid runs that any sweep may have. A large sweep may have one in {@code INVALID_OF}. */
+  /**
+   * Invalid runs, which lack traffic or a fault's effect, that any sweep may have. A large sweep
+   * may have one in {@code INVALID_OF}.
+   */
   private static final int FEW_INVALID = 2;
 
   private static final int INVALID_OF = 20;

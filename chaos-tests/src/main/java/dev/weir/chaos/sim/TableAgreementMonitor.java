@@ -17,8 +17,9 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Measures how long the members of each stable view disagree on the range table (I18). Each side of
- * a partition counts as a view.
+ * Measures how long nodes disagree on the range table, which assigns channels to owners, although
+ * they share a stable membership view (invariant I18). Each side of a network partition counts as a
+ * view.
  */
 final class TableAgreementMonitor {
 

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 
-/** Draws the traits of a run and adapts its database and network to them. */
+/**
+ * Draws the special conditions ({@link RunTrait}) of a run and adapts its database and network to
+ * them.
+ */
 final class TraitGenerator {
 
   /** The fraction of seeds with traits. */

@@ -43,7 +43,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One simulated user that runs and records operations in a {@link Session}. It reads, changes its
- * own messages, switches clients and sometimes adopts another session's token.
+ * own messages, switches clients and sometimes adopts another session's token (a hand-over). The
+ * token stands for the writes that a session must see.
  *
  * <p>The checker relies on two orderings. An operation's end is stamped after the session stores
  * its token. A hand-over is stamped before the other session's token is read.

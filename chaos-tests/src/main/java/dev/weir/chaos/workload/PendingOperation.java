@@ -8,7 +8,7 @@ import dev.weir.chaos.checker.history.ResponseMetadata;
 import dev.weir.chaos.checker.history.TimeSpan;
 
 /**
- * A started operation that has not been recorded yet.
+ * A started operation that enters the load's history when it ends.
  *
  * @param unanswered the action to record on failure
  */

@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
  * @param editsAfterDelete deletions replaced by an edit of a deleted message
  * @param overlappingReads operations accompanied by a concurrent read
  * @param follows channel changes that go to the most recently written channel
- * @param returns {@code after} reads replaced by {@code since} or {@code around}
+ * @param returns {@link Slice#after} reads replaced by {@link Slice#since} or {@link Slice#around}
  */
 public record RareBehaviour(
     double repeats,

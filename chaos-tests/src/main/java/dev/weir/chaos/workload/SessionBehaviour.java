@@ -3,11 +3,10 @@ package dev.weir.chaos.workload;
 import java.time.Duration;
 
 /**
- * How the sessions of a load behave. Fractions range from 0 to 1.
+ * How the simulated users (sessions) of a load behave. Fractions range from 0 to 1.
  *
  * @param switches the fraction of operations before which a session moves to a random client
- * @param handsOverAcrossRegions whether a session may adopt the token of a session from another
- *     region
+ * @param handsOverAcrossRegions whether a user may continue a session from another region
  * @param strong the fraction of STRONG reads
  * @param eventual the fraction of EVENTUAL reads
  * @param everyRegion the fraction of EVERY_REGION writes

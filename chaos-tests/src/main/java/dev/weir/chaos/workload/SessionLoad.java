@@ -160,9 +160,9 @@ public final class SessionLoad {
   }
 
   /**
-   * Describes ids generated below an id that the client had returned, which followers would miss.
-   * Also describes changes with a timestamp below an earlier edit's, which would be lost. Empty
-   * while clocks stay within bounds.
+   * Describes ids generated below an id that the client had returned, which readers that poll for
+   * newer messages would miss. Also describes changes with a timestamp below an earlier edit's,
+   * which would be lost. Empty while clocks stay within bounds.
    */
   public List<String> orderingDefects() {
     return List.copyOf(orderingDefects);
@@ -263,8 +263,8 @@ public final class SessionLoad {
   }
 
   /**
-   * Picks the source of a hand-over. Unless hand-overs cross regions, it started on the caller's
-   * client. Falls back to the caller.
+   * Picks the session that {@code asking} continues (a hand-over). Unless hand-overs cross regions,
+   * that session started on the same client. Falls back to {@code asking}.
    */
   LoadSession anySession(RandomGenerator random, LoadSession asking) {
     int any = random.nextInt(sessions.size());

@@ -19,8 +19,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends extra requests that stay out of the history. Checks only that each ends in time and without
- * an internal error. Thread-safe and non-blocking.
+ * Sends extra requests for faults that need load, and keeps them out of the history that the
+ * consistency checks read. Checks only that each ends in time and without an internal error.
+ * Thread-safe and non-blocking.
  */
 public final class UnrecordedReaders {
 

@@ -8,7 +8,8 @@ import java.time.Duration;
 import java.util.OptionalLong;
 
 /**
- * Encodes and decodes frames, for clients and nodes. {@code docs/protocol.md} describes the format.
+ * Encodes and decodes the frames of Weir's own protocol, for clients and nodes. {@code
+ * docs/protocol.md} describes the format.
  *
  * <p>All methods are pure, thread-safe and non-blocking. They use big-endian order regardless of
  * the buffer's setting. Input is untrusted: decoding throws only {@link CodecException}, and

@@ -27,7 +27,7 @@ public enum Feature {
   /** {@link dev.weir.messages.AppendBatches} and {@link dev.weir.messages.FindUsedChannels}. */
   BULK_IMPORT(4),
 
-  /** {@link Reply.LeasedEighth}: a client leases an eighth of a worker number. */
+  /** {@link Reply.LeasedEighth}: eight clients can generate message ids with one worker number. */
   EIGHTHS(5);
 
   /** Every feature that this version understands. */

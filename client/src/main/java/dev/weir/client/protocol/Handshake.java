@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Encodes and decodes the feature lists of HELLO and WELCOME. They travel in a header extension,
- * which versions without features skip.
+ * Encodes and decodes the feature lists of HELLO and WELCOME, the frames with which client and node
+ * open a connection. The lists travel in a header extension, which versions without features skip.
  *
  * <p>All methods are pure, thread-safe and non-blocking.
  */

@@ -79,14 +79,17 @@ public sealed interface Query {
   record NameMessage(long seenMicros) implements Query {}
 
   /**
-   * Subscribes the connection to newer range tables. Each table arrives with request id 0, before
-   * the responses to requests that it routed.
+   * Subscribes the connection to newer range tables, which name each channel's owner node. Each
+   * table arrives with request id 0, before the responses to requests that it routed.
    *
    * @param known the epoch of the client's latest table
    */
   record FollowTable(Optional<Epoch> known) implements Query {}
 
-  /** A worker lease operation. The process sends it on its own behalf, not for the application. */
+  /**
+   * An operation on a {@link WorkerLease}, which lets a process generate message ids itself. The
+   * process sends it on its own behalf, not for the application.
+   */
   sealed interface AboutWorker extends Query {
 
     /** The random id of the process that holds or requests the lease. */
@@ -124,8 +127,9 @@ public sealed interface Query {
   record ReturnWorker(UUID holder, WorkerLease rest) implements AboutWorker {}
 
   /**
-   * Acquires or renews a client's lease of an eighth. Without {@link Feature#EIGHTHS} on both
-   * sides, the node leases a whole number instead.
+   * Acquires or renews a client's lease of an eighth: 128 of a worker number's 1,024 ids per
+   * millisecond. Without {@link Feature#EIGHTHS} on both sides, the node leases a whole number
+   * instead.
    *
    * @param kept the worker number of the client's unexpired lease
    * @param eighth the eighth of {@code kept} to renew; empty if that lease is of the whole number
@@ -167,8 +171,8 @@ public sealed interface Query {
   /**
    * A read or write request with its call options; see {@link dev.weir.messages.Call}.
    *
-   * @param forwarded the receiving node must serve it
-   * @param regional the receiving region must serve it
+   * @param forwarded the receiving node must serve it without forwarding it
+   * @param regional the receiving region must serve it without failing over
    * @param durability for writes; empty for the deployment's default
    * @param tokens session tokens that a read must start after
    * @param explained whether the answer should include an explanation

@@ -9,8 +9,9 @@ import dev.weir.topology.Region;
 import java.util.List;
 
 /**
- * Encodes and decodes a range table: the members, then an owner and a standby index per range.
- * Indexes take one byte if they fit.
+ * Encodes and decodes a {@link RangeTable}, which assigns ranges of channels to Weir nodes. The
+ * nodes come first, then the indexes of each range's owner and standby. Indexes take one byte if
+ * they fit.
  */
 final class RangeTableFields {
 

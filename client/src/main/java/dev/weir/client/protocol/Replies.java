@@ -8,7 +8,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Decodes one connection's responses, and expands those that answer several requests. Not
+ * Decodes one connection's responses, and expands those that answer several requests. A node sends
+ * the answer to coalesced reads once, followed by a DITTO frame with the other requests' ids. Not
  * thread-safe.
  */
 public final class Replies {

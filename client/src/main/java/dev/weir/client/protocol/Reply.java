@@ -38,17 +38,19 @@ public sealed interface Reply {
   /** A newly generated message id. */
   record Named(MessageId id) implements Reply {}
 
-  /** A range table, sent with request id 0. */
+  /** The table of the channels' owners, sent with request id 0. */
   record Table(RangeTable table) implements Reply {}
 
   /**
-   * A granted worker lease.
+   * A granted lease of a worker number, with which the client generates message ids itself.
    *
    * @param left the remaining time on the client's clock, in whole milliseconds
    */
   record Leased(WorkerLease lease, Duration left) implements Reply {}
 
-  /** A granted lease of an eighth, in answer to {@link Query.LeaseEighth}. */
+  /**
+   * A granted lease of an eighth of a worker number's ids, in answer to {@link Query.LeaseEighth}.
+   */
   record LeasedEighth(EighthGrant grant) implements Reply {}
 
   /** A successful answer, with the receipt from the frame's header. */

@@ -10,7 +10,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** The extensions of a request header: trace context, eighth, session tokens and durability. */
+/**
+ * Encodes and decodes the optional fields of a request header: trace context, session tokens,
+ * durability and eighth. The eighth narrows a lease request to 128 of a worker number's 1,024
+ * message ids per millisecond.
+ */
 final class RequestExtensions implements HeaderExtensions.Reader {
 
   /** Optional, so a node that predates traces skips it. */

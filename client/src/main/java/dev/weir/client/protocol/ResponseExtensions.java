@@ -10,7 +10,11 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** The extensions of a response header: routing advice and the answer's receipt. */
+/**
+ * Encodes and decodes the optional fields of a response header: the answer's {@link Receipt}, and
+ * routing advice. {@code spread} tells the client to read a hot channel from several nodes. {@code
+ * away} is the percentage of channels that it should send to other regions.
+ */
 final class ResponseExtensions implements HeaderExtensions.Reader {
 
   /** The maximum size of a block that this version writes. */

@@ -9,7 +9,7 @@ import java.util.OptionalInt;
  *
  * @param id the request's id; 0 for frames about the connection itself
  * @param clockMicros the node's hybrid clock, in microseconds since 1970
- * @param spread advice to spread the channel's reads, if it is hot
+ * @param spread advice to spread the channel's reads over several nodes, if it is hot
  * @param away the percentage of channels that multi-region clients should send to other regions, 1
  *     to {@value #MAX_AWAY}
  */

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 
-/** Delegates to the most recently loaded keys. */
+/** Delegates to the most recently loaded keys, so that one TLS context survives their rotation. */
 final class ReloadingKeys extends X509ExtendedKeyManager {
 
   private final Supplier<X509ExtendedKeyManager> latest;

@@ -11,7 +11,7 @@ public interface AdminOperations {
   /** Returns the node's state and its view of the region. */
   NodeView status();
 
-  /** Returns the range table. */
+  /** Returns the range table, which says which node owns each hash range of channels. */
   RangesView ranges();
 
   /** Returns up to {@code limit} of this node's most-read channels. */
@@ -27,7 +27,8 @@ public interface AdminOperations {
   RegionsView regions();
 
   /**
-   * Applies an override to a region. Blocks for a few seconds at most while the database stores it.
+   * Applies an operator's command, such as an evacuation, to a region. Blocks for a few seconds at
+   * most while the database stores it.
    *
    * @param by the operator, at most 120 characters
    * @throws dev.weir.messages.WeirException {@code INVALID_ARGUMENT} for an unknown region or an

@@ -3,7 +3,7 @@ package dev.weir.node.admin;
 import java.util.List;
 
 /**
- * The response of {@code /copy/plan}: what a copy would move.
+ * The response of {@code /copy/plan}: what {@code weir copy} would copy from the source database.
  *
  * @param target the target's contact points, or {@code weir} for a copy into Weir's message tables
  * @param obstacles why the copy cannot start; a plan with obstacles is not saved

@@ -4,14 +4,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The response of {@code /copy}: the region's latest copy, the same on every node.
+ * The response of {@code /copy}: the region's latest copy, the same on every node. A copy mirrors
+ * new writes to a target database, backfills the existing rows, and compares both databases. A
+ * repair here copies a key's rows again, and is unrelated to {@code nodetool repair}.
  *
  * @param state {@value #NONE}, {@value #PLANNED}, {@value #RUNNING}, {@value #PAUSED} or {@value
  *     #STOPPED}
  * @param target the target's contact points, or {@code weir}
  * @param problems what keeps the copy from advancing, such as a target that is down
  * @param history the backfill; empty until every node mirrors its writes
- * @param comparison the latest one
+ * @param comparison the latest comparison of source and target
  * @param gap the latest time at which writes may have been missed without a trace
  * @param unproven why the databases are not known to be equal; empty if they are
  * @param verdict empty in the answer of an older node
@@ -47,8 +49,9 @@ public record CopyView(
    * @param estimatedRows extrapolated from the ranges that were tried; 0 before the first
    * @param differingRows the rows whose difference remained when they were rechecked
    * @param changingRows the rows that differed, but changed between all rechecks; they are repaired
-   * @param guessedTtls the elements and rows whose TTL stems from a rule of the file
-   * @param leftOutRows the rows that the file leaves out of a copy into Weir
+   * @param guessedTtls the elements and rows whose TTL stems from a rule in the operator's copy
+   *     file
+   * @param leftOutRows the rows that the copy file leaves out of a copy into Weir
    * @param failures the first 20
    * @param differences the first 20, by table, key and column, without values
    */
@@ -123,7 +126,8 @@ public record CopyView(
       int percent, int effectivePercent, Optional<String> held, long fromTarget, long fallbacks) {}
 
   /**
-   * Only a comparison that begins after {@code at} can prove the copy.
+   * An event after which the target may lack writes whose keys are unknown. Only a comparison that
+   * begins after {@code at} can verify the copy.
    *
    * @param voidsComparison whether it came after the latest comparison began
    */

@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param shareable the reads that may be coalesced
  * @param joined the reads that needed no query of their own; an estimate under {@code measure}
  * @param partitions the most read partitions
- * @param byRules its counts are parts of {@code joined}
+ * @param byRules the parts of {@code joined} that operators' rules have saved
  */
 public record CqlView(
     String node,

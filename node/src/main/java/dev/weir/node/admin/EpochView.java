@@ -1,9 +1,9 @@
 package dev.weir.node.admin;
 
 /**
- * The version of a range table.
+ * The version of a range table, which assigns hash ranges of channels to Weir nodes.
  *
- * @param coordinator the node that made the table
+ * @param coordinator the Weir node that made the table
  */
 public record EpochView(long number, String coordinator) {
 

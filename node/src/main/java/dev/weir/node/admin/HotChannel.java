@@ -1,7 +1,7 @@
 package dev.weir.node.admin;
 
 /**
- * A channel that is read often at a node.
+ * A chat channel that is read often at a node.
  *
  * @param channel its id, as text because JavaScript rounds large numbers
  * @param readsPerSecond reads from clients; a lower bound

@@ -1,14 +1,15 @@
 package dev.weir.node.admin;
 
 /**
- * One member of the region.
+ * One Weir node of the region. Its ranges are hash ranges of chat channels, whose requests meet at
+ * the owner so that they can coalesce.
  *
  * @param address where clients reach it
  * @param admin where operators reach it
  * @param weight its fraction of the ranges, relative to other members
  * @param phase {@code serving}, {@code draining} or {@code restarting}
  * @param present whether it is in the cluster view
- * @param coordinator whether it plans the range table
+ * @param coordinator whether it assigns the ranges to the members
  * @param owned the number of ranges that it owns
  * @param standby the number of ranges for which it is the standby
  */

@@ -8,12 +8,14 @@ import java.util.Optional;
  *
  * @param ready whether all checks pass
  * @param degraded whether the node is cut off from most of its region
- * @param epoch the range table's epoch; empty before the first table
+ * @param epoch the version of the table that assigns hash ranges of channels to nodes; empty before
+ *     the first table
  * @param ranges the number of ranges in the table
  * @param members sorted by name
  * @param database the local database's health; empty from an older node
  * @param traffic empty from an older node
- * @param decision empty without {@code cql.failover: auto} or {@code region}
+ * @param decision where {@code LOCAL_*} statements run; empty without {@code cql.failover: auto} or
+ *     {@code region}
  */
 public record NodeView(
     String node,

@@ -4,11 +4,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A region's latest override. The JSON calls it an order.
+ * A region's latest override: an operator's evacuation of the region, declaration that it is lost,
+ * or cancellation of either. The JSON calls it an order.
  *
  * @param kind {@code serve}, {@code evacuate} or {@code lost}
  * @param inForce false if it has expired or only cancels an earlier override
- * @param steps an evacuation's percentages; otherwise empty
+ * @param steps the percentage of requests that each step of an evacuation sends elsewhere;
+ *     otherwise empty
  * @param stepMillis the duration of each step
  * @param awayShare the percentage of the region's requests currently sent elsewhere
  * @param setAt in ISO 8601

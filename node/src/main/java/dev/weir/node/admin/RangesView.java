@@ -4,9 +4,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The response of {@code /ranges}. The owner of range {@code r} is {@code members[owners[r]]}.
+ * The response of {@code /ranges}: which Weir node owns each hash range of chat channels. The owner
+ * of range {@code r} is {@code members[owners[r]]}.
  *
- * @param epoch empty before the first table
+ * @param epoch the table's version; empty before the first table
  * @param members node names
  * @param standbys like {@code owners}; −1 for a range without a standby
  */

@@ -11,9 +11,9 @@ public sealed interface RegionCommand {
    * Sends the region's requests to the other regions.
    *
    * @param lasts the time until the evacuation expires
-   * @param steps non-decreasing percentages
+   * @param steps the percentage of requests that each step sends away; non-decreasing
    * @param each the duration of a step
-   * @param force whether to proceed even if the preflight fails
+   * @param force whether to proceed even if the check of the other regions' capacity fails
    */
   record Evacuate(Duration lasts, List<Integer> steps, Duration each, boolean force)
       implements RegionCommand {
@@ -38,7 +38,9 @@ public sealed interface RegionCommand {
     }
   }
 
-  /** Ends the catching up after the outage of this number, and an evacuation. */
+  /**
+   * Declares the region's data repaired after the outage of this number, and ends an evacuation.
+   */
   record Repaired(int outage) implements RegionCommand {
 
     @Override
@@ -47,7 +49,10 @@ public sealed interface RegionCommand {
     }
   }
 
-  /** Retires the claim of a node whose process has ended. */
+  /**
+   * Retires the claim of a node whose process has ended. A claim is the database row that tells the
+   * other nodes where a node runs {@code LOCAL_*} statements.
+   */
   record Forget(NodeId node) implements RegionCommand {
 
     @Override
@@ -56,7 +61,7 @@ public sealed interface RegionCommand {
     }
   }
 
-  /** Declares the region lost. */
+  /** Declares the region lost, so that writes do not wait for it. */
   record DeclareLost() implements RegionCommand {
 
     @Override

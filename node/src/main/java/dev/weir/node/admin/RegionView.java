@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A region as described by its latest digest.
+ * A region as described by its latest digest, the status report that regions send each other.
  *
  * @param number its number in message ids; empty if unknown
  * @param state {@code here} for the local region, else {@code fresh}, {@code stale} or {@code
@@ -12,11 +12,12 @@ import java.util.Optional;
  * @param ageMillis the time since the digest arrived; empty without a digest
  * @param clock its clock's offset from the local region's; empty if unknown
  * @param database its database's health; empty without a digest
- * @param epoch its range table's epoch; empty without a table
+ * @param epoch the version of its table that assigns hash ranges of channels to nodes; empty
+ *     without a table
  * @param nodes the nodes that reported recently
  * @param hot its most-read channels
  * @param load empty without a digest
- * @param order its latest override
+ * @param order an operator's latest override, such as an evacuation
  */
 public record RegionView(
     String region,

@@ -8,11 +8,12 @@ import java.util.Optional;
  *
  * @param node the responding node
  * @param region that node's region
- * @param bridged whether the node has a bridge
+ * @param bridged whether the node has a bridge, over which regions exchange status reports
  * @param siteMaster the node that represents the region on the bridge; empty if unknown
  * @param regions the local region, then the others by name
  * @param failover the node's failover state, if it has one
- * @param decision empty without {@code cql.failover: auto} or {@code region}
+ * @param decision where {@code LOCAL_*} statements run; empty without {@code cql.failover: auto} or
+ *     {@code region}
  */
 public record RegionsView(
     String node,

@@ -81,7 +81,7 @@ public final class RequestMetrics implements AnswerListener {
     latency.add(nanos);
   }
 
-  /** Returns the answers so far to requests that can fail over, which CQL requests cannot. */
+  /** Returns the number of answers so far to requests of Weir's own protocol, without CQL. */
   public long nativeAnswers() {
     return latency.read().total();
   }

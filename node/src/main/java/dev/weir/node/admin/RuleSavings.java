@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What rules add to the saving of a CQL endpoint.
+ * The database reads that a CQL endpoint has saved because of operators' statement rules.
  *
  * @param saved the reads that needed no query although {@code cql.share} is off or measures
  * @param reused the reads that got an earlier query's answer under {@code max-age}
@@ -17,7 +17,7 @@ public record RuleSavings(long saved, long reused, List<Rule> rules) {
   /** A rule, with its target in words. */
   public record Rule(String id, String action, String value, String target) {}
 
-  /** Adds another node's. */
+  /** Adds another node's savings. */
   public RuleSavings plus(RuleSavings other) {
     return new RuleSavings(
         saved + other.saved,

@@ -4,11 +4,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The response of {@code /storage}: the keyspace's storage format.
+ * The response of {@code /storage}: the storage format of Weir's message tables. In format 1, a
+ * partition holds ten days of a channel. In format 2, that time span varies by channel.
  *
  * @param format the format that nodes read, 1 or 2
  * @param stage {@code format-1}, {@code format-2}, or a stage in between
- * @param from the id time at which format 2 starts; empty in format 1
+ * @param from the time, as contained in message ids, at which format 2 starts; empty in format 1
  * @param olderNodesCanStart whether the schema admits nodes without format 2
  * @param obstacles why a change to the other format would be refused; empty while this node runs
  *     one

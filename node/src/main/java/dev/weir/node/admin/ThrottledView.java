@@ -20,7 +20,8 @@ import java.util.stream.Stream;
  *
  * @param region of the node that has throttled the most
  * @param cql false for the native port
- * @param measured whether its requests only would have waited
+ * @param measured whether throttling is a dry run, which counts requests and delays none
+ * @param agoMillis the time since a request last waited
  * @param callers the busiest first
  * @param shard the database node and shard of its first replica; empty if unknown, as from an older
  *     node
@@ -118,7 +119,7 @@ public record ThrottledView(
     return held.entrySet().stream().map(it -> new Caller(it.getKey(), it.getValue())).toList();
   }
 
-  /** Equal for the entries that describe the same hold. */
+  /** Returns a key that is equal for all nodes' entries about the same throttled requests. */
   public List<Object> identity() {
     return List.of(cql, table, key, writes, measured, meansOverload() ? where() : "");
   }

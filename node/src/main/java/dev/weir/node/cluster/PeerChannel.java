@@ -34,7 +34,10 @@ public final class PeerChannel implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(PeerChannel.class);
   private static final String FORK = "weir";
 
-  /** The incarnation of each node that listens. No method blocks. */
+  /**
+   * The incarnation of each node that listens: its JGroups UUID, which is new at each start. No
+   * method blocks.
+   */
   public interface Directory {
 
     Optional<String> get(String node);

@@ -1,5 +1,6 @@
 /**
- * The JGroups stack and its configuration. Both the region's cluster and the bridge use it.
+ * The JGroups stack and its configuration. Both the region's cluster and the bridge between regions
+ * use it.
  *
  * <p>Start at {@link dev.weir.node.cluster.JGroupsStack}. Creating a channel may block, because it
  * resolves the node's own name. The members' names are resolved at each discovery.

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One channel's running queries (flights), batches and observed session tokens. A flight claims the
  * tokens observed before it started. A read joins it only if those claims cover the read's tokens.
- * Guarded by the stripe's lock.
+ * Guarded by the channel's lock in {@link FlightTable}.
  */
 final class ChannelFlights {
 
@@ -87,7 +87,10 @@ final class ChannelFlights {
     observed.add(token);
   }
 
-  /** Seals all running flights after a write, and returns how many were newly sealed. */
+  /**
+   * Seals all running flights after a write, so that only EVENTUAL reads join them. Returns how
+   * many were newly sealed.
+   */
   int seal() {
     int sealed = 0;
     for (Flight<?> flight : running()) {
@@ -173,7 +176,8 @@ final class ChannelFlights {
   }
 
   /**
-   * Batches a tail read that no running flight can serve, until the running tail reads complete.
+   * Batches a tail read that no running flight can serve, until the running tail reads complete. A
+   * tail read asks for the messages after a cursor.
    */
   private <A extends Answer> boolean batchBehindTailReads(
       Waiter<A> waiter, Request<A> request, Call call, JoinContext context) {
@@ -235,7 +239,10 @@ final class ChannelFlights {
     return flight;
   }
 
-  /** Creates at most one hedge for each slow flight, as far as the budget allows. */
+  /**
+   * Creates at most one hedge, a speculative second query, for each slow flight, as far as the
+   * budget allows.
+   */
   List<Flight<?>> hedge(long nowNanos, RetryBudget budget) {
     List<Flight<?>> slow = new ArrayList<>(0);
     for (Flight<?> flight : latest.values()) {

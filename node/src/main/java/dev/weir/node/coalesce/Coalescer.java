@@ -31,7 +31,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Coalesces concurrent reads of the native port into one query, called a flight.
+ * Coalesces concurrent reads of Weir's own protocol (the native port) into one query, called a
+ * flight.
  *
  * <ol>
  *   <li>A read joins a flight that fetches its data and started after everything its session has
@@ -185,7 +186,7 @@ public final class Coalescer implements RequestHandler {
     return false;
   }
 
-  /** Runs a read outside any flight. Its token is still observed. */
+  /** Runs a read outside any flight. The session token of its answer is still recorded. */
   private <A extends Answer> CompletionStage<Served<A>> readAlone(
       Request<A> request, ChannelId channel, Call call) {
     return next.handle(request, call)

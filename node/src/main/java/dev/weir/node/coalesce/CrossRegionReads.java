@@ -25,10 +25,10 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves reads of sessions that have seen a remote region, whose writes may not have replicated
- * yet. Unless the local replicas are known to have caught up, the read goes to all replicas. It
- * waits for half its remaining time, up to a limit. On failure, or while the breaker is open, it
- * returns local data marked as degraded.
+ * Serves reads of sessions that have read or written in a remote region, as their session tokens
+ * show. That region's writes may not have replicated yet. Unless the local replicas are known to
+ * have caught up, the read goes to all replicas. It waits for half its remaining time, up to a
+ * limit. On failure, or while the breaker is open, it returns local data marked as degraded.
  *
  * <p>Only the wait is cut short; the query keeps its full deadline. The store's limit on
  * cross-region statements thus sees it complete, and does not mistake a distant region for a dead

@@ -16,12 +16,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One running query and its waiters. The query starts after the flight is created, and thus after
- * all session tokens that the node had observed by then. Those tokens are the flight's
- * <i>claims</i>.
+ * One running query and the coalesced reads that wait for it. A session token marks the end of a
+ * client's earlier read or write, which its next read must reflect. The query starts after the
+ * flight is created, and thus after all session tokens that the node had observed by then. Those
+ * tokens are the flight's <i>claims</i>.
  *
  * <p>Later stages see the flight as their caller, which is gone once no waiter is left. The caller
- * methods are thread-safe; everything else is guarded by the stripe's lock.
+ * methods are thread-safe; everything else is guarded by the channel's lock in {@link FlightTable}.
  *
  * <p>The flight's span belongs to the trace of the first sampled read among those that it starts
  * with. Without one it has no span, because a later read has missed the query's start.
@@ -237,7 +238,7 @@ final class Flight<A extends Answer> extends RequestProgress {
     return sealed;
   }
 
-  /** Seals the flight, and returns whether it was open. */
+  /** Closes the flight to all but EVENTUAL reads, and returns whether it was open. */
   boolean seal() {
     boolean was = !sealed && !ended;
     sealed = true;

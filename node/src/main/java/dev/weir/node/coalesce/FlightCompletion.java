@@ -20,7 +20,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/** Distributes a flight's answer: each waiter gets all of it or its part. */
+/**
+ * Distributes the answer of a coalesced query ({@link Flight}) to the reads that wait for it. Each
+ * gets the whole answer, or the part of the page that it asked for.
+ */
 final class FlightCompletion<A extends Answer> {
 
   private final Flight<A> flight;
@@ -78,7 +81,10 @@ final class FlightCompletion<A extends Answer> {
     return waiter.explained ? receipt.with(explanation(waiter)) : receipt;
   }
 
-  /** This node's step, followed by the step of the node that the flight was sent to, if any. */
+  /**
+   * Explains how a read was served: this node's step, followed by the step of the node that the
+   * flight was sent to, if any.
+   */
   Explanation explanation(Waiter<A> waiter) {
     List<Step> steps = new ArrayList<>();
     List<Step> behind = served.receipt().explanation().map(Explanation::steps).orElse(List.of());

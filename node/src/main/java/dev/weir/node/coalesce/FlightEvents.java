@@ -2,7 +2,10 @@ package dev.weir.node.coalesce;
 
 import dev.weir.messages.Explanation.Role;
 
-/** Listener for coalescing metrics. Called on any thread; must be fast. */
+/**
+ * Listener for coalescing metrics. A flight is one running query and the reads that wait for it.
+ * Called on any thread; must be fast.
+ */
 public interface FlightEvents {
 
   /** Ignores all events. */
@@ -30,10 +33,10 @@ public interface FlightEvents {
   /** A read could not join a running flight. */
   void refused(JoinRefusal reason);
 
-  /** A write sealed this many flights. */
+  /** A write closed this many flights to new reads, except EVENTUAL ones. */
   void sealed(int flights);
 
-  /** A slow flight was hedged. */
+  /** A slow flight got a speculative second query. */
   void hedged();
 
   /** A flight lost its last waiter before it completed. */

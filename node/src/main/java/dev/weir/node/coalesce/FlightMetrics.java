@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.function.Function;
 
-/** The metrics of coalescing. */
+/** The metrics of coalescing. A flight is one running query and the reads that wait for it. */
 public final class FlightMetrics implements FlightEvents {
 
   public static final MetricGroup METRICS = new MetricGroup("Coalescing");

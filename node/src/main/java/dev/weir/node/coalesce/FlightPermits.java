@@ -11,9 +11,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits a channel's concurrent flights and queues the excess reads. A flight holds its permit
- * until its query ends, even without waiters. Identical reads form a batch, which starts when a
- * permit is free or the join cut-off has passed. Guarded by the stripe's lock.
+ * Limits a channel's concurrent queries (flights) and queues the excess reads. A flight holds its
+ * permit until its query ends, even without waiters. Identical reads form a batch, which starts
+ * when a permit is free or {@code flights.join-cut-off} has passed. Guarded by the channel's lock
+ * in {@link FlightTable}.
  */
 final class FlightPermits {
 

@@ -6,7 +6,7 @@ import dev.weir.node.foundation.config.Settings;
 import java.time.Duration;
 
 /**
- * The limits of coalescing.
+ * The limits of coalescing. A flight is one running query and the reads that wait for it.
  *
  * @param waitersPerFlight does not apply to the waiters of a failed flight, which may all move to a
  *     later one

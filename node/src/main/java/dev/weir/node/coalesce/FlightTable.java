@@ -24,7 +24,11 @@ import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.ToIntFunction;
 
-/** A node's flights and observed session tokens, by channel. Thread-safe through lock striping. */
+/**
+ * Holds a node's running queries ({@link Flight}s) by channel, so that a new read finds one to
+ * join. It also holds each channel's {@link ObservedTokens}, which decide whether joining is safe.
+ * Thread-safe through lock striping.
+ */
 final class FlightTable {
 
   private static final int STRIPES = 64;
@@ -296,8 +300,9 @@ final class FlightTable {
     record Leads<A extends Answer>(Flight<A> flight) implements JoinResult<A> {}
 
     /**
-     * The channel has too many flights, so the read runs uncoalesced. It carries its claims,
-     * because it may still join a flight at the owner.
+     * The channel has too many flights, so the read runs uncoalesced. It carries the session tokens
+     * that its answer must reflect ({@code claims}), because it may still join a flight at the
+     * owner.
      */
     record Alone<A extends Answer>(Tokens claims) implements JoinResult<A> {}
 

@@ -1,12 +1,12 @@
 package dev.weir.node.coalesce;
 
-/** Why a read could not join a running flight of the same request. */
+/** Why a read could not join a running query (flight) of the same request. */
 public enum JoinRefusal {
   /** A write ended after the flight started. */
   SEALED,
   /** The session has seen something that the flight may miss. */
   NOT_COVERED,
-  /** The flight is older than the cut-off. */
+  /** The flight is older than {@code flights.join-cut-off}. */
   TOO_OLD,
   /** The flight has a weaker read level. */
   WEAKER,

@@ -6,10 +6,12 @@ import dev.weir.messages.Token;
 import dev.weir.messages.Tokens;
 
 /**
- * The session tokens that this node has observed for one channel: a small version vector. A read
- * that starts later comes after all of them. A missing token costs a query but never consistency,
- * so a full vector drops its oldest token. A reader's own tokens are never dropped. Guarded by the
- * stripe's lock.
+ * The session tokens that this node has observed for one channel: a small version vector. A token
+ * marks the end of a read or write. A query (flight) that starts later reflects all observed
+ * tokens, called its claims, so reads that carry those tokens may join it.
+ *
+ * <p>A missing token costs a query but never consistency, so a full vector drops its oldest token.
+ * A reader's own tokens are never dropped. Guarded by the channel's lock in {@link FlightTable}.
  */
 final class ObservedTokens {
 

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * A node's view of which node owns each channel.
+ * A node's view of which node owns each channel. Reads meet at the owner to coalesce.
  *
  * @param table the node's current range table
  */

@@ -17,9 +17,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks how much of each channel the local replicas have caught up on. A read of all replicas
- * repairs differences before it answers. Afterwards the local region has every earlier write within
- * the range of that page.
+ * Tracks how much of each channel the local replicas have caught up on, so that a session from
+ * another region can read locally. A read of all replicas repairs differences before it answers.
+ * Afterwards the local region has every earlier write within the range of that page.
  *
  * <pre>
  *                       from                          now

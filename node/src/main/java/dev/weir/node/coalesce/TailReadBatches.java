@@ -15,8 +15,8 @@ import java.util.List;
 /**
  * Batches one channel's tail reads, which ask for the messages after a cursor, so that one query
  * serves many cursors. Reads that are more than a page behind are not batched. Lagging reads have
- * their own batches, because their long queries would delay followers. Guarded by the stripe's
- * lock.
+ * their own batches, because their long queries would delay followers, whose cursors are near the
+ * newest message. Guarded by the channel's lock in {@link FlightTable}.
  */
 final class TailReadBatches {
 

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read that waits for a flight, and the future of its response. It is kept small, because a
- * flight may have ten thousand.
+ * A read that waits for a coalesced query ({@link Flight}), and the future of its response. It is
+ * kept small, because a flight may have ten thousand.
  */
 final class Waiter<A extends Answer> extends CompletableFuture<Served<A>> implements FlightWaiter {
 
@@ -27,7 +27,7 @@ final class Waiter<A extends Answer> extends CompletableFuture<Served<A>> implem
   /** Whether a peer forwarded the read and will retry it on failure. */
   final boolean forwarded;
 
-  /** Set with {@code joinedNanos} on joining, under the stripe's lock. */
+  /** Set with {@code joinedNanos} on joining, under the {@link FlightTable}'s lock. */
   Role role = Role.LED;
 
   long joinedNanos;

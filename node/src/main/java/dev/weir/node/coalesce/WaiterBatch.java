@@ -10,8 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads that wait for a flight that has not started yet. The flight claims the tokens of all of
- * them. Guarded by the stripe's lock.
+ * Reads that wait for a coalesced query ({@link Flight}) that has not started yet. The query
+ * carries the session tokens of all of them, so its answer is new enough for each. Guarded by the
+ * channel's lock in {@link FlightTable}.
  */
 class WaiterBatch<A extends Answer> {
 

@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * A node's settings for {@code weir copy}.
  *
- * @param directory {@code copy.secrets}
+ * @param directory holds the target database's password and TLS files ({@code copy.secrets})
  */
 public record CopyConfig(Optional<Path> directory, int workers) {
 

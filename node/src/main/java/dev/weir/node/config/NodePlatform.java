@@ -21,8 +21,9 @@ import java.util.random.RandomGenerator;
  * @param threads creates a named scheduler that runs one task at a time. The node shuts each one
  *     down, and waits up to a second each for two of them
  * @param store the local region's store; the caller closes it
- * @param leases the local region's worker leases
- * @param overrides the operators' overrides, stored in the local region's database
+ * @param leases the local region's leases of worker numbers, which keep message ids unique
+ * @param overrides the operators' overrides, such as evacuations, stored in the local region's
+ *     database
  * @param map the region's shared map, already joined; the node closes it
  */
 public record NodePlatform(

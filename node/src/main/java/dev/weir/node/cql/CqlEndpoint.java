@@ -381,7 +381,8 @@ public final class CqlEndpoint implements AutoCloseable {
   }
 
   /**
-   * Ends the partitions' window, so only one sampler may call this.
+   * Returns the read counts for telemetry. Each call starts a new counting window for the
+   * partitions, so only one sampler may call this.
    *
    * @param partitions how many of the most-read partitions to list
    */

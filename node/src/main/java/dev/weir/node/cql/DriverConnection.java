@@ -60,7 +60,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   /** A driver that reads none of its answers for this long is closed. */
   private static final Duration UNREAD = Duration.ofSeconds(10);
 
-  /** At most one fallback mark in this time is a warning. */
+  /** At most one {@link FallbackMark} in this time becomes a warning, which drivers log. */
   private static final Duration WARNING_PAUSE = Duration.ofSeconds(10);
 
   /** One connection stops being read when its requests hold this part of the buffer. */

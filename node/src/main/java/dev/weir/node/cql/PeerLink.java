@@ -9,9 +9,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The receiving end of a connection over which a peer forwards requests. The peer withdraws a
- * request whose driver is gone. This node tells the peer when it has lost its database. Runs on the
- * connection's event loop.
+ * The receiving end of a connection over which a peer, another Weir node, forwards requests. The
+ * peer withdraws a request whose driver is gone. This node tells the peer when it has lost its
+ * database. Runs on the connection's event loop.
  */
 final class PeerLink {
   private final EndpointContext context;

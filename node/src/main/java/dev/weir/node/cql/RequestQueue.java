@@ -27,7 +27,7 @@ import java.util.function.Function;
  */
 final class RequestQueue {
 
-  /** The answers that a paced connection expects take this part of the buffer. */
+  /** Once an answer has found no room, running requests may expect 1/16 of the buffer. */
   private static final int WINDOW_PARTS = 16;
 
   /** A new size makes up an eighth of the moving average. */

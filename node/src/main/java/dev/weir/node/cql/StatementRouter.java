@@ -71,7 +71,7 @@ final class StatementRouter {
             this::rewriteSystemTables,
             // Finds the operator's rules, before coalescing, because they may differ by caller.
             matchRules(session::asCaller),
-            // Ends kept answers after a write, once both databases of a copy have answered.
+            // Invalidates answers cached for max-age, before a write's driver gets its answer.
             rules::noteWrite,
             // Asks for columns that ALTER can change, before that flag enters the coalescing key.
             preparation::askForAlterableColumns,

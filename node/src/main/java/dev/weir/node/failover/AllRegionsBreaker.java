@@ -10,8 +10,9 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The circuit breaker for reads of all regions' replicas, which only time out while a region is
- * down. When open, it allows one trial read per second. Thread-safe and non-blocking.
+ * The circuit breaker for requests that need replicas in every region. While a region is down, such
+ * requests would only fail or time out. When open, the breaker allows one trial per second.
+ * Thread-safe and non-blocking.
  */
 public final class AllRegionsBreaker {
 
@@ -22,7 +23,7 @@ public final class AllRegionsBreaker {
   private final CircuitBreaker breaker;
   private final Ticker ticker;
 
-  /** When the last trial read started. */
+  /** When the last trial started. */
   private volatile long triedNanos;
 
   /**

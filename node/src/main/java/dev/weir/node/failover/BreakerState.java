@@ -8,6 +8,6 @@ public enum BreakerState {
   OPEN,
   /** Probes or trial requests are testing the region. */
   HALF_OPEN,
-  /** The probes succeeded, and the region gets a growing percentage of its channels. */
+  /** The probes succeeded, and the region gets a growing percentage of its traffic. */
   RETURNING
 }

@@ -33,8 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repairs the local database after an outage, with the writes that remote regions stored meanwhile.
- * Hinted handoff usually does that, but a killed database process loses the hints in its memory.
+ * Repairs Weir's own message tables in the local database after an outage, with the writes that
+ * remote regions stored meanwhile. Hinted handoff usually does that, but a killed database process
+ * loses the hints in its memory. {@code CatchUp} repairs the users' CQL tables.
  *
  * <p>A read of all replicas repairs the differences it finds. After an outage this stage runs such
  * reads in the background for:

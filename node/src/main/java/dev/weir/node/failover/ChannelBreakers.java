@@ -19,9 +19,9 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Circuit breakers for channels that fail in a healthy region, such as on a dead replica set or a
- * bad partition. A channel gets a breaker when it fails and loses it when it recovers. At the
- * limit, the least recently used closed breaker is evicted.
+ * Circuit breakers for message channels that fail in a healthy region, such as on a dead replica
+ * set or a bad partition. A channel gets a breaker when it fails and loses it when it recovers. At
+ * the limit, the least recently used closed breaker is evicted.
  *
  * <p>Thread-safe. A healthy channel costs one map lookup; creating a breaker takes a lock.
  */

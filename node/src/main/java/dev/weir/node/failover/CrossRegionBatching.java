@@ -16,10 +16,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Spaces out one channel's reads to a remote region. A read that closely follows another is
- * delayed, so more reads join its flight. Distant regions get this effect from latency alone.
- * Between close regions, a hot channel would otherwise double the remote region's queries. Rarely
- * read channels see no delay.
+ * Spaces out one message channel's reads to a remote region. A read that closely follows another is
+ * delayed, so that more reads coalesce with it into one query. Distant regions get this effect from
+ * latency alone. Between close regions, a hot channel would otherwise double the remote region's
+ * queries. Rarely read channels see no delay.
  *
  * <p>Thread-safe. One thread calls {@link #tick} every few milliseconds.
  */

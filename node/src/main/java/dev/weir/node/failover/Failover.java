@@ -52,8 +52,8 @@ public final class Failover implements RequestHandler, SharedStage {
   /**
    * Creates the stage.
    *
-   * @param awayFraction the percentage of channels evacuated to remote regions; read for every
-   *     request
+   * @param awayFraction the percentage of message channels that an operator has evacuated to remote
+   *     regions; read for every request
    * @param budget pays for retries and hedges; every caller's request deposits into it
    */
   public Failover(

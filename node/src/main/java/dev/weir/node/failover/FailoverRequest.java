@@ -18,9 +18,10 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request's attempts across regions, ending in exactly one outcome. Each event (answer,
- * failure, tick) is evaluated under the lock and yields the next step, which runs outside it. The
- * first success wins. Only a degraded remote answer waits while another attempt may do better.
+ * The attempts of one request for Weir's message tables across regions, ending in exactly one
+ * outcome. Each event (answer, failure, tick) is evaluated under the lock and yields the next step,
+ * which runs outside it. The first success wins. Only a degraded remote answer, which may lack
+ * another region's writes, waits while another attempt may do better.
  *
  * @param <A> the answer type
  */

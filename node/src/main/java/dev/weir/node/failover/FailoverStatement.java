@@ -36,10 +36,10 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A write that may have run is sent again only if it is idempotent, and is never reported as
  *       not run.
- *   <li>An answer under a revoked {@link ModeLease} is discarded, because the region may have
- *       moved.
+ *   <li>An answer under a revoked {@link ModeLease} is discarded, because the region's nodes may
+ *       since have agreed to run statements elsewhere.
  *   <li>A write that only the failover region has is acknowledged after its journal entries, and
- *       only under a lease.
+ *       only under a lease. The journal lists the partitions to repair after the outage.
  * </ul>
  *
  * <p>Each event is evaluated under the lock and yields the next step, which runs outside it.
@@ -85,7 +85,7 @@ final class FailoverStatement<T> {
   private final class Attempt implements Callback<T> {
     final Route route;
 
-    /** Null unless the statement follows the region's decision. */
+    /** Null unless the statement has a {@code LOCAL_*} level, and so follows the routing mode. */
     final @Nullable ModeLease modeLease;
 
     /** Gives the write of its journal entries once it has succeeded; null if it needs none. */

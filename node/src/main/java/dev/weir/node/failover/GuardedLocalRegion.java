@@ -9,7 +9,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.IntSupplier;
 
-/** The local region, protected by a bulkhead, the region's breaker and channel breakers. */
+/**
+ * Decides whether the local database gets a request. It combines a concurrency limit (the
+ * bulkhead), the region's circuit breaker, and the breakers of single message channels.
+ */
 final class GuardedLocalRegion extends GuardedRegion {
 
   private static final int ALL = 100;
@@ -77,7 +80,7 @@ final class GuardedLocalRegion extends GuardedRegion {
     return !singleRegion && !bestRegion && breaker.isOpen();
   }
 
-  /** Whether the failure has lasted long enough for the whole region to leave. */
+  /** Whether the failure has lasted long enough for the whole region to fail over. */
   boolean isDown() {
     return isFailedOver() && outage.hasExpired();
   }
@@ -86,7 +89,10 @@ final class GuardedLocalRegion extends GuardedRegion {
     return outage.isFailing();
   }
 
-  /** Whether the local database serves all requests well. A single region ignores hold-downs. */
+  /**
+   * Whether the local database serves all requests well. Without remote regions, steadily passing
+   * probes suffice, even before the breaker closes.
+   */
   boolean isHealthy() {
     return breaker.state() == BreakerState.CLOSED || (singleRegion && breaker.passesProbes());
   }

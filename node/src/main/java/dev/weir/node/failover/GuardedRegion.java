@@ -8,8 +8,9 @@ import io.github.resilience4j.bulkhead.BulkheadConfig;
 import java.time.Duration;
 
 /**
- * A region protected by a bulkhead and circuit breakers. Each admitted attempt must call {@link
- * #recordOutcome} and {@link #release} exactly once. Thread-safe and non-blocking.
+ * A region that failover can send requests to, protected by a concurrency limit (the bulkhead) and
+ * circuit breakers. Each admitted attempt must call {@link #recordOutcome} and {@link #release}
+ * exactly once. Thread-safe and non-blocking.
  */
 abstract sealed class GuardedRegion permits GuardedLocalRegion, GuardedRemoteRegion {
 

@@ -21,8 +21,9 @@ public interface HealthProbe {
   Get NOTHING = new Get(new ChannelId(0), MessageId.of(1, 0, 0, 0));
 
   /**
-   * Marks the answer to {@link #NOTHING} of a region whose breaker is not closed. The mark's time
-   * is 0, so it declares no missing write.
+   * Marks the answer to {@link #NOTHING} of a region whose breaker is not closed. The probing
+   * region thus learns that failing over there may not help. The mark's time is 0, so it declares
+   * no missing write.
    */
   static <A extends Answer> Served<A> markUnhealthy(Served<A> served, int region) {
     var mark = Optional.of(new Degraded(Degraded.Reason.OTHER_REGION, region, 0));

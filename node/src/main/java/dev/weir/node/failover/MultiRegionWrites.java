@@ -23,9 +23,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles EVERY_REGION writes while a region is declared lost. The database has no consistency
- * level for "every region but one". This stage therefore sends one write to each remaining region
- * and waits for all of them. The response names the region that was left out.
+ * Handles EVERY_REGION writes of messages while an operator has declared a region lost. The
+ * database has no consistency level for "every region but one". This stage therefore sends one
+ * write to each remaining region and waits for all of them. The response names the region that was
+ * left out.
  */
 public final class MultiRegionWrites implements RequestHandler {
 

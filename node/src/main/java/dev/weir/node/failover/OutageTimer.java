@@ -1,8 +1,9 @@
 package dev.weir.node.failover;
 
 /**
- * Tells an outage of the local database from a stall that its callers can wait for. It times the
- * probes, because a breaker stays open after a stall has ended. Thread-safe.
+ * Tells an outage of the local database from a stall that its callers can wait for. Only an outage
+ * moves the region's {@code LOCAL_*} statements to another region. The timer measures how long the
+ * probes have failed, because a breaker stays open after a stall has ended. Thread-safe.
  */
 final class OutageTimer {
 

@@ -14,7 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The circuit breaker of the local database. It drives a Resilience4j breaker manually, to add
- * stall detection, closing by probes only, and a gradual return.
+ * stall detection, closing by probes only, and a gradual return of traffic. The <i>hold-down</i> is
+ * the least time that the breaker stays open.
  *
  * <pre>
  *            half of a second's calls fail or are slow, or a stall

@@ -14,7 +14,10 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** This node's clients of the remote regions, one per region. Thread-safe. */
+/**
+ * The Weir clients through which this node sends message requests to the remote regions, one per
+ * region. Thread-safe.
+ */
 public final class RegionClients implements AutoCloseable {
 
   private record RemoteRegionHandler(
@@ -74,8 +77,8 @@ public final class RegionClients implements AutoCloseable {
   }
 
   /**
-   * Leases a worker number from the first reachable region. Ids generated with it carry that
-   * region's number.
+   * Leases a worker number, which keeps message ids unique, from the first reachable region. Ids
+   * generated with it carry that region's number.
    *
    * @param failure the local region's error, returned if no region is reachable
    */

@@ -16,7 +16,7 @@ import java.util.LongSummaryStatistics;
  *
  * <ol>
  *   <li>Both databases stall for a moment, and both breakers open.
- *   <li>Both answer probes quickly again, and the hold-downs keep the breakers open.
+ *   <li>Both answer probes quickly again, but the breakers stay open for their minimum time.
  *   <li>Each region sends its callers to the other, which serves them as a last resort.
  * </ol>
  *
@@ -96,8 +96,8 @@ final class RegionLatencyComparison {
   }
 
   /**
-   * Estimates a remote probe's latency without coalescing. A probe that joins another node's flight
-   * waits half as long on average.
+   * Estimates a remote probe's latency without coalescing. A probe that joins another probe's
+   * running query waits half as long on average.
    */
   private static double unsharedNanos(LongSummaryStatistics remote) {
     return Math.min(remote.getMax(), 2 * remote.getAverage());

@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * A local or remote region that can serve requests. Its handler must complete every call by the
- * deadline, or bulkhead permits leak.
+ * deadline. Otherwise permits of the region's concurrency limit leak.
  */
 public interface RegionTarget {
 

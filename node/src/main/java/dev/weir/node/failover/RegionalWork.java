@@ -22,9 +22,7 @@ public interface RegionalWork<T> extends Work<T> {
     /** Its level means the same everywhere, and may need this region's replicas. */
     ANY_COORDINATOR,
 
-    /**
-     * It reads one local replica, which promises nothing that a higher level would have to keep.
-     */
+    /** It reads at {@code LOCAL_ONE}. That level may miss writes anyway, so it is never raised. */
     LOCAL_REPLICA,
 
     /** Its level is local, so the node's routing mode decides. */
@@ -45,10 +43,10 @@ public interface RegionalWork<T> extends Work<T> {
   /** Whether a second run provably changes nothing. */
   boolean isIdempotent();
 
-  /** Says how the later stages send it next. They send it unchanged by default. */
+  /** Sets whether the next attempt at the local database is each-quorum. By default it is not. */
   void aimAtLocal(boolean eachQuorum);
 
-  /** Keeps the later stages from sending it. False if they have. */
+  /** Cancels the attempt at the local database. Returns false if it has already been sent. */
   boolean withdrawFromLocal();
 
   void sendTo(Region region, boolean eachQuorum, Callback<T> reply);
@@ -56,10 +54,16 @@ public interface RegionalWork<T> extends Work<T> {
   /** Declares that an answer of this region may lack another region's last writes. */
   T markIncomplete(T answer, Region servedBy);
 
-  /** Adds the fallback mark, which exempts an answer from the region's guarantee. */
+  /**
+   * Adds the fallback mark, which tells the driver that the answer may miss its consistency level's
+   * guarantee.
+   */
   T markFallback(T answer, Region servedBy);
 
-  /** The partitions that it writes; empty if not even their tables are known. */
+  /**
+   * The partitions that it writes, for the repair after an outage; empty if not even their tables
+   * are known.
+   */
   List<JournalEntry> journalEntries();
 
   /** Whether it has waited too long for a region. */

@@ -33,8 +33,8 @@ record RequestTraits(
   /**
    * Classifies a request.
    *
-   * @param localRegion the local region's number. Reads with remote tokens depend on remote
-   *     regions, so they are no health signal
+   * @param localRegion the local region's number. Reads whose session tokens name another region's
+   *     writes depend on that region, so they are no health signal
    * @param usual the durability of writes that specify none
    */
   static RequestTraits of(Request<?> request, Call call, int localRegion, Durability usual) {
@@ -66,8 +66,8 @@ record RequestTraits(
   }
 
   /**
-   * The channel's fixed percentile, 0 to 99. A step of p percent covers all percentiles below p.
-   * Requests without a channel are evacuated first and return last.
+   * The channel's fixed percentile, 0 to 99. A region that takes p percent of its traffic serves
+   * the percentiles below p. Requests without a channel are evacuated first and return last.
    */
   int place() {
     return channel.map(ChannelId::place).orElse(99);

@@ -15,7 +15,9 @@ import java.util.List;
 
 /**
  * Lists the regions where a CQL statement may run. The list depends on its consistency level, the
- * circuit breakers and the node's {@link RoutingMode}.
+ * circuit breakers and the node's {@link RoutingMode}. An <i>each-quorum</i> route raises a {@code
+ * LOCAL_*} level to a quorum in every region. A <i>fallback</i> route may miss the level's
+ * guarantee, so its answer is marked.
  */
 final class StatementRoutes {
 
@@ -78,7 +80,10 @@ final class StatementRoutes {
         .anyMatch(remote -> work.mayHaveReplicasIn(remote.region()));
   }
 
-  /** Returns the routes that keep the statement's promise, best first, and then its fallbacks. */
+  /**
+   * Returns the routes that keep the consistency level's guarantee, best first, and then its
+   * fallbacks.
+   */
   List<Route> of(RegionalWork<?> work, ModeLease modeLease) {
     return switch (work.reach()) {
       case ANY_REPLICA, ANY_COORDINATOR -> anywhere(work, false);

@@ -18,8 +18,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 
 /**
- * Counts the worker numbers and eighths that clients can still lease. Only the lease table knows,
- * because any node grants and renews leases.
+ * Counts the worker numbers that clients can still lease to generate unique message ids. It also
+ * counts the free eighths, each 128 of a number's 1,024 ids per millisecond. The counts come from
+ * the lease table, because any node grants and renews leases.
  *
  * <p>A scrape starts the table's read and reports the latest count. It never waits for the
  * database, and a node without a scraper reads nothing. Thread-safe.

@@ -14,7 +14,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The metrics of worker leases. */
+/**
+ * The metrics of {@linkplain WorkerLeases leased worker numbers}, which keep message ids unique.
+ */
 public final class LeaseMetrics {
 
   public static final MetricGroup METRICS = new MetricGroup("Worker leases");
@@ -47,7 +49,10 @@ public final class LeaseMetrics {
   private final Counter granted;
   private final Counter refused;
 
-  /** When each slot's latest lease expires. Bounded by the region's slots. */
+  /**
+   * When the latest lease of each {@linkplain LeaseSlots slot} expires. Bounded by the region's
+   * slots.
+   */
   private final Map<Integer, Deadline> expiries = new ConcurrentHashMap<>();
 
   LeaseMetrics(MeterRegistry registry, Ticker ticker) {

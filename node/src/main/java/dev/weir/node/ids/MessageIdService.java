@@ -10,11 +10,11 @@ import java.time.Instant;
 import java.util.function.LongFunction;
 
 /**
- * Generates message ids for clients without a worker lease. Each id sorts after everything the
- * client has seen.
+ * Generates message ids for clients that have leased no worker number to generate their own. Each
+ * id sorts after everything the client has seen.
  *
- * <p>A client that has read a message from the future gets ids from a separate clock. The ids of
- * other clients thus stay close to wall time.
+ * <p>A client that has read a message with a future timestamp gets ids from a separate clock. The
+ * ids of other clients thus stay close to wall time.
  */
 public final class MessageIdService implements LongFunction<MessageId> {
 

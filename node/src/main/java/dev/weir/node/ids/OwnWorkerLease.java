@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the node's own worker lease, which it needs to generate ids for clients without one. All
- * other requests work without it.
+ * Obtains and renews the lease of the node's own worker number, the part of a message id that keeps
+ * it unique. The node needs it only to generate ids for clients that have no number.
  */
 public final class OwnWorkerLease {
 

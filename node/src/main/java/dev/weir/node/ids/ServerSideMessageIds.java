@@ -20,14 +20,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 
 /**
- * Generates message ids for clients without a worker number, and recovers from clock steps.
+ * Generates message ids for clients without a worker number, and recovers from clock steps. A
+ * worker number is the leased part of an id that keeps it unique.
  *
  * <p>Ids never go backwards, and a lease covers a span of wall time. A clock step larger than
  * {@code limits.clock-drift} therefore invalidates both:
  *
  * <ol>
  *   <li>After the step the node generates no ids, because the new time may be wrong.
- *   <li>Once the clock is confirmed, the node starts over with a new lease.
+ *   <li>Once other clocks confirm the time, the node starts over with a new lease.
  * </ol>
  *
  * <p>Thread-safe.

@@ -19,8 +19,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Leases the local region's worker numbers and eighths to clients and nodes. Never forwards a
- * request to a remote region. Thread-safe.
+ * Answers requests to lease or return the local region's worker numbers, which keep message ids
+ * unique. It adds deadlines and metrics to {@link WorkerLeases}, which also explains eighths. Never
+ * forwards a request to a remote region. Thread-safe.
  */
 public final class WorkerLeaseService implements LeaseHandler {
 

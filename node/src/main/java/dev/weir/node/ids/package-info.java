@@ -1,6 +1,6 @@
 /**
- * Hands out the worker numbers that {@code lease} leases, and generates message ids for clients
- * that have none.
+ * Keeps message ids unique. Each id contains a worker number, which its generator has leased. This
+ * package serves those leases, and generates ids for clients that have none.
  *
  * <p>{@link dev.weir.node.ids.WorkerLeaseService} connects the server's lease requests to the
  * store. {@link dev.weir.node.ids.ServerSideMessageIds} generates ids with the node's own lease.

@@ -11,9 +11,9 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Gives this node's ranges away while it cannot use the database but its peers can. The node finds
- * that out by sending probes through a peer. If the database fails or is slow for all nodes, no
- * range moves.
+ * Hands this Weir node's key ranges, and so their requests, to its peers while only they can use
+ * the database. The node finds that out by sending probes through a peer. If the database fails or
+ * is slow for all nodes, no range moves.
  *
  * <p>One thread calls {@link #tick}; probes complete on any thread.
  */
@@ -57,8 +57,8 @@ public final class DatabaseIsolationDetector {
     }
     checkedNanos = now;
     if (failover.isLocalHealthy()) {
-      // A node that only waits for its hold-down must stay available: else no peer may be left to
-      // take the ranges of an isolated node.
+      // In a single region, good probes count as healthy even before the breaker closes. Otherwise
+      // no peer may be left to take the ranges of an isolated node.
       confirmations.set(0);
       membership.cutOff(false);
     } else if (failover.localState() == BreakerState.RETURNING) {

@@ -13,7 +13,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 
-/** Counts reads per channel, and advises the readers of hot channels to spread. Thread-safe. */
+/**
+ * Counts reads per channel, and advises clients to spread a hot channel's reads over several Weir
+ * nodes, which relieves the node that owns the channel. Thread-safe.
+ */
 public final class HotChannelTracker {
 
   private final TopChannels clientReads;

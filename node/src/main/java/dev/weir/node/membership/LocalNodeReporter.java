@@ -21,7 +21,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Reports this node's state to the bridge.
+ * Reports this node's state to the bridge, over which regions exchange their status.
  *
  * @param address where clients reach the node
  * @param ready whether the node should get requests

@@ -23,7 +23,11 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A node's part in its region: range ownership and connections to peers. */
+/**
+ * A Weir node's part in its region: the key ranges that it owns, and its connections to peers.
+ * Reads go to their range's owner, so that they coalesce. A node gives its ranges away (drains) on
+ * an operator's request, while its clock is wrong, or while it is isolated from the database.
+ */
 public final class Membership implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(Membership.class);
@@ -86,7 +90,10 @@ public final class Membership implements AutoCloseable {
         });
   }
 
-  /** Sets the address and rack of this node's CQL endpoint. Call it before {@link #announce}. */
+  /**
+   * Sets the address, rack and {@code cql.failover} of this node's CQL endpoint. Call it before
+   * {@link #announce}.
+   */
   public void setCqlEndpoint(NodeAddress address, String rack, String failover) {
     ownership.setCqlEndpoint(address, rack, failover);
   }

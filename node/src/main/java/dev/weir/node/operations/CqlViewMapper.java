@@ -32,7 +32,7 @@ public final class CqlViewMapper {
         byRules);
   }
 
-  /** Returns the endpoint's saving, for the recent traffic. */
+  /** Returns the counters of the queries that the endpoint saves, for {@link RecentRequests}. */
   public static RecentRequests.CqlSaving saving(CqlEndpoint endpoint) {
     return new RecentRequests.CqlSaving(
         endpoint::saved, endpoint.isMeasuring(), () -> byRules(endpoint));

@@ -33,6 +33,9 @@ import java.util.stream.Stream;
 /**
  * Shows operators where the region runs {@code LOCAL_*} statements during a failover. It also
  * accepts their reports that an outage is repaired or a node is dead.
+ *
+ * <p>Each node records where it runs those statements in a database row, its {@link Claim}. After
+ * the outage, the {@link CatchUp} repairs the partitions that were written elsewhere.
  */
 public final class DecisionOperations {
 
@@ -291,7 +294,7 @@ public final class DecisionOperations {
     return new DecisionView.Step(rule.toString(), subject, cause, command);
   }
 
-  /** Ends the catching up. Blocks. */
+  /** Records an operator's report that the outage with this number is repaired. Blocks. */
   void markRepaired(int outage) {
     if (!await(lock.markRepaired(outage))) {
       throw WeirException.invalid(

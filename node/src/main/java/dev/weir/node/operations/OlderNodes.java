@@ -8,7 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Finds the nodes of all regions that may lack a feature of the store. */
+/**
+ * Finds the Weir nodes of all regions that may run an older release. Some features of the message
+ * store are safe only once every node has them.
+ */
 public final class OlderNodes {
 
   private static final int MAX_NAMES = 10;
@@ -16,7 +19,8 @@ public final class OlderNodes {
   private OlderNodes() {}
 
   /**
-   * Describes each doubt about storage format 2. Silence counts as one: a frozen node may resume.
+   * Lists the reasons why a node may lack storage format 2. A node that does not report is one,
+   * because a frozen node may resume.
    *
    * @param dataCentres the number of data centres that hold the keyspace
    */
@@ -24,7 +28,10 @@ public final class OlderNodes {
     return doubts(snapshot, dataCentres, node -> node.storageFormat().orElse(1) >= 2);
   }
 
-  /** Whether every node of every region reports that it records its late writes. */
+  /**
+   * Whether every node of every region reports that it records its late writes: those of messages
+   * with old ids.
+   */
   public static boolean allRecordLateWrites(DeploymentSnapshot snapshot, int dataCentres) {
     return doubts(snapshot, dataCentres, node -> node.recordsLateWrites().orElse(false)).isEmpty();
   }

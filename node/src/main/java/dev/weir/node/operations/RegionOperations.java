@@ -24,7 +24,9 @@ import java.util.OptionalInt;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Lists the regions for operators and applies their overrides. Thread-safe. */
+/**
+ * Lists the regions for operators and applies their overrides, such as an evacuation. Thread-safe.
+ */
 public final class RegionOperations {
 
   private final NodeIdentity identity;
@@ -72,7 +74,10 @@ public final class RegionOperations {
         decision.map(DecisionOperations::view));
   }
 
-  /** Lists the local region first. Without a bridge, even that one has no digest. */
+  /**
+   * Lists the local region first. Status reports (digests) come from the bridge between regions, so
+   * without one even the local region has none.
+   */
   private List<RemoteRegionStatus> known() {
     List<RemoteRegionStatus> known = new ArrayList<>();
     known.add(
@@ -136,7 +141,10 @@ public final class RegionOperations {
             "%s runs without cql.failover: auto or region".formatted(identity.node())));
   }
 
-  /** Checks a command's preconditions, and changes the claims. Returns a remark, or "". */
+  /**
+   * Checks a command's preconditions, and runs {@code Repaired} and {@code Forget}. Returns a
+   * remark, or "".
+   */
   private String prepare(
       Region region, List<RemoteRegionStatus> known, RegionCommand command, Instant now) {
     Optional<RegionOverride> last = overrides.known().of(region);

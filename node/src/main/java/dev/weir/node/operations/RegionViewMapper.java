@@ -20,7 +20,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Maps region statuses and overrides to their JSON views.
+ * Maps region statuses and overrides to their JSON views. A digest here is a region's status
+ * report.
  *
  * @param local this node's region
  */

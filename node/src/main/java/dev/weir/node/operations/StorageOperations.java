@@ -25,8 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shows and changes the keyspace's storage format for operators. A change runs on a thread of its
- * own, so it outlasts the request that starts it. Thread-safe; methods block.
+ * Shows and changes the storage format of Weir's message tables, for operators. Format 1 stores ten
+ * days of a channel per partition, and format 2 fits partitions to the channel's rate. A change
+ * runs on a thread of its own, so it outlasts the request that starts it. Thread-safe; methods
+ * block.
  */
 public final class StorageOperations implements AutoCloseable {
 

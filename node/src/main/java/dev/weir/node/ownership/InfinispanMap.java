@@ -45,11 +45,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The shared map as a replicated Infinispan cache over JGroups. It has one entry for the table and
- * one per member record.
+ * The {@link SharedMap} as a replicated Infinispan cache over JGroups. It has entries for the range
+ * table, the statement rules, each member's record and the {@link ListenerDirectory}.
  *
- * <p>Both sides of a partition may write. At a merge, the smaller side drops its copy for the
- * larger side's. That is safe, because all entries are published again. Denying writes would
+ * <p>Both sides of a network partition may write. At a merge, the smaller side drops its copy for
+ * the larger side's. That is safe, because all entries are published again. Denying writes would
  * disable a two-node region when one node crashes.
  */
 final class InfinispanMap implements SharedMap {

@@ -10,7 +10,9 @@ import org.infinispan.Cache;
 import org.infinispan.context.Flag;
 
 /**
- * The directory of the {@link PeerChannel}, as entries of the shared map. Older nodes ignore them.
+ * Lists the nodes that listen on the {@link PeerChannel}, so that no message goes to an older
+ * release without one. Each entry in the {@link SharedMap} holds a node's incarnation, the id of
+ * its current process. Older nodes ignore the entries.
  *
  * @param cache a supplier, because the channel is forked before the cache starts
  */

@@ -19,9 +19,9 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Encodes the entries of the shared map. A table is stored as the frame that clients get, with the
- * planning time as its clock. New fields of a member record go at the end, where older nodes ignore
- * them.
+ * Encodes the entries of the {@link SharedMap}. A range table is stored as the frame that clients
+ * get, with the planning time as its clock. New fields of a member record go at the end, where
+ * older nodes ignore them.
  */
 final class MapCodec {
 

@@ -1,6 +1,9 @@
 package dev.weir.node.ownership;
 
-/** The lifecycle phase that a node announces. */
+/**
+ * The lifecycle phase that a Weir node announces. It decides whether the node owns key ranges, and
+ * so gets their requests.
+ */
 public enum MemberPhase {
   /** The node takes its portion of the ranges. */
   SERVING,

@@ -12,7 +12,8 @@ import java.util.UUID;
  * @param incarnation its address in cluster views; changes with each start
  * @param admin where operators reach it
  * @param weight its portion of the ranges, relative to other members
- * @param seen the newest epoch that it has seen; set when the map may have lost that table
+ * @param seen the newest version (epoch) of the range table that it has seen; set when the map may
+ *     have lost that table
  * @param cutOff whether it is isolated from the database and therefore gives its ranges away
  * @param cql the IP address and port of its CQL endpoint, if it has one
  * @param rack that of its CQL endpoint; empty if it names none

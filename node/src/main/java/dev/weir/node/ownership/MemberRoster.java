@@ -15,15 +15,15 @@ import java.util.TreeSet;
 import java.util.UUID;
 
 /**
- * Tracks the arrivals and departures of members. A node is present when its record's incarnation is
- * in the cluster view.
+ * Tracks the arrivals and departures of a region's Weir nodes, to decide which may own key ranges.
+ * A node is present when its incarnation, the id of its current process, is in the JGroups view.
  */
 final class MemberRoster {
 
   /** How long a lost node still counts towards the region's size. */
   private static final Duration FORGET_AFTER = Duration.ofMinutes(10);
 
-  /** How long a minority waits for the majority before it plans on its own. */
+  /** How long a minority waits for the majority before it plans a range table on its own. */
   private static final Duration MAJORITY_WAIT = Duration.ofSeconds(30);
 
   /** A node that left the view. */
@@ -39,7 +39,10 @@ final class MemberRoster {
 
   private final OwnershipSettings settings;
   private final Map<NodeId, MemberRecord> records = new TreeMap<>();
+
+  /** When each present node may start to take ranges. */
   private final Map<NodeId, Long> takesFromNanos = new TreeMap<>();
+
   private final Map<NodeId, Departure> gone = new TreeMap<>();
   private final Map<NodeId, Long> absentSinceNanos = new TreeMap<>();
 

@@ -25,7 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link OwnershipMachine}: feeds it views and map contents, and executes its effects.
+ * Keeps this node's range table current, which names the Weir node that owns each key range. It
+ * feeds cluster views and the {@link SharedMap} to the {@link OwnershipMachine}, and executes the
+ * machine's effects.
  *
  * <p>Thread-safe. Only {@link #close} blocks.
  */
@@ -137,14 +139,17 @@ public final class Ownership implements AutoCloseable {
             cql.map(address -> record.withCql(address, rack, failover)).orElse(record)));
   }
 
-  /** Sets the address and rack of this node's CQL endpoint. Call it before {@link #announce}. */
+  /**
+   * Sets the address, rack and {@code cql.failover} of this node's CQL endpoint. Call it before
+   * {@link #announce}.
+   */
   public void setCqlEndpoint(NodeAddress address, String rack, String failover) {
     this.failover = failover;
     this.rack = rack;
     cql = Optional.of(address);
   }
 
-  /** Starts or undoes a drain. */
+  /** Starts or undoes a drain, which moves this node's ranges to its peers. */
   public void drain(boolean away) {
     enter(away ? MemberPhase.DRAINING : MemberPhase.SERVING);
   }

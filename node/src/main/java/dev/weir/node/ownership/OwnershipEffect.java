@@ -6,10 +6,10 @@ import dev.weir.topology.RangeTable;
 /** An output of the {@link OwnershipMachine}. */
 sealed interface OwnershipEffect {
 
-  /** Use this table, and send it to clients. */
+  /** Use this table of range owners, and send it to clients. */
   record Adopt(RangeTable table) implements OwnershipEffect {}
 
-  /** Put the table into the map. */
+  /** Put the table into the {@link SharedMap}. */
   record PublishTable(RangeTable table) implements OwnershipEffect {}
 
   /** Remove the record of a long-absent node from the map. */

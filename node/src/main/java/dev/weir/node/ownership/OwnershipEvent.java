@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** An input of the ownership state machine. */
+/** An input of the state machine that assigns key ranges to Weir nodes. */
 public sealed interface OwnershipEvent {
 
   /**
    * The cluster view changed.
    *
-   * @param members incarnations, the coordinator first
-   * @param merged whether the view heals a partition
+   * @param members the ids of the nodes' processes; the first plans the range table
+   * @param merged whether the view heals a network partition
    */
   record ViewSeen(List<UUID> members, boolean merged) implements OwnershipEvent {
 

@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
  *                                                └──no──► adopt the map's table, if newer
  * </pre>
  *
- * <p>Epochs only grow: the coordinator picks a number above all that it has seen. A node whose
- * table is newer than the map's publishes that epoch in its record. In a partition a minority keeps
- * its table, while equal halves each plan their own. After the merge, the coordinator starts from
- * the table with the most present owners.
+ * <p>An epoch is a table's version. Epochs only grow: the coordinator picks a number above all that
+ * it has seen. A node whose table is newer than the map's publishes that epoch in its record. In a
+ * network partition a minority keeps its table, while equal halves each plan their own. After the
+ * merge, the coordinator starts from the table with the most present owners.
  */
 final class OwnershipMachine {
 
@@ -75,7 +75,10 @@ final class OwnershipMachine {
   private @Nullable PlanInputs settled;
 
   private boolean merging;
+
+  /** Whether the region has just started, so that ranges move without delay or limit. */
   private boolean forming;
+
   private long formingUntilNanos;
   private OptionalLong planFromNanos = OptionalLong.empty();
   private OptionalLong stepFromNanos = OptionalLong.empty();

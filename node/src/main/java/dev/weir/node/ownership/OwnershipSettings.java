@@ -8,11 +8,13 @@ import dev.weir.topology.ChannelRange;
 import java.time.Duration;
 
 /**
- * Settings of range ownership. All but {@code weight} must be equal throughout a region.
+ * Settings for assigning key ranges to a region's Weir nodes. All but {@code weight} must be equal
+ * throughout a region.
  *
  * @param settle how long a new node waits for ranges, so that nodes that start together share one
  *     plan
- * @param merge how long the coordinator waits for both sides' tables after a merge
+ * @param merge how long the planning node waits for both sides' range tables after a network
+ *     partition heals
  * @param formation how long moves are unlimited after the region's first table
  * @param moves the most ranges per step that move between two remaining nodes
  * @param step the time between steps

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One node's view of its region.
+ * One node's view of its region: the Weir nodes, and the key ranges that they own.
  *
  * @param table the range table in use; empty before the first
  * @param members all known members, sorted by name

@@ -5,7 +5,9 @@ import dev.weir.topology.NodeId;
 import dev.weir.topology.RangeTable;
 import java.util.List;
 
-/** Counts each member's owned and standby ranges in a table. */
+/**
+ * Counts the key ranges that each Weir node owns, and those that it serves if their owner fails.
+ */
 final class RangeCounts {
 
   /** The counts before the first table. */

@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/** The map that a region's nodes share, and their cluster view. */
+/**
+ * The in-memory map that a region's Weir nodes replicate, and their list of live members (view). It
+ * holds the table of key range owners, and each node's {@link MemberRecord}.
+ */
 public interface SharedMap extends AutoCloseable {
 
   /**
@@ -24,7 +27,7 @@ public interface SharedMap extends AutoCloseable {
         : InfinispanMap.join(config, region, node);
   }
 
-  /** This node's address in views. */
+  /** This node's address in views; in a cluster, it changes with each start. */
   UUID incarnation();
 
   /**
@@ -34,7 +37,10 @@ public interface SharedMap extends AutoCloseable {
    */
   void onView(Consumer<OwnershipEvent.ViewSeen> views);
 
-  /** Reads this node's copy. Blocks only just after a merge, to get the table from a peer. */
+  /**
+   * Reads this node's copy. Blocks only just after a network partition heals, to get the table from
+   * a peer.
+   */
   OwnershipEvent.MapSeen read();
 
   /**

@@ -3,8 +3,8 @@ package dev.weir.node.ownership;
 import java.util.concurrent.Future;
 
 /**
- * One entry of the {@link SharedMap}. A concurrent write or a merge may undo a write. No method
- * blocks.
+ * One entry of the {@link SharedMap}. A concurrent write or the end of a network partition may undo
+ * a write. No method blocks.
  */
 public interface SharedValue {
 

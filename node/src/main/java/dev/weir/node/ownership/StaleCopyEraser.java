@@ -7,9 +7,10 @@ import org.infinispan.notifications.cachelistener.event.TopologyChangedEvent;
 import org.infinispan.remoting.transport.Address;
 
 /**
- * Erases this node's copy of the map when a merge makes the node join again. Infinispan would keep
- * the entries that the larger side lacks. This node would still read them, and so not notice that
- * its peers miss them. Infinispan requires a public class with a public method.
+ * Erases this node's copy of the {@link SharedMap} when it rejoins from the smaller side of a
+ * network partition. Infinispan would keep the entries that the larger side lacks. This node would
+ * still read them, and so not notice that its peers miss them. Infinispan requires a public class
+ * with a public method.
  */
 @Listener(observation = Listener.Observation.POST)
 public final class StaleCopyEraser {

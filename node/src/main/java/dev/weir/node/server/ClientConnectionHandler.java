@@ -26,7 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles one client connection: HELLO first, then requests and responses in any order.
+ * Handles one connection of Weir's own protocol: HELLO first, then requests and responses in any
+ * order.
  *
  * <pre>
  *   NEW ──HELLO──► OPEN ──drain──► DRAINING ──last answer──► closed
@@ -202,7 +203,7 @@ final class ClientConnectionHandler extends ChannelInboundHandlerAdapter {
     writer.flush();
   }
 
-  /** Sends the refusal before it returns false. */
+  /** Checks the client's permission for the request, and sends the refusal if it is missing. */
   private boolean isAuthorized(RequestFrame request) {
     try {
       authorization.require(request.query());
@@ -248,6 +249,7 @@ final class ClientConnectionHandler extends ChannelInboundHandlerAdapter {
     }
   }
 
+  /** Generates a message id for the client, which sorts after {@code seenMicros}. */
   private void name(long id, long seenMicros) {
     try {
       answer(id, new Reply.Named(serverContext.services().naming().apply(seenMicros)));

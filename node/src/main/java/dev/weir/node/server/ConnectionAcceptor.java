@@ -23,8 +23,9 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import java.time.Duration;
 
 /**
- * Accepts connections, and broadcasts range tables and the drain signal to them. Connections come
- * from {@link ProtocolServer} or {@link InMemoryServer}. Thread-safe and non-blocking.
+ * Accepts connections, and broadcasts range tables (which node owns which channels) and the drain
+ * signal to them. Connections come from {@link ProtocolServer} or {@link InMemoryServer}.
+ * Thread-safe and non-blocking.
  */
 public final class ConnectionAcceptor {
 

@@ -189,7 +189,7 @@ final class ConnectionRequests implements CallerIdentity.Source {
       return channel.eventLoop();
     }
 
-    /** Admission control lets connections take turns. */
+    /** Identifies the connection, so that admission control can serve connections in turn. */
     @Override
     public Object client() {
       return ConnectionRequests.this;
@@ -226,8 +226,9 @@ final class ConnectionRequests implements CallerIdentity.Source {
     }
 
     /**
-     * Clients also mark a request as forwarded when they ask a standby. Unlike peers, they
-     * subscribe to the range table, which tells the two apart.
+     * Whether another Weir node sent the request. Clients also mark a request as forwarded when
+     * they ask the owner's standby. Unlike peers, they subscribe to the range table, which tells
+     * the two apart.
      */
     @Override
     public boolean fromNode() {

@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An answer's messages, encoded once for all connections that get some or all of them. The buffer
- * lives until this object is closed and all its frames are released. Not thread-safe.
+ * The messages of a coalesced read, encoded once for all connections that get some or all of them.
+ * The buffer lives until this object is closed and all its frames are released. Not thread-safe.
  */
 final class EncodedMessages implements AutoCloseable {
 

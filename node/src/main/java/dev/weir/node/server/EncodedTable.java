@@ -9,7 +9,10 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 
-/** A range table, encoded once for all connections. */
+/**
+ * The table that tells clients which node owns each range of channels, encoded once for all
+ * connections.
+ */
 final class EncodedTable {
 
   private final Reply.Table reply;

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * length is checked before buffering, so a slow sender costs only the bytes it sent. A frame must
  * complete within the frame timeout, which runs only while the server reads.
  *
- * <p>Partial frames of all connections share one budget. A frame that exceeds it is skipped and
- * reported as {@link DiscardedFrame}.
+ * <p>Partial frames of all connections share one memory budget. A frame that exceeds it is skipped
+ * and reported as {@link DiscardedFrame}.
  */
 final class FrameReader extends ByteToMessageDecoder {
 
@@ -131,7 +131,10 @@ final class FrameReader extends ByteToMessageDecoder {
     }
   }
 
-  /** Lets a large buffer be freed, because no budget accounts for it. */
+  /**
+   * Copies a small partial frame out of a large buffer, which would otherwise stay allocated
+   * outside the budget.
+   */
   private void copyRemainder(ChannelHandlerContext context, ByteBuf in) {
     if (in.capacity() > 2 * FREE_BYTES) {
       begun = context.alloc().buffer(in.readableBytes()).writeBytes(in);

@@ -17,8 +17,8 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * A Netty channel without a socket, with a socket's backpressure in both directions. Event loop
- * only.
+ * A Netty channel without a socket, with a socket's backpressure in both directions. {@link
+ * InMemoryServer} uses it for the simulator and tests. Event loop only.
  */
 final class InMemoryChannel extends AbstractChannel {
 

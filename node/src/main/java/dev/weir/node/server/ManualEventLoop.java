@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An event loop without a thread, driven by its caller and an injected clock. Code is "in the event
- * loop" only during {@link #runTasks}.
+ * An event loop without a thread, driven by its caller and an injected clock, so that simulations
+ * and tests are deterministic. Code is "in the event loop" only during {@link #runTasks}.
  */
 public final class ManualEventLoop extends AbstractScheduledEventExecutor implements EventLoop {
 
@@ -76,7 +76,7 @@ public final class ManualEventLoop extends AbstractScheduledEventExecutor implem
     }
   }
 
-  /** Netty would log only a warning. An error fails the simulated run. */
+  /** Logs a task's exception as an error, which fails a simulated run. Netty would only warn. */
   private static void runLogged(Runnable task) {
     try {
       task.run();

@@ -19,7 +19,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Listens on a TCP port and hands connections to the {@link ConnectionAcceptor}.
+ * Listens on the TCP port of Weir's own protocol, and hands connections to the {@link
+ * ConnectionAcceptor}.
  *
  * <p>{@link #start}, {@link #drain} and {@link #close} block, and only one thread may call them.
  */

@@ -29,8 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes one connection's responses. A subscribed client first gets the current range table if it
- * lacks it. Messages are encoded only as fast as the client reads. Event loop only.
+ * Writes one connection's responses. A client that subscribes to the range table (which node owns
+ * which channels) gets a changed table before its next response. Messages are encoded only as fast
+ * as the client reads. Event loop only.
  */
 final class ResponseWriter {
 
@@ -123,7 +124,8 @@ final class ResponseWriter {
    * once if the client supports that. If the client reads too slowly, the answer is queued or
    * refused.
    *
-   * @param read the channel of a read, for spreading advice
+   * @param read the channel of a read; if it is hot, the response advises the client to spread its
+   *     reads over several nodes
    */
   void respond(long id, Optional<ChannelId> read, Served<?> served) {
     if (!channel.isActive() || isRepeated(id, served)) {
@@ -241,7 +243,10 @@ final class ResponseWriter {
     respond(id, read, new Reply.Refused(known.code(), known.getMessage(), known.retryAfter()));
   }
 
-  /** Empty if the shared bytes are already released or the messages cannot be encoded. */
+  /**
+   * Builds a frame around the messages that coalesced reads encode once. Empty if the shared bytes
+   * are already released or the messages cannot be encoded.
+   */
   private Optional<HeadAndBody> split(
       long id, Optional<ChannelId> read, CoalescedAnswer<?> shared) {
     try {

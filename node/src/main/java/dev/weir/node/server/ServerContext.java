@@ -26,7 +26,10 @@ final class ServerContext {
   private volatile Optional<EncodedTable> table = Optional.empty();
   private volatile boolean draining;
 
-  /** The time that a wrong clock reached. It stays wrong as wall time comes near it. */
+  /**
+   * The time that the hybrid clock reached while the system clock was far ahead. Responses carry
+   * plain wall time until then.
+   */
   private volatile long wrongUntilMicros;
 
   ServerContext(

@@ -19,11 +19,12 @@ import java.util.function.LongFunction;
  *
  * @param messages the request pipeline; may complete on any thread
  * @param naming generates a message id that sorts after a time in Unix microseconds
- * @param leaseHandler leases worker numbers
- * @param spreading advice for hot channels; called for each response, so it must be fast
+ * @param leaseHandler leases worker numbers, which keep message ids unique
+ * @param spreading advises clients to spread a hot channel's reads over several nodes; called for
+ *     each response, so it must be fast
  * @param away percentage of channels that multi-region clients should send to other regions; called
  *     for each response, so it must be fast
- * @param observers hear of each pipeline request
+ * @param observers are notified of each pipeline request
  */
 public record ServerServices(
     RequestHandler messages,

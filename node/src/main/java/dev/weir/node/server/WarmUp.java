@@ -21,10 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads stored messages before the node takes ranges, so that no client waits for class loading and
- * the JIT. The reads use the same pipeline and event loops as clients' reads. They target channels
- * with messages, because decoding a page has the most code to compile. An empty database skips the
- * warm-up.
+ * Reads stored messages before the node becomes the owner of any channel, so that no client waits
+ * for class loading and the JIT. The reads use the same pipeline and event loops as clients' reads.
+ * They target channels with messages, because decoding a page has the most code to compile. An
+ * empty database skips the warm-up.
  */
 public final class WarmUp {
 
@@ -34,7 +34,7 @@ public final class WarmUp {
   private static final int CONCURRENCY = 8;
   private static final int PAGE = 50;
 
-  /** A slower database is left alone. */
+  /** A reader stops at its first slower read, so that it adds no load to a slow database. */
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
 
   private final RequestHandler pipeline;

@@ -1,5 +1,6 @@
 /**
- * The server for the wire protocol: connections, frames, backpressure and draining, built on Netty.
+ * The server for Weir's own protocol, which the Java client and other nodes use: connections,
+ * frames, backpressure and draining, built on Netty.
  *
  * <p>Start at {@link dev.weir.node.server.ConnectionAcceptor}, then {@link
  * dev.weir.node.server.ClientConnectionHandler}. {@link dev.weir.node.server.ProtocolServer}

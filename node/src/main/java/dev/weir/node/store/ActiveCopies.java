@@ -6,8 +6,8 @@ import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Finds out whether a copy is under way. A node without the module {@code weir-copy} asks, because
- * it cannot mirror writes.
+ * Finds out whether a table copy ({@code weir copy}) is under way. A node without the module {@code
+ * weir-copy} asks, because it cannot repeat the application's writes on the copy's target.
  */
 public final class ActiveCopies {
 

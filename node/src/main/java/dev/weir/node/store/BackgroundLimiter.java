@@ -6,8 +6,9 @@ import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Limits the background tasks that reads trigger. Only a few run at once, and each key runs at most
- * once in a pause, whatever the outcome.
+ * Limits the background tasks that requests trigger, such as the cleanup of an empty partition.
+ * Only a few run at once, and a key's task starts at most once per {@code pause}, whatever the
+ * outcome.
  */
 final class BackgroundLimiter<K> {
 

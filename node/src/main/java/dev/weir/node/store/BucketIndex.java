@@ -19,7 +19,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 
-/** The {@code channel_buckets} table, which lists the buckets in which a channel has messages. */
+/**
+ * The {@code channel_buckets} table, which lists the buckets in which a channel has messages. A
+ * {@link Bucket} is the partition of one time span. With this index, a read skips the spans in
+ * which the channel was idle.
+ */
 final class BucketIndex {
 
   private static final String BUCKETS = "SELECT bucket FROM channel_buckets WHERE channel_id = ?";

@@ -2,7 +2,7 @@ package dev.weir.node.store;
 
 import dev.weir.node.store.layout.Bucket;
 
-/** An inclusive range of message ids within one bucket. */
+/** An inclusive range of message ids within one {@link Bucket}, and so one partition. */
 record BucketRange(Bucket bucket, long low, long high) {
 
   /** The ids of one millisecond. Ranges are not split further. */
@@ -13,8 +13,10 @@ record BucketRange(Bucket bucket, long low, long high) {
   }
 
   /**
-   * Whether the range covers every row of its partition. An initial bucket also has the head row. A
-   * bucket that is cut short has copies of later messages while the keyspace changes its format.
+   * Whether the range covers every row of its partition. That is never so for an initial bucket,
+   * which also holds the {@link HeadRow}. Nor is it for a bucket that is {@linkplain
+   * Bucket#isCutShort cut short}, which holds copies of later messages while the keyspace changes
+   * its format.
    */
   boolean isPartition() {
     return low == bucket.first()

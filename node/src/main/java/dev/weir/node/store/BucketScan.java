@@ -20,8 +20,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scans a channel's buckets in one direction until a page is full. Read-ahead starts after the
- * first bucket.
+ * Scans a channel's buckets (its partitions, one per time span) in one direction until a page is
+ * full. Read-ahead starts after the first bucket.
  *
  * <p>The scan returns a partial result when it runs out of reads, rows or time. A bucket that fails
  * because of tombstones or a timeout is read in smaller ranges. After the first successful read, a
@@ -111,9 +111,15 @@ final class BucketScan {
   private int rowsLeft;
   private int scrubsLeft;
   private boolean indexHasMore;
+
+  /** The id up to which the scan has seen every message. */
   private long edge;
+
   private boolean progressed;
+
+  /** Whether a range was split at a split point or a purged range, which ends read-ahead. */
   private boolean cut;
+
   private int overloadFailures;
 
   /** Left unused after a failed read, so that a partial page reaches the client in time. */
@@ -121,6 +127,8 @@ final class BucketScan {
 
   private @Nullable Throwable lastFailure;
   private @Nullable Bucket bucket;
+
+  /** Whether {@code bucket} was read from its start and has had no row, so it may be empty. */
   private boolean bucketUntouched;
 
   /** The bucket that is read in parallel with the index. */

@@ -23,7 +23,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Writes and reads the names of channels, one partition each. */
+/**
+ * Writes and reads the names of channels, one partition each. A channel's id is a hash of its name,
+ * so only this table leads back from the id to the name.
+ */
 final class ChannelNameTable {
 
   private final CqlExecutor database;

@@ -24,7 +24,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/** The extra statements on messages that {@code weir copy --into weir} needs. */
+/**
+ * The extra statements for copying an application's table into Weir's message tables. They
+ * overwrite a message, list the channels of a token range, and look up deletions.
+ */
 public final class CopiedMessages {
 
   private static final String ROW = " WHERE channel_id = ? AND bucket = ? AND message_id = ?";
@@ -145,7 +148,7 @@ public final class CopiedMessages {
         .thenApply(rows -> rows.stream().map(row -> new ChannelId(row.getLong(0))).toList());
   }
 
-  /** Finds the messages that the deletion log has, by channel. */
+  /** Finds the messages that the {@link DeletionLog} records as deleted, by channel. */
   public CompletionStage<Map<ChannelId, Set<MessageId>>> deleted(
       List<AppendAll> batches, Call call) {
     Map<ChannelId, Set<MessageId>> deleted = new ConcurrentHashMap<>();

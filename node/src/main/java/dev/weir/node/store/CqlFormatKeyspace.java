@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Carries out the steps of a change of format in CQL. */
+/** Runs the CQL that moves a keyspace's messages from one {@link StorageFormat} to the other. */
 final class CqlFormatKeyspace implements FormatKeyspace {
 
   private static final List<String> FORMAT_TWO_TABLES =

@@ -18,8 +18,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Stores the bucket layouts in CQL: each channel's changes of bucket width, whether each was
- * committed or aborted, and the samples of its appends.
+ * Stores the bucket layouts in CQL: each channel's changes of bucket width (the time span of a
+ * partition), whether each was committed or aborted, and the samples of its appends that measure
+ * its growth.
  */
 final class CqlLayoutTables implements LayoutTables {
 
@@ -55,7 +56,7 @@ final class CqlLayoutTables implements LayoutTables {
     keyType = (TupleType) removeChange.getVariableDefinitions().get(0).getType();
   }
 
-  /** Reads a head row at the call's level. */
+  /** Reads a channel's {@link HeadRow} at the call's level. */
   CompletionStage<HeadRow> head(ChannelId channel, Call call) {
     events.record(StoreEvent.LAYOUT_READ);
     return database

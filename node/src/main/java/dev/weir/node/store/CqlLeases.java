@@ -18,7 +18,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
-/** One region's rows of {@code worker_leases} and {@code worker_eighths}. */
+/**
+ * Stores a region's leases of worker numbers, which keep message ids unique. Each change is a
+ * lightweight transaction.
+ *
+ * <p>{@code worker_leases} holds whole numbers, and {@code worker_eighths} holds eighths: 128 of a
+ * number's 1,024 ids per millisecond. A {@linkplain LeaseSlots slot} names a row of either table.
+ */
 final class CqlLeases implements LeaseTable {
 
   /** Fits every possible row of {@code worker_leases}, or the eighths of one region. */

@@ -281,7 +281,7 @@ public final class CqlStore implements Store, AutoCloseable {
   }
 
   /**
-   * Says whether every node of every region is known to record its late writes. Pages skip
+   * Sets whether every node of every region is known to record its {@link LateWrites}. Pages skip
    * tombstones only while that holds. Does not block.
    */
   public void setLateWritesRecorded(boolean byAllNodes) {
@@ -293,7 +293,7 @@ public final class CqlStore implements Store, AutoCloseable {
     return formatKeyspace;
   }
 
-  /** Prepares the statements of {@code weir copy --into weir}. Blocks. */
+  /** Prepares the statements of a table copy into Weir's message tables. Blocks. */
   public CopiedMessages copiedMessages() {
     return new CopiedMessages(tables, gate);
   }

@@ -19,7 +19,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Records deletions as live rows, which outlast tombstones. Every deletion pays for this second
- * write, because an import that keeps ids could restore any message.
+ * write, because an import that keeps ids could otherwise restore a deleted message once compaction
+ * has dropped its tombstone.
  */
 final class DeletionLog {
 

@@ -15,10 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports a channel whose {@link DeletionLog} has outgrown the bound of a bucket. The log is one
- * partition, because older nodes look for deletions only there.
+ * Reports a channel whose {@link DeletionLog} has outgrown the 100 MB that a partition should hold.
+ * The log is one partition, because older Weir versions look for deletions only there.
  *
- * <p>A hash of the id picks one deletion in 250,000, which counts the channel's rows in the
+ * <p>A hash of the id picks one deletion in 250,000, which starts a count of the log's rows in the
  * background. No node keeps a counter, so the rows of restarted and older nodes count too.
  */
 final class DeletionLogMonitor {
@@ -46,7 +46,10 @@ final class DeletionLogMonitor {
     this.select = database.prepare("SELECT message_id FROM deleted_imports WHERE channel_id = ?");
   }
 
-  /** Reports stored rows. After a failed count, a later deletion starts another. */
+  /**
+   * Starts a count if one of these newly logged ids is picked. After a failed count, a later
+   * deletion starts another.
+   */
   void recorded(ChannelId channel, List<MessageId> ids) {
     if (ids.stream().noneMatch(this::isPicked) || !limiter.tryAcquire(channel)) {
       return;

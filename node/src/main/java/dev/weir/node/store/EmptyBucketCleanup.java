@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Removes empty buckets from a channel's index, so that reads skip them. Runs in the background;
- * after a failure, a later read triggers it again.
+ * Removes empty buckets (partitions) from a channel's {@link BucketIndex}, so that reads skip them.
+ * Runs in the background; after a failure, a later read triggers it again.
  *
  * <p>A removal must never hide a message:
  *
@@ -20,8 +20,8 @@ import java.util.concurrent.CompletionStage;
  * </pre>
  *
  * <p>The entry survives because W &gt; R - drift, provided that clock skew plus the statement
- * timeout stays below the drift. A message acknowledged before R in any region is seen in step 1.
- * If step 1 fails, nothing is removed.
+ * timeout stays below the drift ({@code limits.clock-drift}). A message acknowledged before R in
+ * any region is seen in step 1. If step 1 fails, nothing is removed.
  */
 final class EmptyBucketCleanup {
 

@@ -43,7 +43,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Copies format 2 into ten-day buckets, while all nodes write both formats. Blocks.
+ * Copies the messages of {@linkplain StorageFormat storage format} 2 into the ten-day partitions of
+ * format 1, for a downgrade. All nodes write both formats meanwhile. Blocks.
  *
  * <p>The copy keeps each message's write times, so a concurrent edit or deletion wins in either
  * order. It reads all replicas, and writes a quorum of every region.

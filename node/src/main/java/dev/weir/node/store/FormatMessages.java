@@ -30,8 +30,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * Reads and writes a keyspace's messages in one storage format. Each request first gets its
- * channel's layout, which costs no statement in format 1 or for a channel that is in use.
+ * Reads and writes a keyspace's messages in one {@link StorageFormat}. Each request first gets its
+ * channel's layout, which maps ids to partitions. That costs no statement in format 1 or for a
+ * channel that is in use.
  */
 final class FormatMessages {
 
@@ -97,7 +98,7 @@ final class FormatMessages {
   /**
    * Does not block. The object has caches, so keep it while the format lasts.
    *
-   * @param isRead whether the current stage answers reads from this format
+   * @param isRead whether the node currently answers reads from this format
    */
   FormatMessages(Tables tables, StorageFormat format, BooleanSupplier isRead) {
     this.tables = tables;

@@ -22,8 +22,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The row of {@code storage_format}, and the schema version that bars older nodes from format 2.
- * Every method blocks, and throws the driver's exceptions.
+ * Reads and writes the one row of {@code storage_format}, which tells all nodes which message
+ * tables to use ({@link FormatStage}). Also sets the schema version that keeps Weir versions
+ * without format 2 from starting. Every method blocks, and throws the driver's exceptions.
  */
 final class FormatTable {
 

@@ -13,14 +13,16 @@ import java.util.Objects;
 import java.util.OptionalLong;
 
 /**
- * The first row of a channel's initial bucket, which describes the channel. The newest page of a
- * small channel brings it along, and so needs one statement.
+ * A channel's metadata, stored as the first row of its initial bucket: its first partition in
+ * {@code messages_2}. A small channel has no other partition, so one statement reads both the
+ * metadata and the newest messages.
  *
  * <p>It is a row with an id that no message has, instead of static columns. Cassandra reads those
  * by scanning to the first live row, so many deletions would make them unreadable.
  *
- * @param changes the entries of the channel's {@link ChangeLog}
- * @param noIdsBeforeMillis see {@link OlderMessages}
+ * @param changes the channel's changes of bucket width, each true if committed; see {@link
+ *     ChangeLog}
+ * @param noIdsBeforeMillis the channel has no message before this time; see {@link OlderMessages}
  */
 record HeadRow(Map<Change, Boolean> changes, OptionalLong noIdsBeforeMillis) {
 

@@ -20,12 +20,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Reads history pages: looks up the channel's bucket index, then scans the buckets that it lists. A
- * page typically costs two reads, even in a channel that was idle for years. It costs one if the
- * newest bucket is known to fill it.
+ * Reads a page of a channel's messages: looks up the {@link BucketIndex}, then scans the buckets
+ * (partitions) that it lists. A page typically costs two reads, even in a channel that was idle for
+ * years. It costs one if the newest bucket is known to fill it.
  *
- * <p>In format 2, the newest page starts with the initial bucket. Its {@link HeadRow} says whether
- * the channel has other buckets, so a small channel costs one read.
+ * <p>In {@linkplain StorageFormat format 2}, a read of the newest page tries the channel's initial
+ * bucket first. Its {@link HeadRow} says whether the channel has other buckets, so a small channel
+ * costs one read.
  */
 final class HistoryReader {
 
@@ -213,8 +214,8 @@ final class HistoryReader {
   }
 
   /**
-   * Repairs the head row by reading it, if the page has messages of format 1. A STRONG read may be
-   * the first to bring those into this region. Without their record in the head row ({@link
+   * Triggers a read repair of the head row, if the page has messages of format 1. A STRONG read may
+   * be the first to bring those into this region. Without their record in the head row ({@link
    * OlderMessages}), later pages would end at the initial bucket.
    */
   private CompletionStage<Page> repairingHead(ChannelId channel, Page page, Call call) {
@@ -233,8 +234,8 @@ final class HistoryReader {
   }
 
   /**
-   * Moves the newer cursor of an empty partial page out of the future. A follower would otherwise
-   * skip messages that still arrive in the current bucket.
+   * Moves the newer cursor of an empty partial page out of the future. A client that polls for new
+   * messages would otherwise skip messages that still arrive in the current bucket.
    */
   private Page followable(Page page) {
     MessageId horizon = horizon();

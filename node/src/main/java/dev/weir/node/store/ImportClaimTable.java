@@ -17,10 +17,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The tables of {@link ImportClaimProtocol}: running imports and their claimed channels. */
+/**
+ * The tables of {@link ImportClaimProtocol}: running imports and the channels that each has
+ * reserved, so that no two imports write to one channel.
+ */
 final class ImportClaimTable implements ImportClaimProtocol.Table {
 
+  /** The key of the only partition of {@code running_imports}. */
   private static final int PLACE = 0;
+
   private static final int CHANNELS_PER_STATEMENT = 100;
 
   /** Page size for the list of running imports. */

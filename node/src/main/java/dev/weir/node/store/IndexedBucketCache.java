@@ -8,10 +8,12 @@ import java.time.Duration;
 import java.time.InstantSource;
 
 /**
- * Caches the buckets that this node has indexed, which saves most appends a second write.
+ * Caches the buckets that this node has written to the {@link BucketIndex}, which saves most
+ * appends a second write.
  *
- * <p>Only buckets that are current or ended less than 12 hours ago are cached. Cleanup starts 24
- * hours after a bucket's end, so the cache tolerates 12 hours of clock skew.
+ * <p>Only buckets that are current or ended less than 12 hours ago are cached. {@link
+ * EmptyBucketCleanup} starts 24 hours after a bucket's end, so the cache tolerates 12 hours of
+ * clock skew.
  */
 final class IndexedBucketCache {
 

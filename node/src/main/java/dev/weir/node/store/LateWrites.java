@@ -13,8 +13,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The {@code late_writes} table: when each bucket last got a message with an old id. Older nodes
- * record nothing, so a time at which one may have run counts as a late write to every bucket.
+ * The {@code late_writes} table: when each bucket (partition) last got a message with an old id, as
+ * from an import. {@link PurgedRanges} caches which old rows exist, and learns here that its list
+ * is outdated.
+ *
+ * <p>Older Weir versions record nothing, so a time at which one may have run counts as a late write
+ * to every bucket.
  */
 final class LateWrites {
 

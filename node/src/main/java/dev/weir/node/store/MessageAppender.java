@@ -28,8 +28,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Writes messages and their bucket index entries. The entry is stored first, because only some
- * reads need it: a session could otherwise find a message by its id, and then miss it on a page.
+ * Writes messages and their partitions' entries in the {@link BucketIndex}. The entry is stored
+ * first, because pages need it and reads by id do not. A client could otherwise find a message by
+ * its id, and then miss it on a page.
  *
  * <p>{@link EmptyBucketCleanup} removes the entry of a bucket that stays empty for longer than a
  * statement takes. So a slow write stores its entries again after its messages.

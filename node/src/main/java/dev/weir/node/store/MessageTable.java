@@ -22,8 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The statements of the tables {@code messages} (format 1) and {@code messages_2}. A bucket's
- * number decides the table. Reads run here. Writes are only bound, so that callers can batch them.
+ * The statements of the tables {@code messages} (storage format 1) and {@code messages_2} (format
+ * 2). Their partition key is a channel and a {@link Bucket}. A bucket's number decides the table.
+ * Reads run here. Writes are only bound, so that callers can batch them.
  */
 final class MessageTable {
 

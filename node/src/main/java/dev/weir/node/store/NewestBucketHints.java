@@ -12,8 +12,9 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers each channel's newest bucket and its size, so that a read can prefetch that bucket or
- * skip the index. A wrong or evicted hint costs one read and never hides a message.
+ * Remembers each channel's newest bucket (partition) and its size, so that a read can prefetch that
+ * bucket or skip the {@link BucketIndex}. A wrong or evicted hint costs one read and never hides a
+ * message.
  *
  * <p>Future buckets are empty. A scan therefore needs no index if it starts in the current bucket
  * and ends or fills its page there. Shortly before a bucket boundary the index is always read,
@@ -41,7 +42,10 @@ final class NewestBucketHints {
   private final InstantSource wall;
   private final long marginMillis;
 
-  /** Moving fraction of first reads that the current bucket filled. Lost updates are harmless. */
+  /**
+   * How often the current bucket filled the page of a channel without a hint: a moving average,
+   * from 0 to {@link #ALL}. Lost updates are harmless.
+   */
   private volatile int busyFraction;
 
   /**

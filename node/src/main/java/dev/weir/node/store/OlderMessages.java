@@ -14,8 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Records in the {@link HeadRow} whether a channel has messages from before format 2. If it has
- * none, a page that reaches the start of the initial bucket needs no index.
+ * Records in the {@link HeadRow} whether a channel has messages in the ten-day buckets of
+ * {@linkplain StorageFormat storage format} 1. If it has none, a page can end at the channel's
+ * first bucket of format 2 without reading the {@link BucketIndex}.
  *
  * <p>The record must never hide a message:
  *
@@ -64,7 +65,7 @@ final class OlderMessages {
     return start.isPresent() ? start.getAsLong() < format.fromMillis() : !format.sinceCreation();
   }
 
-  /** Step 2, for the channels of some partitions. */
+  /** Records that these channels have messages in format 1 (step 2). */
   CompletionStage<?> mark(List<ChannelId> channels, Call call) {
     return database.writePartitions(
         channels.stream().map(each -> update.bind(MARKED_AT_MICROS, 0L, each.value())).toList(),

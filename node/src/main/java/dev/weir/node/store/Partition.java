@@ -4,8 +4,8 @@ import dev.weir.node.store.layout.Bucket;
 import dev.weir.topology.ChannelId;
 
 /**
- * The key of a partition of messages. It holds only the bucket's number, because a change of width
- * can end a bucket early.
+ * The key of a partition of messages. It holds only the bucket's number, because a {@link Bucket}'s
+ * last id changes when its channel switches to another bucket width.
  */
 record Partition(ChannelId channel, int bucket) {
 

@@ -49,8 +49,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's {@link CqlStore}, which may open after the node has started. Until then it behaves like
- * a store whose database is down. Thread-safe.
+ * A node's {@link CqlStore}, which may open after the node has started, so that a node can serve
+ * through another region while its database is unreachable. Until it opens, it behaves like a store
+ * whose database is down. Thread-safe.
  */
 public final class PendingStore implements Store {
 
@@ -64,7 +65,7 @@ public final class PendingStore implements Store {
   private volatile @Nullable Open open;
   private volatile Optional<String> refusal = Optional.empty();
 
-  /** Takes the region's number in message ids. */
+  /** Creates an unopened store. {@code region} is the region's number in message ids. */
   public PendingStore(StoreConnection configured, int region) {
     this.configured = configured;
     this.region = region;
@@ -99,7 +100,10 @@ public final class PendingStore implements Store {
     return opened().map(CqlStore::missing).orElse(refusal);
   }
 
-  /** A node with other regions always uses its configured data centre. */
+  /**
+   * Returns the open store's settings, or else the configured ones. On a node with other regions,
+   * both name the same data centre.
+   */
   public StoreConnection connection() {
     return opened().map(CqlStore::connection).orElse(configured);
   }

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Messages of one channel that are about to be written, with the layout that gives their buckets.
- * The layout is final for all their ids.
+ * Messages of one channel that are about to be written, with the layout that assigns each to a
+ * bucket (partition). No later change of the layout can move these ids.
  */
 record PlacedBatch(ChannelId channel, ChannelLayout layout, List<Message> messages) {
 

@@ -5,10 +5,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A range with many tombstones, and the rows that are left in it.
+ * A range of message ids with many tombstones, and the live rows in it. A page reads those rows by
+ * id, and so scans no tombstones; see {@link PurgedRanges}.
  *
  * @param ids of all rows that any replica had, in ascending order
- * @param asOfMillis a late write at or after this time may be missing from {@code ids}
+ * @param asOfMillis a {@linkplain LateWrites late write} at or after this time may be missing from
+ *     {@code ids}
  */
 record PurgedRange(BucketRange range, List<Long> ids, long asOfMillis) {
 

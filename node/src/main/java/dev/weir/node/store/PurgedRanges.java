@@ -15,13 +15,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers which rows are left among many tombstones, so that pages read them by id. A read that
- * meets the tombstones, or keeps timing out, starts one background scan of all replicas. Pages
- * renew a range that they use.
+ * Remembers which rows are left among many tombstones, so that pages read them by id. "Purged"
+ * means deleted in bulk here; the tombstones still exist. A read that meets the tombstones, or
+ * keeps timing out, starts one background scan of all replicas. Pages renew a range that they use.
  *
- * <p><b>A range is used only while it lists every message that a recording node has
- * acknowledged.</b> A scan that starts at R covers ids below R - drift - {@link LateWrites#AFTER}.
- * For a message among them:
+ * <p><b>A range is used only while it lists every message that was acknowledged by a node that
+ * records its {@link LateWrites}.</b> A scan that starts at time R covers ids below R - drift -
+ * {@link LateWrites#AFTER}. For a message among them:
  *
  * <pre>
  *  1. It was sent before its id was late: it was stored before R, and the scan finds it.
@@ -30,11 +30,11 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>As in {@link EmptyBucketCleanup}, clock skew plus the statement timeout must stay below the
- * drift. Thread-safe.
+ * drift ({@code limits.clock-drift}). Thread-safe.
  */
 final class PurgedRanges {
 
-  /** Bounds how long a row without a record stays hidden. Only a scan can find such a row. */
+  /** Bounds how long a late write stays hidden if {@link LateWrites} has no record of it. */
   static final Duration MAX_AGE = Duration.ofMinutes(10);
 
   /** A range in use is scanned again at this age, so that no page meets its tombstones. */

@@ -18,7 +18,10 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The {@code region_orders} table, which holds the latest override of each region. */
+/**
+ * The {@code region_orders} table, which holds the latest override of each region: an operator's
+ * command to evacuate it, to treat it as lost, or to let it serve again.
+ */
 final class RegionOverrideTable implements OverrideStore {
 
   private static final Logger log = LoggerFactory.getLogger(RegionOverrideTable.class);

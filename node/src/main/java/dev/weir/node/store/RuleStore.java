@@ -4,12 +4,12 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Keeps one region's statement rules as one document. Methods block, and throw {@code
- * WeirException}.
+ * Stores a region's statement rules, with which operators limit or block CQL statements, as one
+ * document. Methods block, and throw {@code WeirException}.
  */
 public interface RuleStore {
 
-  /** The rules, and a digest that changes with them. */
+  /** The rules, and a hash of their text that serves as their version. */
   record Document(UUID digest, String text) {}
 
   /** Returns the stored document. It is transferred only if it differs from {@code known}. */

@@ -19,7 +19,10 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
-/** One region's row of the {@code statement_rules} table. */
+/**
+ * Stores the operator's rules for CQL statements in the region's row of {@code statement_rules}. A
+ * lightweight transaction on the text's hash ({@code digest}) detects concurrent changes.
+ */
 record RuleTable(CqlExecutor database, Region region, Ticker ticker) implements RuleStore {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);

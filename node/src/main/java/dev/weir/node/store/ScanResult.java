@@ -12,8 +12,8 @@ import java.util.Optional;
  * The result of scanning a channel in one direction, and the pages made from it.
  *
  * <p>The older cursor continues where the scan stopped. The newer cursor starts at the page's
- * newest message, so a follower gets every greater id. Lower ids may be stored late; the client
- * finds them by rereading the channel's end.
+ * newest message, so a polling client gets every greater id. Lower ids may be stored late; the
+ * client finds them by rereading the channel's end.
  *
  * @param messages in scan order
  * @param edge the id up to which {@code messages} is complete

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Remembers where scans had to split a bucket that the database could not read at once. Later scans
- * split there too, instead of failing first.
+ * Remembers where scans had to split a bucket (partition) into smaller id ranges, because a read
+ * timed out or met too many tombstones. Later scans split there too, instead of failing first.
  *
  * <p>A split point is the lowest id of the upper part.
  */

@@ -19,7 +19,7 @@ public enum StoreEvent {
   READ_NARROWED,
   /** A page ended at a limit before it was full. */
   PARTIAL_PAGE,
-  /** An orphan edit was removed. */
+  /** An orphan edit, the row left by editing a deleted message, was removed. */
   HALF_ROW_SCRUBBED,
   /** Removing an orphan edit failed; a later read tries again. */
   SCRUB_FAILED,
@@ -35,9 +35,11 @@ public enum StoreEvent {
   LAYOUT_READ,
   /** A change of a channel's bucket width, proposed by this node, was committed. */
   WIDTH_CHANGED,
-  /** A change of width failed, usually because a region is away; a later append tries again. */
+  /**
+   * A change of width failed, usually because a region is unreachable; a later append tries again.
+   */
   WIDTH_CHANGE_FAILED,
-  /** A request failed because the outcome of a change of width was out of reach. */
+  /** A request failed because the node could not learn whether a change of width was committed. */
   WIDTH_IN_DOUBT,
   /** A sampled append or deletion went to a bucket or a deletion log above the size bound. */
   BUCKET_OVERSIZED,

@@ -11,9 +11,10 @@ import java.time.Duration;
 /**
  * All settings of the store.
  *
- * @param clockDrift also backdates the removal of a bucket from the index, so that concurrent index
- *     writes win
- * @param scale has no key, because all nodes must agree on it; only tests shrink it
+ * @param clockDrift the tolerated difference between clocks; also backdates the removal of a bucket
+ *     from the index, so that concurrent index writes win
+ * @param scale the units of bucket widths and sizes; has no configuration key, because all nodes
+ *     must agree on it; only tests shrink it
  */
 public record StoreSettings(
     StoreConnection connection,

@@ -1,5 +1,6 @@
 /**
- * Weir's tables in ScyllaDB or Cassandra.
+ * Weir's tables in ScyllaDB or Cassandra. A channel's messages are partitioned into buckets, one
+ * per time span.
  *
  * <p>Start at {@link dev.weir.node.store.CqlStore}. {@code HistoryReader} and {@code BucketScan}
  * read pages; {@code MessageAppender} and {@code MessageDeleter} write. {@code FormatMessages}
@@ -8,7 +9,7 @@
  * dev.weir.node.store.memory.InMemoryStore} passes the same {@code StoreContract}, which is in the
  * test jar.
  *
- * <p>Opening and closing a store block. All other methods return a stage that the node's {@link
+ * <p>Opening and closing a store block. Requests return a stage that the node's {@link
  * dev.weir.node.foundation.eventloops.EventLoops} complete, on the calling thread if it is one of
  * them. Background cleanup is bounded and runs on the same threads.
  */

@@ -20,8 +20,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers one prepared statement from a buffer, as cheaply as {@link EchoServer}. A real database
- * gets all other requests, and all connections of another protocol version than 4.
+ * A CQL server that keeps the database's cost out of a benchmark. It answers one prepared statement
+ * from a buffer, as cheaply as {@link EchoServer}. A real database gets all other requests, and all
+ * connections of another protocol version than 4.
  */
 public final class CannedDatabase {
   private static final int STREAM_OFFSET = 2;

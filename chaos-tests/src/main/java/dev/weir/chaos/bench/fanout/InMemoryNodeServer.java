@@ -31,8 +31,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * A complete node whose store answers from memory after 1 ms. The delay lets other reads join the
- * flight, as a database would.
+ * The Weir node of the fan-out benchmark, whose store answers from memory after 1 ms. The delay
+ * lets identical reads coalesce, as a database's latency would.
  */
 public final class InMemoryNodeServer {
 

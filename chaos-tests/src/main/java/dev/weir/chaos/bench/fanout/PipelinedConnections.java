@@ -12,8 +12,9 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Connections that read the ids of each answer and send those requests again. They check the size
- * of every page and the content of some, so that they leave the CPUs to the server.
+ * Connections that each keep {@code depth} requests in flight, by sending every answered request
+ * again. They check the size of every page and the content of some, so that they leave the CPUs to
+ * the server.
  */
 final class PipelinedConnections implements ClientConnections {
 

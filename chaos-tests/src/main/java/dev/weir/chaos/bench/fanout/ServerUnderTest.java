@@ -13,6 +13,8 @@ import java.util.concurrent.locks.LockSupport;
 public final class ServerUnderTest implements AutoCloseable {
 
   private static final int CONNECTIONS = 50;
+
+  /** Requests in flight per connection. */
   static final int DEPTH = 16;
 
   /** Size of an answer, including its frame. */

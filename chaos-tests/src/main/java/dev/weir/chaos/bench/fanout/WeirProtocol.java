@@ -19,7 +19,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Set;
 
-/** Weir's wire protocol. */
+/** The fan-out benchmark's client of Weir's own protocol. Each request reads a newest page. */
 final class WeirProtocol implements WireProtocol {
 
   static final int PAGE = 50;
@@ -27,6 +27,8 @@ final class WeirProtocol implements WireProtocol {
   private static final Duration LEFT = Duration.ofSeconds(30);
   private static final int TYPE_AT = Codec.LENGTH_BYTES + 1;
   private static final int ID_AT = TYPE_AT + 1;
+
+  /** The type of a frame that lists further requests with the same answer as the previous one. */
   private static final int DITTO = 135;
 
   private final int channels;

@@ -19,8 +19,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Learns column types from a node's CREATE statements, and describes the statements that it
- * prepares.
+ * The schema of the modelled database that {@link FleetServer} serves. It learns column types from
+ * the Weir node's CREATE statements, so that it can answer PREPARE with the right metadata.
  */
 final class FleetSchema {
 

@@ -29,7 +29,10 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** Serves a {@link FleetModel} as a ScyllaDB cluster, in protocol version 4. */
+/**
+ * Serves a modelled database, the {@link FleetModel}, as a ScyllaDB cluster in protocol version 4.
+ * A real Weir node can thus run against more database nodes than one machine holds.
+ */
 final class FleetServer {
 
   private static final int PORT = 9_042;
@@ -48,7 +51,10 @@ final class FleetServer {
   private final FleetTables tables;
   private final RandomGenerator random = new SplittableRandom(1);
 
-  /** Where the statements on one partition have arrived. The model charges nothing for a detour. */
+  /**
+   * Counts single-partition statements, and those that reached a node or shard without the
+   * partition. The model adds no latency for such misrouting.
+   */
   static final class Routing {
     int statements;
     int wrongNode;

@@ -25,8 +25,9 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 
 /**
- * The rows that a Weir node needs to start and to route. A read ignores its WHERE clause. Every
- * write succeeds and stores nothing, so Weir's own tables stay empty.
+ * The system tables of the modelled database: the rows that a Weir node needs to start and to
+ * route. A read ignores its WHERE clause. Every write succeeds and stores nothing, so Weir's own
+ * tables stay empty.
  */
 final class FleetTables {
 

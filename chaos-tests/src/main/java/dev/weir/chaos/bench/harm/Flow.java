@@ -3,10 +3,12 @@ package dev.weir.chaos.bench.harm;
 import java.util.random.RandomGenerator;
 
 /**
- * The statements of one kind of caller.
+ * One stream of similar statements in a benchmark's {@link Workload}.
  *
  * @param delayMillis the median time on the network and the disk, which occupies no shard
  * @param costMillis the time for which a statement occupies its shard on each replica
+ * @param fromSeconds when the flow starts, counted from the workload's start
+ * @param bar the flow's pass criterion
  */
 record Flow(
     String name,
@@ -64,13 +66,13 @@ record Flow(
   /** Each caller sends its next statement after an answer. */
   record Callers(int count) implements Arrivals {}
 
-  /** What the flow must get through Weir, beside what it gets directly. */
+  /** The pass criterion: the flow's results through Weir, compared with those without Weir. */
   enum Bar {
     /** The same throughput and errors, and about the same latency. */
     UNHARMED,
     /** Like {@link #UNHARMED}, but the p99 may be four times as long. */
     TESTED,
-    /** No errors, and a fifth of the p99. */
+    /** At most 0.1 % errors, and at most a fifth of the direct p99. */
     PROTECTED,
     /** Only that no write reaches the database after its timeout, as for all flows. */
     NONE
@@ -102,7 +104,7 @@ record Flow(
   }
 
   /**
-   * Whether it is a loader or an analytics job, which has its own connections and much patience.
+   * Whether it is a loader or an analytics job, which has its own connections and a long timeout.
    */
   boolean isJob() {
     return arrivals instanceof Callers && (kind == Kind.SCAN || kind == Kind.BATCH);

@@ -57,7 +57,7 @@ final class FlowRun {
             .toArray();
   }
 
-  /** Sends for so long from now. The figures are final one timeout later. */
+  /** Sends statements for the next {@code seconds}. The figures are final one timeout later. */
   FlowRun start(double seconds) {
     endNanos = time.nanos() + Timeline.millisToNanos(1_000 * seconds);
     long firstNanos = Timeline.millisToNanos(1_000 * flow.fromSeconds());
@@ -147,7 +147,7 @@ final class FlowRun {
     return 100.0 * (counted - good()) / Math.max(1, counted);
   }
 
-  /** A failure counts as infinitely slow. */
+  /** Returns a latency percentile. A failure counts as infinitely slow. */
   double millis(int percentile) {
     timelyNanos.sort(null);
     int rank = (int) ((counted - 1L) * percentile / 100);

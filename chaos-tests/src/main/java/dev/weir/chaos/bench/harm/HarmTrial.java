@@ -17,8 +17,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * Runs workloads directly and through a node process at once. Each side has a {@link FleetModel} of
- * its own.
+ * Measures whether Weir's protections make any workload worse. Each workload runs directly and
+ * through a Weir node at the same time. Each side has its own modelled database cluster, a {@link
+ * FleetModel}.
  */
 public final class HarmTrial {
 

@@ -18,11 +18,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Turns the statements of flows into CQL requests, and back.
+ * Turns the statements of a {@link Flow} into CQL requests, and decodes them at the modelled
+ * database, the fleet.
  *
  * <p>A statement has two values: its key and a tag. The tag holds the flow and the time of sending,
- * so the fleet recognises a late write even after Weir has answered it. The time also keeps reads
- * from being coalesced.
+ * so the fleet recognises a write that arrives after its timeout, even if Weir has already answered
+ * it. The time also keeps reads from being coalesced.
  */
 final class LoadStatements {
 

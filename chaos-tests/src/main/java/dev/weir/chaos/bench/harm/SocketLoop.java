@@ -26,8 +26,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one thread of the fleets and their callers: timers in real time, and sockets that carry CQL
- * frames.
+ * The event loop of the harm benchmark's modelled databases and their callers. It runs timers in
+ * real time, and sockets that carry CQL frames.
  */
 final class SocketLoop implements Timeline, AutoCloseable {
 

@@ -18,7 +18,10 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The callers' connections: one to each shard of a fleet, or a pool to a Weir node before it. */
+/**
+ * The connections of a benchmark's callers: one to each shard of the modelled database (the fleet),
+ * or a pool to a Weir node in front of it.
+ */
 final class SocketPath implements FlowRun.Path, AutoCloseable {
 
   private static final int CONNECTIONS = 18;

@@ -11,8 +11,8 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 
 /**
- * The loads and faults of the harm benchmark. Most leave the database nearly idle, so any harm is
- * Weir's.
+ * The loads and faults of the harm benchmark, which checks that Weir makes no workload worse. Most
+ * leave the database nearly idle, so any harm is Weir's.
  */
 public enum Workload {
   /** Local reads, writes, lightweight transactions, batches and unprepared reads. */
@@ -62,7 +62,7 @@ public enum Workload {
    * The hot partition is full of tombstones. The neighbours start after the crowd's first burst.
    */
   HOT_COSTLY(30, elsewhere(300), neighbours().from(10), crowd(30).on(Keys.HOT)),
-  /** A known statement turns to rows on disk. */
+  /** A statement that took 1 ms starts to read rows from disk, and takes 40 ms. */
   COLD_READS(10, reads(300), Flow.of("cold reads", Kind.READ, 40, new Callers(400))),
   COLD_PARTITION(
       10, reads(300), Flow.of("cold reads", Kind.READ, 40, new Callers(200)).on(Keys.HOT)),
@@ -71,7 +71,7 @@ public enum Workload {
   /** Clients without Weir keep 100 ms of work queued on a busy partition's shards. */
   BYPASS(15, elsewhere(300), busyPartition(500));
 
-  /** Runs before each workload, so that Weir knows the statements from a healthy day. */
+  /** Runs before each workload, so that Weir first sees the statements on a healthy database. */
   static final List<Flow> LEAD_IN =
       List.of(
           reads(1_000),

@@ -13,8 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * One round of a crowd in a closed loop, beside a bystander in an open loop. Each sends from its
- * own thread. A bystander's request that fails counts with the time until its failure.
+ * One benchmark round that shows how a hot partition affects unrelated requests. The crowd, many
+ * callers in a closed loop, causes the load. The bystander sends the unrelated requests at a fixed
+ * rate. Each sends from its own thread. A bystander's request that fails counts with the time until
+ * its failure.
  *
  * @param onset the bystander from 100 ms before the crowd's start until 250 ms after it
  * @param bystander the bystander from then on

@@ -5,8 +5,9 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The order of the sides in a round. Every second round mirrors the one before it, so a steady
- * drift favours no side. Every pair of rounds starts with another side.
+ * The order in which a benchmark's contenders, its sides, run in a round. Every second round
+ * mirrors the one before it, so a steady drift favours no side. Every pair of rounds starts with
+ * another side.
  */
 public final class SideOrder {
 

@@ -28,7 +28,10 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** Joins readers to one flight and completes it. */
+/**
+ * Measures the cost of coalescing: identical reads join one running query, a flight, which then
+ * answers them all.
+ */
 @State(Scope.Thread)
 public class FlightBenchmark {
 

@@ -19,7 +19,10 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** Looks up owners in a table of 65,536 ranges, and plans the table after a node leaves. */
+/**
+ * Measures the table that assigns 65,536 ranges of channels to Weir nodes: looking up a channel's
+ * owner, and planning the next table after a node leaves.
+ */
 @State(Scope.Thread)
 public class TableBenchmark {
 

@@ -16,7 +16,7 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * The results of a scenario.
  *
- * @param withheld ids of the ratios without a figure, because a side did not carry the load
+ * @param withheld ids of the ratios without a figure, because a contender did not sustain the load
  * @param warnings conditions that may have distorted the results
  * @param details further JSON fields, which the tables leave out
  */

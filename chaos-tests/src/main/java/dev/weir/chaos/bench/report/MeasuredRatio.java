@@ -29,11 +29,11 @@ public record MeasuredRatio(
 
   /** Where the interval lies. */
   public enum Verdict {
-    /** Wholly on the target's right side. */
+    /** The whole interval meets the target. */
     MET,
-    /** Wholly on its wrong side. */
+    /** The whole interval misses the target. */
     MISSED,
-    /** On both sides, or there is no interval. */
+    /** The interval spans the target, or there is no interval. */
     UNDECIDED;
 
     @Override

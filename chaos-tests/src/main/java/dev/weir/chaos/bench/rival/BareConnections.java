@@ -33,8 +33,8 @@ import java.util.function.Function;
 
 /**
  * CQL connections that execute a driver's prepared statements, and decode no rows. A driver decodes
- * every cell, so a crowd would queue in its threads instead of at the server. All connections share
- * one thread, and speak protocol version 4.
+ * every cell, so a benchmark's many concurrent reads would queue in its threads instead of at the
+ * server. All connections share one thread, and speak protocol version 4.
  */
 public final class BareConnections implements AutoCloseable {
 

@@ -26,8 +26,9 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Accesses Weir's tables directly with the CQL driver. It knows the bucket, so each request takes
- * one statement. The driver's throttler queues excess requests to protect the database.
+ * The benchmarks' baseline, which accesses Weir's message tables directly with the CQL driver. It
+ * knows each message's partition (its bucket), so each request takes one statement. The driver's
+ * throttler queues excess requests to protect the database.
  */
 public final class BareDriver implements AutoCloseable {
 
@@ -36,7 +37,7 @@ public final class BareDriver implements AutoCloseable {
   private static final int CONCURRENCY = 1_024;
   private static final int QUEUE = 100_000;
 
-  /** Where the messages lie. */
+  /** The storage format, which decides a message's table and bucket. */
   public enum Format {
     /** In buckets of ten days. */
     ONE(1, "messages"),

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An application with its own message table and one driver session. Only its contact point decides
- * whether it uses the database or a CQL endpoint. It checks each row that it reads.
+ * whether it uses the database or Weir's CQL endpoint. It checks each row that it reads.
  */
 public final class ChatApplication implements AutoCloseable {
 

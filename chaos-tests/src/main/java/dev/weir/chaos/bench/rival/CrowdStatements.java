@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The statements of a crowd on the table of a {@link ChatApplication}. */
+/**
+ * The statements with which a benchmark's many concurrent callers, the crowd, overload the table of
+ * a {@link ChatApplication}.
+ */
 public final class CrowdStatements {
 
   /** Executes a statement, and returns the number of rows of a read. */
@@ -47,7 +50,7 @@ public final class CrowdStatements {
             select + " WHERE token(channel_id, bucket) >= ? AND token(channel_id, bucket) <= ?");
   }
 
-  /** Returns the way through the application's driver. */
+  /** Returns the transport that uses the application's driver. */
   public Transport driver() {
     return statement -> session.executeAsync(statement).thenApply(AsyncResultSet::remaining);
   }

@@ -7,9 +7,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Coalesces concurrent reads within one process, using a Caffeine cache. An entry is removed before
- * its waiters complete. With expiry instead, a waiter that reads again would get the old answer and
- * delay the removal.
+ * An alternative to Weir in benchmarks, which coalesces concurrent reads within one process, using
+ * a Caffeine cache. An entry is removed before its waiters complete. With expiry instead, a waiter
+ * that reads again would get the old answer and delay the removal.
  *
  * <p>A caller may join a read that started earlier, and so miss its own write. Separate processes
  * share nothing.

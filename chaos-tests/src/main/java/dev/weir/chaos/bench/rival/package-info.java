@@ -1,8 +1,8 @@
 /**
  * Well-tuned alternatives to Weir, for comparison.
  *
- * <p>Start at {@link dev.weir.chaos.bench.rival.BareDriver}. Thread-safe; only opening and closing
- * block.
+ * <p>Start at {@link dev.weir.chaos.bench.rival.BareDriver}. Thread-safe; the methods that return a
+ * future do not block.
  */
 @NullMarked
 package dev.weir.chaos.bench.rival;

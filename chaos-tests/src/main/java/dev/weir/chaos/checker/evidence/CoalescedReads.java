@@ -1,7 +1,8 @@
 package dev.weir.chaos.checker.evidence;
 
 /**
- * Concurrent reads of the same page, in a channel without writes (I22).
+ * Counts concurrent reads of the same page, in a channel without writes. Some of them must be
+ * answered by a common query (invariant I22).
  *
  * @param where the callers
  * @param reads answered reads

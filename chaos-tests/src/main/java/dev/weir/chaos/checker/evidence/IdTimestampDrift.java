@@ -1,8 +1,8 @@
 package dev.weir.chaos.checker.evidence;
 
 /**
- * How far a client's message ids ran ahead of true time (I21). The client has an exact clock and
- * reads nothing.
+ * How far the timestamps in a client's message ids ran ahead of true time (invariant I21). The
+ * client has an exact clock and reads nothing.
  *
  * @param where the client
  * @param names the number of ids generated

@@ -1,10 +1,11 @@
 package dev.weir.chaos.checker.evidence;
 
 /**
- * Read counters of nodes (I17).
+ * The Weir nodes' read counters, which show how many queries coalescing saves (invariant I17).
  *
  * @param asked reads received from clients; in chaos runs, only those that were served
- * @param flights reads that needed their own query: flight leaders, uncoalesced reads and retries
+ * @param flights reads that needed their own query: the first of each coalesced group, uncoalesced
+ *     reads and retries
  * @param database reads sent to the database
  */
 public record ReadCounts(long asked, long flights, long database) {

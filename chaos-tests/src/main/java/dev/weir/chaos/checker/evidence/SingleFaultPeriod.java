@@ -5,10 +5,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A period with exactly one active fault (I19).
+ * A period with exactly one active fault. The fault must not fail requests on unrelated channels
+ * (invariant I19).
  *
  * @param name such as {@code F1 eu-2}
- * @param untouched by local region, the channels whose owner, database and network path are
+ * @param untouched by local region, the channels whose owner node, database and network path are
  *     unaffected; a missing region is wholly affected
  */
 public record SingleFaultPeriod(String name, Period period, Map<Integer, Set<Integer>> untouched)

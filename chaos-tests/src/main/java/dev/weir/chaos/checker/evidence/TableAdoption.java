@@ -3,7 +3,8 @@ package dev.weir.chaos.checker.evidence;
 import dev.weir.topology.Epoch;
 
 /**
- * A node adopted a range table (I10). Report each incarnation's adoptions in time order.
+ * Records that a node adopted a version (epoch) of the table of channel owners. A node must never
+ * return to an older version (invariant I10). Report each incarnation's adoptions in time order.
  *
  * @param incarnation identifies one start of one node
  */

@@ -3,7 +3,8 @@ package dev.weir.chaos.checker.evidence;
 import java.util.OptionalLong;
 
 /**
- * When the members of a cluster view converged on one range table (I18).
+ * How long Weir nodes took to agree on the table of channel owners, once they had the same
+ * membership view (invariant I18).
  *
  * @param region the members' names
  * @param viewNanos when all members had the view and could reach each other

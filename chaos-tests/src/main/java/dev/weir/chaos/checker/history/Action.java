@@ -27,6 +27,6 @@ public sealed interface Action {
     }
   }
 
-  /** The session continues from the token of another session. */
+  /** The session adopts another session's token, and must then see all that the other saw. */
   record SessionHandOver(int from) implements Action {}
 }

@@ -6,7 +6,8 @@ package dev.weir.chaos.checker.history;
  * @param key names a register, a counter or a lock
  * @param value what was written, added or read; for a lock, its holder afterwards; 0 for no row
  * @param warned whether the answer had Weir's warning that it may lack writes
- * @param marked whether it had the fallback mark
+ * @param marked whether the answer had Weir's fallback mark: the node could not keep the {@code
+ *     LOCAL_*} guarantees
  * @param detail the endpoint that answered, or the driver's error
  */
 public record CqlCall(
@@ -39,7 +40,7 @@ public record CqlCall(
     return kind == Kind.GET || kind == Kind.COUNT;
   }
 
-  /** Whether it is a write without a condition. */
+  /** Whether it is a plain write, as opposed to a lightweight transaction. */
   public boolean isWrite() {
     return kind == Kind.SET || kind == Kind.ADD;
   }

@@ -7,7 +7,10 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.ReadLevel;
 import java.util.Optional;
 
-/** The columns of {@link RequestOptions} and {@link ResponseMetadata}. */
+/**
+ * Stores the {@link RequestOptions} and {@link ResponseMetadata} of an {@link OperationChunk}, in
+ * one array per field to save memory.
+ */
 final class MetadataColumns {
 
   /** 1 + 1 + 1 + 4 + 2 + 1 + 2 + 8. */

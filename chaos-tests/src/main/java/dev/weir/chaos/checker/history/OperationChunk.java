@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** A block of operations stored in columns, which takes half the memory of objects. */
+/** A block of operations stored in one array per field, which takes half the memory of objects. */
 final class OperationChunk {
 
   static final int OPERATIONS = 1 << 15;

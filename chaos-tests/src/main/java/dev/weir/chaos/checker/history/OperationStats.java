@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  *
  * @param answered successful operations
  * @param failed operations that failed or have an unknown outcome
- * @param degraded degraded answers
+ * @param degraded answers that declare a weaker guarantee than was asked for
  * @param away answers from outside the session's local region
  * @param p50Millis median latency, including failures; 0 without operations
  * @param failures counts by error code

@@ -13,8 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * A proxy between nodes and their database, with a {@link CqlFilter} per connection. Supports CQL
- * protocol versions up to 4; later versions wrap their frames.
+ * A test proxy between Weir nodes and their database, with a {@link CqlFilter} per connection.
+ * Supports CQL protocol versions up to 4; later versions wrap their frames.
  */
 final class CqlProxy implements AutoCloseable {
 

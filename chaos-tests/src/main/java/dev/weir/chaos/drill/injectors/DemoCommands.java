@@ -10,7 +10,8 @@ import java.util.stream.Stream;
  *
  * @param nodes the node names of the affected region
  * @param others the names of the other regions
- * @param owner the node for scope {@code owner}
+ * @param owner the node that owns most of the drill's channels; the target of the scopes {@code
+ *     owner} and {@code zone}
  */
 public record DemoCommands(DrillSpec spec, List<String> nodes, List<String> others, String owner) {
 

@@ -11,7 +11,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Evacuates the region with an operator's override, which expires by itself. */
+/**
+ * Moves a region's requests to other regions in steps, as an operator's evacuation does. The
+ * evacuation expires by itself.
+ */
 public final class EvacuationInjector implements FaultInjector {
 
   private final DrillSpec spec;

@@ -5,7 +5,10 @@ import dev.weir.chaos.checker.evidence.FaultEvidence;
 /** Injects, verifies and heals a drill's fault. */
 public interface FaultInjector extends AutoCloseable {
 
-  /** Injects the fault. It ends by itself after the drill's expiry, or when this process exits. */
+  /**
+   * Injects the fault. It ends by itself after the drill's expiry. Except for an evacuation, it
+   * also ends when this process exits.
+   */
   FaultEvidence inject();
 
   /** Checks whether the fault is in effect. */

@@ -2,7 +2,7 @@ package dev.weir.chaos.drill.injectors;
 
 import dev.weir.chaos.checker.evidence.FaultEvidence;
 
-/** The injector for surges, where the load itself is the fault. */
+/** The injector for overload drills (surges), where the load itself is the fault. */
 public final class NoFaultInjector implements FaultInjector {
 
   @Override

@@ -5,7 +5,10 @@ import dev.weir.chaos.checker.history.OperationStats;
 /**
  * Statistics of one region's callers in one phase. Covers requests that need only one region.
  *
- * @param part {@code before}, {@code during} or {@code after}
+ * @param part {@code before}, {@code during} or {@code after} the fault
+ * @param degraded answers that declare a weaker guarantee than was asked for
+ * @param away answers from another region
+ * @param failures the counts by error code; empty without failures
  */
 public record CallerStats(
     String region,

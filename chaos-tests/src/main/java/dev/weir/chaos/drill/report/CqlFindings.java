@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.function.Predicate;
 
 /**
- * What the affected region's CQL application saw.
+ * What the affected region's CQL application saw during a drill.
  *
  * @param failsOver whether the region has {@code cql.failover: auto} or {@code region}
  * @param callers the phases of {@code reads}, {@code writes} and {@code locks}, and the same with

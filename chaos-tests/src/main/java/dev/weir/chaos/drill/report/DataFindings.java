@@ -17,14 +17,14 @@ import java.util.Optional;
  *
  * @param acknowledged acknowledged writes
  * @param missing acknowledged writes that any region lacks at the end; must be 0
- * @param missingAway acknowledged writes that a survivor lacked during the outage
+ * @param missingAway acknowledged writes that a surviving region lacked during the outage
  * @param missingAwayEveryRegion those among them with durability EVERY_REGION; must be 0
  * @param rpoMillis age at the fault of the oldest write in {@code missingAway}
  * @param resurrected deleted messages that reappeared
  * @param duplicated repeated requests that took effect twice
  * @param reordered pages with missing, misplaced or unordered messages
  * @param stale answers older than promised and not marked degraded
- * @param declared answers marked degraded
+ * @param declared answers marked degraded, which declare what they may lack
  * @param unknown writes with an unknown outcome
  * @param unknownApplied those among them that took effect
  * @param judged invariant checks performed

@@ -14,13 +14,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Everything recorded during a drill.
+ * Everything recorded during a drill, which injects a fault into one region under load.
  *
  * @param localRegion the affected region's number
  * @param regions region names by number
  * @param transitions circuit breaker transitions since the fault
  * @param usage node counters before, during and after the fault
- * @param evidence the observed effect of each injector step
+ * @param evidence the observed effect of each step that injected the fault
  * @param contents final version of each message, by channel and id; omits unreadable channels
  * @param survivor a surviving region's contents during the outage; empty if not read
  * @param missingAfter acknowledged writes missing at the end, by region name
@@ -54,7 +54,7 @@ public record DrillRecording(
   public static final String DURING = "during";
   public static final String AFTER = "after";
 
-  /** Selects a local region's operations that a single region can serve. */
+  /** Selects the operations of a region's callers, except those that need every region. */
   public static Predicate<Operation> callersOf(int region) {
     return each -> each.terms().localRegion() == region && OperationStats.needsOneRegion(each);
   }

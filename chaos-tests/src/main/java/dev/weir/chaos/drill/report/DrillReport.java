@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param usage node counters by phase
  * @param openings circuit breakers opened since the fault
  * @param closings circuit breakers closed since the fault
+ * @param seconds the requests of each region, second by second
  * @param failures the first error message for each error code
  * @param cql empty without CQL load; {@code callers}, {@code data} and the times describe the Java
  *     client

@@ -1,13 +1,14 @@
 package dev.weir.chaos.drill.report;
 
 /**
- * The counters of all nodes, summed over one phase of a drill.
+ * The counters of all Weir nodes, summed over one phase of a drill. They show how many reads
+ * coalesced, and whether retries stayed within their budget.
  *
  * @param asked reads that callers sent
  * @param databaseReads reads that reached the databases
  * @param requests requests that the nodes received on both ports
  * @param retries retries that the nodes sent
- * @param hedges hedges that the nodes sent
+ * @param hedges second attempts that the nodes sent beside slow first ones
  * @param refused retries and hedges that the retry budget refused
  * @param credit retry budget available at the start of the phase
  * @param beyond retries and hedges that exceeded a node's budget

@@ -7,6 +7,7 @@ package dev.weir.chaos.drill.report;
  * @param region the callers' local region
  * @param goodput answered requests
  * @param away requests answered from a remote region's database
+ * @param degraded answers marked as possibly lacking another region's writes
  */
 public record PerSecondStats(
     long second,

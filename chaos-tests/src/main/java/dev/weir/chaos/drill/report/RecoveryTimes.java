@@ -99,8 +99,8 @@ public record RecoveryTimes(
   }
 
   /**
-   * The end of the window that begins at {@code from}; empty if a request in it was bad. With few
-   * callers the window grows until it holds {@value #MIN_REQUESTS} requests.
+   * The end of the window that begins at {@code from}; empty if a request in it failed or was slow.
+   * With few callers the window grows until it holds {@value #MIN_REQUESTS} requests.
    */
   private static OptionalLong goodWindowEnd(
       List<Operation> operations, long from, double limitMillis) {

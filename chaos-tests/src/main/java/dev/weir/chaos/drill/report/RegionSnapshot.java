@@ -9,7 +9,8 @@ import dev.weir.chaos.checker.history.VersionedContent;
 import java.util.Map;
 
 /**
- * The contents of a drill's channels in one region.
+ * The contents of a drill's channels in one region, read to find the acknowledged writes that the
+ * region lacks.
  *
  * @param nanos ticker time at which the reading started
  * @param contents the version of each message, by channel and id

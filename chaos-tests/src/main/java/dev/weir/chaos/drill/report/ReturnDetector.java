@@ -7,7 +7,10 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** Finds when a local region served its callers again, and whether they returned gradually. */
+/**
+ * Finds when requests returned to their callers' local region after a failover, and whether they
+ * returned gradually.
+ */
 public final class ReturnDetector {
 
   /**

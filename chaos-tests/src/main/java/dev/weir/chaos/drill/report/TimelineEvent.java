@@ -35,6 +35,6 @@ public record TimelineEvent(double seconds, String kind, String who, String what
   /** A change in a node's view of its region's members. */
   public static final String VIEW = "view";
 
-  /** A change in the bridge between regions. */
+  /** A change in the bridge, the connection over which regions exchange their status. */
   public static final String BRIDGE = "bridge";
 }

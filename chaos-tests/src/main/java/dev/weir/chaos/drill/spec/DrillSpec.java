@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A parsed drill file.
+ * A parsed drill file: the fault to inject, the load to run meanwhile, and the objectives to meet.
  *
  * @param name the file name without its extension
  * @param cold whether the other regions' nodes are restarted just before the fault

@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /** The kind of fault that a drill injects. */
 public enum FaultMode {
-  /** Evacuates the region in steps, without a fault. */
+  /** Moves the region's requests to other regions in steps, without a fault. */
   PRACTICE("evacuated in steps", "", true),
   /** Restarts nodes gracefully, one at a time. */
   GRACEFUL("restarted gracefully, one node at a time", "stop", false),
@@ -20,7 +20,7 @@ public enum FaultMode {
   PAUSE("frozen (SIGSTOP)", "pause", true),
   /** Fails some database statements, too few to cause a failover. */
   FLAKY("some statements fail", "spoil", false),
-  /** Kills the database (SIGKILL) and leaves its nodes running. */
+  /** Kills the database (SIGKILL) and leaves the Weir nodes running. */
   DATABASE_ONLY("killed (SIGKILL); its nodes keep running", "kill", true),
   /** Adds load, without a fault. */
   SURGE("extra load", "", false);
@@ -53,7 +53,7 @@ public enum FaultMode {
     return !hook.isEmpty();
   }
 
-  /** Whether a region may miss writes during the fault. */
+  /** Whether other regions may have to serve the region's requests during the fault. */
   public boolean causesOutage() {
     return causesOutage;
   }

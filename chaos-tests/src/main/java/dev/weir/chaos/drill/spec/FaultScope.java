@@ -7,17 +7,19 @@ public record FaultScope(String region, Part part) {
 
   /** The parts that a drill can select. */
   public enum Part {
-    /** The region's database and all its nodes. */
+    /** The region's database and all its Weir nodes. */
     REGION,
     /** The region's database. */
     DATABASE,
     /** The databases of all regions. */
     DATABASES,
-    /** All nodes of the region. A partition separates them from each other. */
+    /** All Weir nodes of the region. A network partition separates them from each other. */
     NODES,
     /** The node that owns most of the drill's channels. */
     OWNER,
-    /** That node together with the database, as in a zone whose loss costs the quorum. */
+    /**
+     * That node together with the database, as in an availability zone whose loss costs the quorum.
+     */
     ZONE,
 
     /** The network link to the other regions. */

@@ -5,10 +5,11 @@ import java.time.Duration;
 /**
  * The load during a drill.
  *
- * @param sessions sessions in all regions together, each with one request in flight
+ * @param sessions simulated users in all regions together, each with one request in flight
  * @param think a session's pause after each answer
  * @param channels channels that the sessions share
- * @param crossRegionSessions whether sessions adopt session tokens from other regions
+ * @param crossRegionSessions whether a user may continue a session from another region, and must
+ *     then see its writes
  * @param strongPercent percentage of reads at level STRONG
  * @param eventualPercent percentage of reads at level EVENTUAL
  * @param everyRegionPercent percentage of writes with durability EVERY_REGION

@@ -7,9 +7,11 @@ import java.util.List;
  * The durations of a drill's phases.
  *
  * @param preconditions how long the cluster must be healthy before the drill
- * @param patience maximum wait for the preconditions, and for the return after the heal
+ * @param patience maximum wait for the preconditions, and for requests to return to the healed
+ *     region
  * @param baseline measuring time before the fault
- * @param steps percentages of an evacuation
+ * @param steps the percentage of the region's requests that run elsewhere at each step of an
+ *     evacuation
  * @param step duration of each step but the last
  * @param hold duration of the fault, or of the last step
  * @param settle how long the load continues after the return

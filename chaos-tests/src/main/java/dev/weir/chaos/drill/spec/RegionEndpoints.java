@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
  * The addresses of a region's nodes.
  *
  * @param number the region's number in message ids
+ * @param clients the addresses to which Weir's Java clients connect
  */
 public record RegionEndpoints(
     Region region, int number, List<NodeAddress> clients, List<NodeAddress> admin) {

@@ -7,9 +7,9 @@ import java.time.Duration;
  *
  * @param perRegion clients per local region
  * @param timeout per request
- * @param suspectAfter see {@link dev.weir.client.ClientConfig.Connecting}
- * @param tries see {@link dev.weir.client.ClientConfig.Limits}
- * @param inFlight see {@link dev.weir.client.ClientConfig.Limits}
+ * @param suspectAfter the silence of a node after which its requests go to other nodes
+ * @param tries maximum attempts per request
+ * @param inFlight maximum requests that a client has sent or queued
  * @param knowOthers whether they have contact points of remote regions
  */
 public record ClientPlan(

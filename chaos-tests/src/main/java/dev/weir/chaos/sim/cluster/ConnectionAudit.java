@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Audits the bytes of one connection. Each request, except a table subscription, must get one
- * answer by its deadline (I13). Requests from a remote region must be flagged to stay in this
- * region (I17).
+ * Checks two invariants on the frames of one connection to a simulated node. Each request, except a
+ * subscription to the table of channel owners, must get one answer by its deadline (I13). A request
+ * from a remote region must carry the flag that forbids forwarding it to a further region (I17).
  */
 final class ConnectionAudit {
 

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /**
- * Extracts frame headers from a fragmented byte stream, without decoding the frames. See
- * docs/protocol.md for the layouts.
+ * Extracts the frame headers of Weir's own protocol from a fragmented byte stream, without decoding
+ * the frames. See docs/protocol.md for the layouts.
  */
 final class FrameHeaderScanner {
 

@@ -5,8 +5,11 @@ import java.nio.ByteBuffer;
 import java.util.random.RandomGenerator;
 
 /**
- * Which leases a simulated client gets. All clients run today's code. A connection whose HELLO
- * hides {@link Feature#EIGHTHS} behaves like one with an earlier release at either end.
+ * Mixes clients of two releases, to check that their message ids stay unique. An earlier release
+ * leases a whole worker number, a part of each id; this release leases an eighth of a number's ids.
+ *
+ * <p>All simulated clients run the same code. A connection imitates the earlier release by hiding
+ * {@link Feature#EIGHTHS} in its first frame, HELLO.
  */
 enum LeaseKind {
   EIGHTHS,

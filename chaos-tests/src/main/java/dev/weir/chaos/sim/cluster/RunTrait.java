@@ -10,15 +10,15 @@ public enum RunTrait {
   OLD_SESSIONS,
   /** Many client processes start, send one request and exit. */
   SHORT_LIVED,
-  /** Readers page forward through a channel that others follow. */
+  /** Readers page forward through a channel that others poll for new messages. */
   PAGERS,
   /** Messages of many weeks are appended and deleted in bulk. */
   BULK,
   /** Replicas purge old, fully replicated tombstones. */
   PURGES,
-  /** Messages are stored out of id order in a followed channel. */
+  /** Messages are stored out of id order in a channel that a reader polls. */
   LATE_APPENDS,
-  /** Imports claim the same channels concurrently. */
+  /** Concurrent imports try to reserve the same channel. */
   RIVAL_IMPORTS,
   /** A crowd of sessions acts at the same instants, so that reads coalesce in the clients. */
   IN_STEP

@@ -205,7 +205,9 @@ public final class SimCluster {
     return failures;
   }
 
-  /** Whether all nodes of the region run and share one table that lists them all. */
+  /**
+   * Whether all nodes of the region run and share one table of channel owners that lists them all.
+   */
   public boolean agrees(int region) {
     Optional<RangeTable> first = Optional.empty();
     for (SimNode node : nodes) {

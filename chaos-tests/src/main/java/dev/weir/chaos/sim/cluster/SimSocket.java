@@ -21,7 +21,7 @@ final class SimSocket implements Ground.Socket {
   private boolean connected;
   private boolean awaitsWritable;
 
-  /** Whether HELLO is still to be written, and without the feature for eighths. */
+  /** Whether the next write is a HELLO that imitates an earlier release; see {@link LeaseKind}. */
   private boolean hidesEighths;
 
   SimSocket(

@@ -14,7 +14,8 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * One seed of the CQL simulation.
+ * Runs one seed of the CQL simulation: scripted drivers send statements through Weir's CQL
+ * endpoints under random faults. {@link Check} lists what must hold.
  *
  * <pre>
  * connect ─► load and faults ─► heal ─► last answers ─► recovery ─► drivers leave ─► check
@@ -119,7 +120,7 @@ public final class CqlRun {
     return random.nextInt(8) == 0 ? 1 : 0;
   }
 
-  /** A region's drivers race on one key. Sometimes one of them sends a crowd first. */
+  /** A region's drivers race on one key. Sometimes one of them makes the partition hot first. */
   private void sendBurst() {
     int region = drawRegion();
     List<ScriptedDriver> drivers =
@@ -190,7 +191,7 @@ public final class CqlRun {
   }
 
   /**
-   * A fault begins in the middle of a burst, and is repaired before the load ends. Returns the time
+   * A fault begins in the middle of a burst, and is healed before the load ends. Returns the time
    * to its start.
    */
   private long schedule(String name, Supplier<Runnable> fault) {

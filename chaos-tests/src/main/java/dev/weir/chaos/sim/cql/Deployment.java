@@ -9,9 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** Two regions, each with two endpoints, three database nodes and a host for drivers. */
+/**
+ * The hosts of one CQL simulation: two regions, each with two Weir CQL endpoints, three database
+ * nodes and a host for drivers.
+ */
 final class Deployment {
-  /** The limit for the last answer, for the recovery and for the last permit. */
+  /** The longest wait for open requests, for the recovery, and for a node to become idle. */
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private static final Duration ROUND_PAUSE = Duration.ofMillis(300);

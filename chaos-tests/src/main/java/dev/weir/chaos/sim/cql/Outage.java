@@ -28,7 +28,7 @@ enum Outage {
   DRIVERS_LEAVE;
 
   /**
-   * Starts the fault, and returns its repair.
+   * Starts the fault, and returns the task that heals it.
    *
    * @param victim 0 or 1: the endpoint or database node within the region
    */

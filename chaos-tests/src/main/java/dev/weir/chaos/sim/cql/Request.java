@@ -27,7 +27,7 @@ final class Request {
   final ScriptedDatabase.Row row;
   final long sentNanos;
 
-  /** The highest write of the row that any driver saw acknowledged before this request. */
+  /** The highest number among the row's writes that were acknowledged before this request. */
   final long acknowledged;
 
   Outcome outcome = Outcome.PENDING;

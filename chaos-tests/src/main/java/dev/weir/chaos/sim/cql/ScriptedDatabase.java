@@ -15,8 +15,8 @@ import java.util.OptionalLong;
 import java.util.UUID;
 
 /**
- * The data of both regions. It has one copy, so only Weir can make a read stale. Every node counts
- * as a replica of every row.
+ * Holds the simulated rows of both regions, and records each run of a statement. Each row has one
+ * copy, so only Weir can make a read stale. Every node counts as a replica of every row.
  */
 final class ScriptedDatabase implements Ring {
   private static final Map<String, String> REPLICATION =
@@ -36,7 +36,7 @@ final class ScriptedDatabase implements Ring {
   /**
    * One run of a statement.
    *
-   * @param value the number of the write that it is, or that it has read
+   * @param value the request number that the statement wrote or read
    */
   record Execution(
       Origin origin, Operation operation, Row row, long value, OptionalLong timestamp) {}
@@ -46,7 +46,10 @@ final class ScriptedDatabase implements Ring {
   private final List<Execution> reads = new ArrayList<>();
   private final Map<Long, List<Execution>> writes = new HashMap<>();
 
-  /** By region and holder. A deleted claim has no cells. */
+  /**
+   * The rows in which Weir's nodes record where they run {@code LOCAL_*} statements, by region and
+   * holder. A deleted claim has no cells.
+   */
   private final Map<List<ByteBuffer>, Claim> claims = new LinkedHashMap<>();
 
   private record Claim(long timestamp, List<ByteBuffer> cells) {}

@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 final class ScriptedDriver {
   private static final Duration RECONNECT = Duration.ofMillis(200);
 
-  /** The drivers that learn an unknown outcome in different forms. */
+  /**
+   * The driver's name in STARTUP, by which the endpoint chooses how to report a write's unknown
+   * outcome.
+   */
   enum Kind {
     JAVA("Java Driver"),
     PYTHON("Python Driver"),

@@ -28,8 +28,9 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * The CQL port of a database node. It shares its host with a replica of the native simulation, so
- * Weir's health probes see the same kills, freezes and cuts.
+ * Simulates the CQL port of a database node, which serves or fails each statement as its script
+ * says. It shares its host with a {@link Replica}, which answers Weir's health probes, so they see
+ * the same kills, freezes and cuts.
  */
 final class ScriptedNode {
   private static final int PORT = 9_042;

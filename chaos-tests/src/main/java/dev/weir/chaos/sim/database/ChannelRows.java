@@ -8,10 +8,13 @@ import java.util.NavigableSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** An immutable snapshot of one channel on one replica: its partitions, by bucket number. */
+/**
+ * An immutable snapshot of one channel on one replica: its partitions, by bucket number. A bucket
+ * holds one time span of the channel's messages.
+ */
 final class ChannelRows {
 
-  /** The partition of the channel's change log. No bucket has this number. */
+  /** The partition of {@link SimChangeLog}. No bucket has this number. */
   static final int LOG = Integer.MIN_VALUE;
 
   /** The partitions of {@link SimDeletionLog}. */

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 
 /**
- * Creates the keyspace in a run's first format, and changes it with the production {@link
+ * Simulates an operator who changes the storage format under load. It creates the keyspace in the
+ * {@link StoragePlan}'s first format, and upgrades or downgrades it with the production {@link
  * FormatChange}. That class blocks, so the simulation's events run while it sleeps.
  */
 public final class FormatOperator {

@@ -11,8 +11,8 @@ import java.util.TreeSet;
 
 /**
  * Simulates Weir's metadata tables: the storage format, the verdicts (commit or abort) on changes
- * of bucket width, and the channels' samples. Each is a single copy for all regions. Also notes
- * what the run has exercised.
+ * of a channel's time span per partition, and the sampled ids that measure each channel's growth.
+ * Each is a single copy for all regions. Also notes what the run has exercised.
  */
 public final class KeyspaceTables {
 
@@ -68,6 +68,7 @@ public final class KeyspaceTables {
     changedFormat = true;
   }
 
+  /** Notes that a request failed for lack of a verdict. */
   void noteDoubt() {
     inDoubt = true;
   }

@@ -9,10 +9,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Checks each change of a region's worker leases, because overlapping leases could produce
- * duplicate message ids (I8). Two leases of one worker number, or of one eighth of it, never
- * overlap. An eighth's lease must end while its number is divided into eighths. A new lease must
- * also start in that period.
+ * Checks that no two processes lease the same message ids (invariant I8). A process leases a worker
+ * number, which is a part of each id, or an eighth of that number's ids.
+ *
+ * <p>Two leases of one number, or of one eighth, must not overlap. An eighth's lease must end while
+ * its number is divided into eighths. A new lease must also start in that period.
  */
 final class LeaseAudit {
 

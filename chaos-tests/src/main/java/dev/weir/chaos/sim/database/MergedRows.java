@@ -15,8 +15,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A coordinator's merge of several replicas' rows of a channel. A reader finds a row only in the
- * bucket that its own layout gives for the id.
+ * A coordinator's merge of several replicas' rows of a channel. A {@link ChannelLayout} maps
+ * message ids to partitions (buckets). A reader whose layout differs from the writer's misses rows,
+ * as on a real database.
  */
 final class MergedRows {
 

@@ -10,7 +10,7 @@ sealed interface Mutation {
 
   ChannelRows apply(ChannelRows rows);
 
-  /** One row of the partition with a number. */
+  /** One row. {@code partition} is a number in {@link ChannelRows}. */
   record Row(long channel, int partition, long id, RowCells cells) implements Mutation {
 
     @Override

@@ -8,8 +8,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A region's tables of worker leases and overrides. Each is a single copy, so its changes are
- * serial.
+ * Holds a region's rows for {@link SimLeases} and {@link SimOverrideStore}: the leases that keep
+ * message ids unique, and operators' failover overrides. Each table is a single copy, so its
+ * changes are serial.
  */
 final class RegionTables {
 

@@ -31,10 +31,11 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * A node's messages in one storage format. The production {@link Layouts} picks each row's bucket.
+ * Reads and writes a simulated node's messages in one storage format. A bucket is the partition for
+ * one time span (its width) of a channel. The production {@link Layouts} picks each row's bucket.
  *
- * <p>Few simulated channels grow enough to need another bucket width. In a scaled run, nodes
- * therefore also propose random widths for the channels to which they append.
+ * <p>Few simulated channels grow enough to need another bucket width. In a run with shortened
+ * widths, nodes therefore also propose random widths for the channels to which they append.
  */
 final class SimBuckets {
 
@@ -86,7 +87,10 @@ final class SimBuckets {
         .thenCompose(layout -> page(request, layout, call));
   }
 
-  /** Reads the log with the rows, which is the only statement unless the channel has changes. */
+  /**
+   * Reads the page and the log of width changes in one statement. Reads the page again if the width
+   * has changed.
+   */
   private CompletionStage<Page> fromInitialBucket(History request, Call call) {
     ChannelLayout unchanged = new ChannelLayout(format, List.of(), plan.scale());
     Layouts.Moment sent = layouts.now();

@@ -14,8 +14,9 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A channel's log of bucket width changes on simulated replicas. Replicas store only messages, so
- * an announcement is an append, a commit is an edit of it, and an abort is its deletion.
+ * Simulates a channel's {@link ChangeLog}, through which nodes agree to change the time span of its
+ * partitions. Simulated replicas store only messages, so an announcement is an append, a commit is
+ * an edit of it, and an abort is its deletion.
  */
 record SimChangeLog(StatementExecutor statements, KeyspaceTables keyspace, long channel)
     implements ChangeLog {

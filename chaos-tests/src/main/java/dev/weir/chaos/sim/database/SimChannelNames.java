@@ -6,7 +6,10 @@ import dev.weir.messages.MessageId;
 import dev.weir.node.store.memory.RowCells;
 import java.util.Optional;
 
-/** A channel's name. Replicas store only messages, so naming edits one reserved message. */
+/**
+ * Stores a channel's name. Simulated replicas store only messages, so naming edits one reserved
+ * message.
+ */
 final class SimChannelNames {
 
   private static final MessageId ROW = new MessageId(0);

@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A channel's record of deletions, which imports read. Replicas store only messages, so an entry is
- * an empty message under the deleted id or the bound. It travels in its deletion's mutation.
+ * A channel's record of deletions, which an import reads so that it restores no deleted message.
+ * Simulated replicas store only messages, so an entry is an empty message under the deleted id or
+ * under a range deletion's bound. The entry is part of its deletion's mutation.
  */
 final class SimDeletionLog {
 

@@ -24,8 +24,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
- * The import tables on simulated replicas. Replicas store only messages, so each row is a message
- * in a reserved channel. Rows do not expire.
+ * Simulates the tables in which imports record their progress and claim channels. A claim keeps
+ * other imports out of its channel. Simulated replicas store only messages, so each row is a
+ * message in a reserved channel. Rows do not expire.
  */
 record SimImportClaims(Messages store) implements ImportClaimProtocol.Table {
 

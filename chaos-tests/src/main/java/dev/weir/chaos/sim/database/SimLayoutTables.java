@@ -7,7 +7,10 @@ import dev.weir.topology.ChannelId;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** A node's access to change logs and samples. Samples do not expire. */
+/**
+ * Simulates the tables by which a node sizes a channel's partitions: the changes of their time
+ * span, and sampled message ids that measure the channel's growth. Samples do not expire.
+ */
 record SimLayoutTables(StatementExecutor statements, KeyspaceTables keyspace)
     implements LayoutTables {
 

@@ -13,8 +13,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A region's table of worker leases. Changes are serial and need a quorum of running replicas. A
- * change that times out may still be applied.
+ * Simulates the table in which a region's processes lease worker numbers, which keep message ids
+ * unique. Changes are serial and need a quorum of running replicas. A change that times out may
+ * still be applied.
  */
 public final class SimLeases implements LeaseTable {
 

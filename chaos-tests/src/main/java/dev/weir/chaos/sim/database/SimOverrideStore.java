@@ -10,7 +10,10 @@ import dev.weir.node.failover.overrides.RegionOverride;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** The simulated table of operators' overrides. A write reaches all regions at once. */
+/**
+ * The simulated table of operators' overrides, which evacuate a region or declare it lost. A write
+ * reaches all regions at once.
+ */
 public final class SimOverrideStore implements OverrideStore {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(1);

@@ -1,13 +1,15 @@
 package dev.weir.chaos.sim.database;
 
 /**
- * What runs did with storage formats.
+ * Counts what simulated runs exercised of the {@linkplain StoragePlan storage formats}, so that a
+ * report shows their coverage.
  *
  * @param format2 runs that stored messages in format 2
  * @param mixed runs in which nodes served requests in both formats, around a change of format
  * @param changedFormat runs whose upgrade or downgrade was completed
- * @param widthChanges committed changes of bucket width
- * @param inDoubt runs in which a request failed for lack of a verdict on such a change
+ * @param widthChanges committed changes of a channel's time span per partition
+ * @param inDoubt runs in which a request failed because it could not learn whether such a change
+ *     was committed
  */
 public record StorageCounts(
     long format2, long mixed, long changedFormat, long widthChanges, long inDoubt) {

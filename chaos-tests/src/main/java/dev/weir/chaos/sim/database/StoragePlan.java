@@ -5,10 +5,12 @@ import dev.weir.node.store.layout.LayoutScale;
 import java.time.Duration;
 
 /**
- * The storage formats of a run.
+ * The storage format in which a simulated run starts, and its planned change. Format 1 has one
+ * partition (bucket) per channel and ten days. Format 2 adapts a bucket's time span (its width) to
+ * the channel's growth.
  *
- * @param scale a shrunken one lets bucket widths change within seconds, but tolerates only small
- *     clock errors
+ * @param scale format 2's units of time and size; a shrunken scale lets bucket widths change within
+ *     seconds, but tolerates only small clock errors
  * @param changeAfter when the operator starts to change the format, counted from the load's start
  */
 public record StoragePlan(Course course, LayoutScale scale, Duration changeAfter) {

@@ -18,8 +18,8 @@ import java.util.stream.IntStream;
 
 /**
  * Models the applications' data in the local and the failover region, and checks every answer that
- * reaches a caller. All hints are lost, so only a repair or a catch-up brings the failover region's
- * writes to the local region.
+ * reaches a caller. All hints are lost, so only an operator's repair or Weir's own read repairs
+ * bring the failover region's writes to the local region.
  */
 final class DataCentres {
 
@@ -64,7 +64,7 @@ final class DataCentres {
 
   /**
    * Reads all keys and writes one in this routing mode. Run the result if the caller gets an answer
-   * without a mark.
+   * without the fallback mark, which warns that it may be stale.
    */
   Runnable readAndWrite(RoutingMode routingMode, int key) {
     long startNanos = events.nanos();
@@ -85,7 +85,8 @@ final class DataCentres {
 
   /**
    * Tries to take a lock. Run the result if the caller gets the answer. Locks from the local region
-   * always reach the failover region, because {@code declare-lost} waives the others.
+   * always reach the failover region, because an operator who runs {@code declare-lost} accepts the
+   * loss of unreplicated locks.
    */
   Runnable takeLock(long lock, ModeLease modeLease) {
     long startNanos = events.nanos();

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A simulated node that decides on failover with the production {@link RegionLock} and {@link
- * CatchUp}. Its breaker and its knowledge of the overrides lag behind at random. Statements succeed
- * whatever the breaker says, as on a slow database.
+ * CatchUp}. Its circuit breaker and its knowledge of operators' overrides lag behind at random.
+ * Statements succeed whatever the breaker says, as on a slow database.
  */
 final class DecidingNode {
 
@@ -35,7 +35,7 @@ final class DecidingNode {
   /** A clock runs up to this fraction too fast or too slow. */
   private static final double MAX_DRIFT = 0.08;
 
-  /** How a process takes part. */
+  /** The process's {@code cql.failover} setting, or an older release. */
   enum Kind {
     /** A release without leases and without a journal. */
     OLDER,
@@ -101,6 +101,7 @@ final class DecidingNode {
     hasDatabase = reachable;
   }
 
+  /** Sets whether the node reaches the failover region. */
   void setLinked(boolean isLinked) {
     linked = isLinked;
   }
@@ -181,8 +182,8 @@ final class DecidingNode {
   }
 
   /**
-   * Follows the rules of the production failover stage for mode leases, claim leases and the
-   * journal.
+   * Runs one statement as the production failover stage does. The statement holds its routing mode
+   * until it ends, and records its key in the journal for repair after an outage.
    */
   private void serve(RegionLock lock) {
     ModeLease modeLease = lock.enter(true);
@@ -206,7 +207,7 @@ final class DecidingNode {
           if (marked) {
             data.onFallbackMark(startNanos);
           }
-          // The mark excuses no lock.
+          // A lock must be exclusive even if its answer has the fallback mark.
           boolean counts = !marked || (locks && modeLease.routingMode() != RoutingMode.AWAY);
           if (failure == null && !modeLease.isRevoked() && counts) {
             answer.run();

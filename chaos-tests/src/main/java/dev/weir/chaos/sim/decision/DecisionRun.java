@@ -45,7 +45,10 @@ public final class DecisionRun {
 
   private static final int SWITCH_HOPS = 24;
 
-  /** Covers a claim's expiry on a slow clock, and a read before and after it. */
+  /**
+   * The time for a dead node's claim, the row with its routing mode, to expire. Allows for a slow
+   * clock, and for a read before and after the expiry.
+   */
   private static final long EXPIRY_NANOS = 8 * SECOND;
 
   /** The checked cases by invariant, and the first breach of each. */
@@ -188,7 +191,7 @@ public final class DecisionRun {
     return 0;
   }
 
-  /** Notes the outage number at one node, repairs, and reports that to another. */
+  /** Acts as the operator: reads the outage number, repairs, and reports that to any node. */
   private void operate() {
     long repairNanos = SeededRandom.logUniform(random, SECOND / 5, 6 * SECOND);
     OptionalInt outage =

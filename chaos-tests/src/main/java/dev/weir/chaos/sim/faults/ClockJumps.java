@@ -15,8 +15,8 @@ import java.util.List;
 
 /**
  * F18: wall clocks jump, usually by less than half the tolerated drift. Some runs jump by up to an
- * hour, which leaves ids and tokens that nodes reject for that long. One extra client is always an
- * hour ahead; its rejected writes must have no effect.
+ * hour, which leaves message ids and session tokens that nodes reject for that long. One extra
+ * client is always an hour ahead; its rejected writes must have no effect.
  */
 final class ClockJumps extends SimFault {
 

@@ -9,7 +9,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
 
-/** Records the node and epoch of each flight from the explanations of answers (I10). */
+/**
+ * Collects evidence that no node uses an outdated table of channel owners (invariant I10). Each
+ * answer's {@link Explanation} names the node that ran its query (flight), and the version (epoch)
+ * of that node's table.
+ */
 public final class FlightStartRecorder implements ObjLongConsumer<Explanation> {
 
   private final SimCluster cluster;

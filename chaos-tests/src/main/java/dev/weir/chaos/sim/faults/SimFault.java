@@ -150,6 +150,7 @@ public abstract class SimFault {
         });
   }
 
+  /** Draws log-uniformly between the bounds, and returns nanoseconds. */
   final long between(long leastMillis, long mostMillis) {
     return SeededRandom.logUniform(random, leastMillis, mostMillis) * 1_000_000;
   }

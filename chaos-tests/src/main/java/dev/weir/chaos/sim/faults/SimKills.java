@@ -67,7 +67,7 @@ final class SimKills {
     }
   }
 
-  /** F2: kills a channel's owner during a flight with many waiters. */
+  /** F2: kills a channel's owner while many coalesced reads wait for its query. */
   static final class Owner extends KillFault {
 
     private static final int LEAST_READERS = 20;
@@ -135,7 +135,7 @@ final class SimKills {
     }
   }
 
-  /** F3: kills the cluster's coordinator during a view change. */
+  /** F3: kills the node that assigns channels to owners, while the membership changes. */
   static final class Coordinator extends KillFault {
 
     Coordinator(SimCluster cluster, PlannedFault plan) {

@@ -121,7 +121,7 @@ final class SimPartitions {
     }
   }
 
-  /** F12: splits a region until both sides have their own view, then lets them merge. */
+  /** F12: splits a region until both sides have their own membership view, then lets them merge. */
   static final class SplitAndMerge extends Partition {
 
     private long mergesBefore = -1;

@@ -8,7 +8,10 @@ public final class ScheduledEvent {
   final long nanos;
   final long number;
   final @Nullable SimHost host;
+
+  /** Identifies the host's process, so that a restarted host drops the event. */
   final int incarnation;
+
   final boolean timer;
   private @Nullable Runnable task;
 

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class SimHost {
 
-  /** 2026-01-05T00:00:00Z, in the middle of a bucket. */
+  /** 2026-01-05T00:00:00Z, away from the bounds of a channel's ten-day partition. */
   private static final long BEGIN_MILLIS = 1_767_571_200_000L;
 
   private final int index;

@@ -49,7 +49,7 @@ public final class SimNetwork {
     this.latencies = latencies;
   }
 
-  /** Adds a host whose ticker has a random origin. */
+  /** Adds a host whose ticker has a random origin. {@code place} is its region's number. */
   public SimHost host(String name, int place) {
     // The origin may be negative, like that of System.nanoTime.
     return add(new SimHost(hosts.size(), name, events, random.nextLong() >> 4), place);

@@ -3,7 +3,8 @@ package dev.weir.chaos.sim.membership;
 import java.time.Duration;
 
 /**
- * Time scales of the membership protocol. Each actual delay is random.
+ * Time scales of the simulated protocol by which a region's nodes agree on a list of members (a
+ * view). Each actual delay is random.
  *
  * @param crash to detect a killed process
  * @param silence to detect an unreachable or frozen process

@@ -12,8 +12,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Detects range tables planned by a minority (I10). A node that has just lost more live members
- * than it still sees must keep its table.
+ * Checks that the minority side of a network partition plans no range table, which assigns channels
+ * to owners (invariant I10). A node that has just lost more live members than it still sees must
+ * keep its table.
  */
 final class MinorityPlanCheck {
 

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** One member's copy of the shared map. */
+/**
+ * One simulated node's copy of the map that its region replicates. The map holds each node's
+ * record, and the range table, which assigns channels to owners.
+ */
 final class SharedMapCopy {
 
   private final Map<NodeId, MemberRecord> records = new TreeMap<>();

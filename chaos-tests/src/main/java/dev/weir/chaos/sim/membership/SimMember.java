@@ -15,7 +15,10 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/** One incarnation of a node as a member of its region's cluster. */
+/**
+ * One process (incarnation) of a node in {@link SimMembership}. It holds the process's list of
+ * members (its view), and its copy of the region's replicated map.
+ */
 final class SimMember implements SharedMap {
 
   /** Shorter than a minority must wait before it may plan a table. */

@@ -17,7 +17,8 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * A model of one region's group membership and replicated map.
+ * A model of one region's group membership and replicated map. A view is a node's list of members.
+ * The map holds the members' records, and the range table, which assigns channels to owners.
  *
  * <p>Members that reach each other converge on one view, each after its own delay. When partitions
  * merge, one side's map wins and the other side's puts are lost. A put applies locally at once, and

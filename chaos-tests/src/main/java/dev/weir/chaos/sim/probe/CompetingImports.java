@@ -18,7 +18,10 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
-/** Races pairs of imports for one channel. A region must grant it to at most one (I11). */
+/**
+ * Lets two imports race to reserve (claim) one channel. A region must grant the channel to at most
+ * one of them (invariant I11).
+ */
 final class CompetingImports extends Probe {
 
   private final List<WeirClient> clients = List.of(client().client(), client().client());

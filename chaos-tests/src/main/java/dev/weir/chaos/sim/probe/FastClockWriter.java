@@ -11,8 +11,9 @@ import dev.weir.topology.ChannelId;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A client whose clock is ahead by less than {@code limits.clock-drift} appends messages. No other
- * client reads them, so the messages of other clients must keep the exact time.
+ * Appends messages from a client whose clock is ahead by less than {@code limits.clock-drift}. No
+ * other client reads them, so their timestamps must not advance other clients' message ids. {@link
+ * SteadyWriter} measures that.
  */
 final class FastClockWriter extends Probe {
 

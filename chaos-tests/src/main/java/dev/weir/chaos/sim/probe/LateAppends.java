@@ -21,7 +21,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Sends appends 20 ms or 700 ms after generating their ids, so many are stored out of order. A
- * follower of {@code newer} must get each acknowledged message (I1) exactly once (I11).
+ * reader that polls with each page's {@code newer} cursor must get each acknowledged message (I1)
+ * exactly once (I11).
  */
 final class LateAppends extends Probe {
 

@@ -18,8 +18,9 @@ import java.util.Base64;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Readers that restore months-old sessions from cookies, with tokens of many node restarts. They
- * read one idle channel simultaneously, so their reads must coalesce (I22).
+ * Checks that old sessions do not prevent coalescing (invariant I22). Readers restore sessions from
+ * cookies, which are full of session tokens from many node restarts. They then read one idle
+ * channel simultaneously.
  */
 final class OldSessionReaders extends Probe {
 

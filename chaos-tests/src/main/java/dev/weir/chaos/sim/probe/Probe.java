@@ -13,7 +13,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** A small load with channels and clients of its own. */
+/**
+ * A small extra load that exercises one behaviour beside a simulation's main load. It has channels
+ * and clients of its own.
+ */
 abstract class Probe {
 
   /** Far above the channels of the recorded load. */

@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** All probes of a run. */
+/**
+ * Selects and runs a simulation's {@linkplain Probe probes}: small extra loads that each exercise
+ * one behaviour.
+ */
 public final class Probes {
 
   private final List<Probe> all = new ArrayList<>();

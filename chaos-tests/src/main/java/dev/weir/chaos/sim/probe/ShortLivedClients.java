@@ -12,7 +12,10 @@ import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
 import dev.weir.topology.ChannelId;
 
-/** Starts client processes that send one read or append and exit without closing. */
+/**
+ * Starts client processes that send one read or append and exit without closing. Their requests
+ * must succeed once the cluster has recovered from its faults.
+ */
 final class ShortLivedClients extends Probe {
 
   private static final int MACHINES = 6;

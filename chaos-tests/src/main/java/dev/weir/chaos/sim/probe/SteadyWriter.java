@@ -11,8 +11,8 @@ import dev.weir.messages.MessageId;
 import dev.weir.topology.ChannelId;
 
 /**
- * Appends messages back to back. Its clock is exact and it reads nothing, so its ids must not run
- * ahead of true time (I21).
+ * Appends messages back to back. Its clock is exact and it reads nothing, so the timestamps in its
+ * message ids must not run ahead of true time (I21).
  */
 final class SteadyWriter extends Probe {
 

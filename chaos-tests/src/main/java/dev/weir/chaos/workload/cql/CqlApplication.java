@@ -23,7 +23,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** An unmodified Java driver that knows one region's endpoints. Blocking and thread-safe. */
+/**
+ * Connects an unmodified Java driver to one region's CQL endpoints, and creates the tables of
+ * {@link CqlLoad}. Blocking and thread-safe.
+ */
 public final class CqlApplication implements AutoCloseable {
   /** Holds the tables of the load. */
   public static final String KEYSPACE = "weir_drill";

@@ -49,7 +49,10 @@ final class CqlCalls {
     };
   }
 
-  /** Blocks until the driver has an answer or gives up. A read takes the value 0. */
+  /**
+   * Blocks until the driver has an answer or gives up. For a read, pass the value 0, which stands
+   * for a missing row.
+   */
   CqlCall execute(Kind kind, long key, long value) {
     boolean isRead = kind == Kind.GET || kind == Kind.COUNT;
     PreparedStatement prepared = statements.get(kind.ordinal());

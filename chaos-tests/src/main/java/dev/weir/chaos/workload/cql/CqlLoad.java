@@ -19,8 +19,8 @@ import java.util.function.Consumer;
  * Callers that write and read registers and counters, and compete for locks. Each has one call in
  * flight, and one job, so that a waiting write or lock delays no read.
  *
- * <p>A key has one writer, which soon leaves it for good. So no later write hides a lost one. One
- * thread starts the callers; any thread may stop them.
+ * <p>A key has one writer, which moves to a new key after at most four writes. Otherwise later
+ * writes would hide a lost one. One thread starts the callers; any thread may stop them.
  */
 public final class CqlLoad implements AutoCloseable {
   /** Bounds a history. A caller that pauses for 100 ms reaches it after three hours. */

@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restarts a database member that has exited, as soon as its disk has free space.
+ * Restarts a node of the embedded Cassandra that has exited, as soon as its disk has free space.
  *
  * <p>A full disk is the usual cause: Cassandra stops after a failed write to its commit log.
  */

@@ -16,7 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** A node with an embedded database. The database starts first and stops last. */
+/**
+ * A Weir node with its own Cassandra in a child process. The database starts first and stops last.
+ */
 public final class EmbeddedNode implements AutoCloseable {
 
   /** A failed disk write ends the database, which would otherwise reject all requests forever. */

@@ -35,7 +35,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class ExportFile implements ExportSink, AutoCloseable {
 
-  /** What {@code FILE.weir-export} holds. */
+  /** What {@code FILE.weir-export} holds; {@code bytes} is the partial file's valid length. */
   record Checkpoint(String source, Instant started, long bytes, ExportPosition position) {}
 
   private final Path file;

@@ -72,7 +72,10 @@ public final class ExportReader {
     stopped.countDown();
   }
 
-  /** The earliest messages above an id. A fresh slice keeps the client from adding late ones. */
+  /**
+   * The earliest messages above an id. The read avoids the previous page's cursor, with which the
+   * client would add lower ids that were stored meanwhile.
+   */
   Page after(ChannelId channel, MessageId id) {
     return send(new History(channel, new Slice.After(id), History.MAX_LIMIT));
   }
@@ -118,7 +121,8 @@ public final class ExportReader {
   }
 
   /**
-   * Returns the answer, or throws if it is degraded, because the file would silently lack messages.
+   * Returns the answer, or throws if it may lack another region's writes. Otherwise the file would
+   * silently lack messages.
    */
   private <A extends Answer> A requireComplete(Served<A> served) {
     served

@@ -3,7 +3,7 @@ package dev.weir.node.importer;
 import dev.weir.topology.ChannelId;
 import java.util.List;
 
-/** The messages of one channel in one window, in ascending order of their ids. */
+/** The messages of one channel in one {@link ImportWindow}, in ascending order of their ids. */
 record ChannelBatch(ChannelImportState channel, List<PendingMessage> messages) {
 
   ChannelId id() {

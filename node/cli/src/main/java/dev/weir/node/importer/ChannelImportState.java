@@ -3,7 +3,12 @@ package dev.weir.node.importer;
 import dev.weir.topology.ChannelId;
 
 /**
- * What the import knows about a channel. One thread at a time writes it; see {@link WindowImport}.
+ * What an import has learned about a channel, so that later batches need fewer requests. A
+ * <i>clear</i> range of ids holds no stored message, and needs no search for duplicates. An
+ * <i>open</i> range holds no deleted message. A <i>claimed</i> channel is reserved for this import
+ * by its {@link ImportLease}.
+ *
+ * <p>One thread at a time writes the state; see {@link WindowImport}.
  */
 final class ChannelImportState {
 
@@ -54,6 +59,7 @@ final class ChannelImportState {
     clearBelow = below;
   }
 
+  /** Whether the channel was claimed in bulk, which older nodes do not support. */
   boolean isClaimed() {
     return claimed;
   }

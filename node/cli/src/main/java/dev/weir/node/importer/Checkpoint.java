@@ -7,7 +7,7 @@ import java.util.UUID;
  *
  * @param source identifies the source and the destination
  * @param importId the id of the run that saved it
- * @param lines the leading entries of the sorted source that are acknowledged or rejected
+ * @param lines the number of leading entries of the sorted source that are acknowledged or rejected
  * @param messages accepted entries
  * @param added newly stored messages
  * @param deleted messages skipped because they were deleted

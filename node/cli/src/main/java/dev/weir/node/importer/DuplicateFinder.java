@@ -196,9 +196,10 @@ final class DuplicateFinder {
     }
 
     /**
-     * Whether the message stored under an id is the one to import. A snowflake identifies one
-     * message, so an equal author or text suffices. A positional id needs a closer match, because
-     * it may mean a different message in each source.
+     * Whether the message stored under an id is the one to import. A snowflake id kept from the
+     * source identifies one message, so an equal author or text suffices. A {@linkplain
+     * MessageIdAssigner positional id} needs a closer match, because it may mean a different
+     * message in each source.
      */
     private static boolean isSame(Message stored, PendingMessage pending) {
       Message imported = pending.message();

@@ -30,8 +30,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An import's exclusive lease on its channels. Each channel is claimed before its history is read.
- * A heartbeat renews the lease every ten seconds; it expires a minute after the process dies.
+ * Keeps other imports out of an import's channels, because two sources could give one id to
+ * different messages. The import <i>claims</i> (reserves) each channel before it reads the
+ * channel's history. Claiming also finds the deleted messages, which must stay deleted. A heartbeat
+ * renews the lease every ten seconds; it expires a minute after the process dies.
  *
  * <p>With older nodes that lack claims, the import runs without a lease.
  */
@@ -45,9 +47,13 @@ final class ImportLease implements AutoCloseable {
   /** Writes stop after this long without a renewal, because the lease expires soon. */
   private static final Duration MAX_SILENCE = Duration.ofSeconds(40);
 
+  /** Attempts to claim a channel that another import, the rival, holds. */
   private static final int MAX_CLAIMS = 12;
 
-  /** A holder retries longer, to outlast the claims of a rival that is about to give up. */
+  /**
+   * An import that holds channels retries longer, to outlast the claims of a rival that is about to
+   * give up.
+   */
   private static final int MAX_CLAIMS_OF_A_HOLDER = 40;
 
   private static final Duration CLAIM_PAUSE = Duration.ofMillis(250);
@@ -75,6 +81,8 @@ final class ImportLease implements AutoCloseable {
 
   private volatile long renewedNanos;
   private volatile boolean lost;
+
+  /** The number of completed lines, which each heartbeat stores. */
   private volatile long done;
 
   ImportLease(RetryingRequests requests, Ticker ticker, ImportListener listener) {

@@ -8,10 +8,11 @@ import java.time.Duration;
  * Tuning options of an import.
  *
  * @param concurrency requests in flight, 1 to {@value #MAX_CONCURRENCY}
- * @param windowLines the maximum lines per checkpoint, at least 1; a window of few channels ends at
- *     a tenth of it
+ * @param windowLines the maximum lines per checkpoint, at least 1; an {@link ImportWindow} of few
+ *     channels ends at a tenth of it
  * @param sortBytes the size of the in-memory sort buffer, at least 1
  * @param tempDirectory holds the messages that exceed {@code sortBytes}
+ * @param patience the retries of a request after a transient failure
  */
 public record ImportOptions(
     int concurrency, int windowLines, int sortBytes, Path tempDirectory, RetryPolicy patience) {

@@ -13,7 +13,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 
-/** One run of an import. Windows overlap, but start and complete in sorted order. */
+/**
+ * One run of an import: sorts the source, and imports it in {@linkplain ImportWindow windows} of
+ * consecutive messages. Windows run concurrently but complete in order, so a checkpoint needs only
+ * the number of completed lines.
+ */
 final class ImportRun {
 
   private static final int MIN_IN_FLIGHT = 3;

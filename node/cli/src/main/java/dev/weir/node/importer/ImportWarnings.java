@@ -4,7 +4,10 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Counts what an import assumed and what it left out, by kind. Not thread-safe. */
+/**
+ * Counts what an import assumed and what it left out, for its report. A kind is the text of a
+ * warning, such as "lines above the header". Not thread-safe.
+ */
 public final class ImportWarnings {
 
   /** A kind may quote the source, so the number of kinds needs a bound. */

@@ -8,7 +8,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Consecutive sorted entries that are compared, written and checkpointed together. */
+/**
+ * An import's unit of work: consecutive entries of the sorted source, grouped by channel. They are
+ * compared with the stored history, written and checkpointed together.
+ */
 final class ImportWindow {
 
   private final Map<ChannelId, ChannelBatch> batches = new LinkedHashMap<>();

@@ -9,9 +9,12 @@ import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 
 /**
- * Gives ids to entries that arrive sorted by channel and time. An entry without a snowflake gets a
- * positional id: its time, {@link MessageId#IMPORT_WORKER}, and its position within the
- * millisecond.
+ * Gives ids to a source's entries, which arrive sorted by channel and time. The same source always
+ * gets the same ids, so a repeated import stores nothing twice.
+ *
+ * <p>An entry keeps its own id if that is a snowflake, a time-ordered number like {@link
+ * MessageId}. Any other entry gets a <i>positional</i> id: its time, {@link
+ * MessageId#IMPORT_WORKER}, and its position within the millisecond.
  */
 final class MessageIdAssigner {
 
@@ -24,14 +27,15 @@ final class MessageIdAssigner {
   /**
    * The entry is a message.
    *
-   * @param alias the id under which a release that ignores the source's ids stores the entry
+   * @param alias the positional id under which an older release of Weir, which ignores the source's
+   *     ids, may have stored the entry
    */
   record Numbered(MessageId id, Optional<MessageId> alias) implements Result {}
 
   /** The entry repeats an earlier one. */
   record Repeated(MessageId id) implements Result {}
 
-  /** The entry is a placeholder. */
+  /** The entry stands for a rejected line, and only uses up a position. */
   record Reserved() implements Result {}
 
   /** No id can be assigned. */

@@ -9,8 +9,8 @@ import java.util.Optional;
  * A message to be written, with its position in the source.
  *
  * @param isIdKept whether the id comes from the source
- * @param alias another id under which the message may be stored, see {@link
- *     MessageIdAssigner.Numbered}
+ * @param alias the id under which an older release of Weir may have imported the message; see
+ *     {@link MessageIdAssigner.Numbered}
  */
 record PendingMessage(
     SourceLocation location, Message message, boolean isIdKept, Optional<MessageId> alias) {

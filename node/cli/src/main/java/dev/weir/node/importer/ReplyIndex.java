@@ -7,8 +7,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Maps the source ids that replies name to message ids: a hash table in a temporary file, with
- * linear probing, at most half full. A key is 62 bits of SHA-256 and never 0. Not thread-safe.
+ * Finds the id that an import gave to a reply's parent, by the parent's id in the source. The index
+ * is a hash table in a temporary file, so memory does not grow with the source. It uses linear
+ * probing and is at most half full. A key is 62 bits of SHA-256, and 0 marks a free slot. Not
+ * thread-safe.
  */
 final class ReplyIndex implements AutoCloseable {
 

@@ -5,16 +5,19 @@ import dev.weir.topology.ChannelId;
 import java.util.OptionalLong;
 
 /**
- * A message as its source gives it.
+ * A message as an import's source gives it, also called an entry.
  *
  * @param channelName empty if the source has none
  * @param millis the source's time, in milliseconds since 1970
- * @param id the source's id, if it is a snowflake
+ * @param id the source's id, if it is a snowflake: a time-ordered number that Weir keeps as the
+ *     message id
  * @param sourceId the source's id, if it is no snowflake; otherwise empty
  * @param sourceReplyTo the {@code sourceId} of the message that this one answers, or empty; with
  *     it, the payload is a JSON object with at least one key
- * @param isBasic whether every release imports this line: NDJSON with {@code channel}, {@code at},
- *     {@code author} and {@code content} in their strict spelling
+ * @param isBasic whether every release of Weir imports this line: NDJSON with {@code channel},
+ *     {@code at}, {@code author} and {@code content} in their strict spelling. The import must
+ *     recognise such a line if an older release has stored it.
+ * @param isPlaceholder whether the entry stands for a rejected message; see {@link #placeholder}
  */
 public record SourceMessage(
     SourceLocation location,

@@ -8,11 +8,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 
 /**
- * Entries as bytes for {@link ExternalSort}. The bytes sort by channel, time and position in the
- * source.
+ * Encodes an import's messages for {@link ExternalSort}. The bytes sort by channel, time and
+ * position in the source.
  *
- * <p>Within a millisecond, basic lines come first. Some releases reject all other lines, and a
- * basic line must get the same id from every release.
+ * <p>The order within a millisecond decides the ids. {@linkplain SourceMessage#isBasic Basic} lines
+ * come first, because older releases of Weir import only those, and their positions must be the
+ * same in every release.
  */
 final class SourceMessageCodec {
 

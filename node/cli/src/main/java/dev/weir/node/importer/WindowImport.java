@@ -20,12 +20,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
- * Imports one window. Windows compare with the history one at a time, so that each reuses the
- * previous one's channel state. Their appends overlap.
+ * Imports one {@link ImportWindow}: reserves its channels, skips the stored and the deleted
+ * messages, appends the others, and applies edits.
+ *
+ * <p>Windows compare with the stored history one at a time, so that each reuses the previous one's
+ * channel state. Their appends overlap.
  */
 final class WindowImport {
 
-  /** Only batches of this size are read back, which keeps the cost per message low. */
+  /** Smaller batches are not read back, which keeps the cost per message low. */
   private static final int MIN_VERIFIED_BATCH = 100;
 
   private final ImportWindow window;
@@ -104,8 +107,8 @@ final class WindowImport {
   }
 
   /**
-   * Rejects positional ids in a millisecond with a conflict: those messages may be stored under
-   * other ids.
+   * Rejects the messages that are numbered by their position in a millisecond with an id conflict.
+   * An earlier import may have stored them in another order, and so under other ids.
    */
   private List<PendingMessage> withoutShifted(DuplicateFinder.Difference difference) {
     Set<Long> disputed = new HashSet<>();
@@ -131,7 +134,7 @@ final class WindowImport {
     return open;
   }
 
-  /** Removes the messages that are stored or deleted under their alias. */
+  /** Removes the messages that are stored or deleted under their {@link PendingMessage#alias}. */
   private ChannelBatch withoutAliased(ChannelBatch batch) {
     List<PendingMessage> aliases = new ArrayList<>();
     batch.messages().forEach(each -> each.underAlias().ifPresent(aliases::add));
@@ -166,7 +169,7 @@ final class WindowImport {
     });
   }
 
-  /** Small parts share requests. Large ones go to their channel's owner and are verified there. */
+  /** Small parts share requests. A large part gets its own request, and is read back. */
   private List<Callable<Boolean>> appends(List<ChannelBatch> missing) {
     List<List<ChannelBatch>> groups = new ArrayList<>();
     List<ChannelBatch> small = new ArrayList<>();

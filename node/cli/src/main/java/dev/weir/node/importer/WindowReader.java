@@ -11,7 +11,10 @@ import java.util.Iterator;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Turns sorted entries into messages, and cuts them into windows. Not thread-safe. */
+/**
+ * Gives ids to the entries of a sorted source, links replies to their parents, and cuts the
+ * messages into {@linkplain ImportWindow windows}. Not thread-safe.
+ */
 final class WindowReader {
 
   private static final long MAX_BYTES = 4L * 1024 * 1024;
@@ -61,7 +64,10 @@ final class WindowReader {
     return channels;
   }
 
-  /** How many leading entries of the source the sort left in their place. */
+  /**
+   * How many leading entries of the source the sort left in their place. A stopped import can
+   * report its progress as a line number only that far.
+   */
   long unmoved() {
     return unmoved;
   }

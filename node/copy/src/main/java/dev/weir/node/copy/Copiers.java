@@ -20,8 +20,8 @@ import java.util.concurrent.CancellationException;
 import java.util.stream.Stream;
 
 /**
- * Keeps a {@code TableCopier} for each table, and builds it again when a schema changes.
- * Thread-safe, but one thread calls {@link #refresh}.
+ * Keeps a {@code TableCopier} for each table of a copy, which copies and compares its rows. Builds
+ * them again when a schema changes. Thread-safe, but one thread calls {@link #refresh}.
  */
 final class Copiers {
 
@@ -47,7 +47,10 @@ final class Copiers {
     this.pacer = new Pacer(host.clock());
   }
 
-  /** Returns a hash of the ids of each table that both sides have. */
+  /**
+   * Returns a hash of each table's schema ids in source and target, which reveals a recreated
+   * table. Omits a table that one side lacks.
+   */
   Map<String, Long> identities() {
     return identities;
   }
@@ -67,7 +70,7 @@ final class Copiers {
     return Optional.ofNullable(copiers.get(table)).orElseThrow(CancellationException::new);
   }
 
-  /** Follows both schemas. Blocks. */
+  /** Rebuilds the copiers if the plan or either database's schema has changed. Blocks. */
   void refresh() {
     if (!spec.json().equals(lease.record().plan().spec())) {
       spec = CopySpec.of(lease.record().plan());

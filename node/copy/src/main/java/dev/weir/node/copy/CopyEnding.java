@@ -14,8 +14,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Ends a running copy, for {@code weir copy stop} and {@code weir copy finish}. Each method returns
- * the present record, and blocks.
+ * Ends a running table copy, for {@code weir copy stop} and {@code weir copy finish}. Each method
+ * returns the copy's stored state, and blocks.
  */
 record CopyEnding(CopyHost host, CopyTables tables, CopyStatus status) {
 
@@ -40,7 +40,10 @@ record CopyEnding(CopyHost host, CopyTables tables, CopyStatus status) {
     return tables.control().update(record.id(), now -> now.in(State.STOPPED));
   }
 
-  /** Takes the next step towards leaving the source, if the verdict allows one. */
+  /**
+   * Requests a last comparison of the recent writes, or stops the copy once the {@link Verdict}
+   * finds it safe to switch to the target. Does nothing while another obstacle remains.
+   */
   CopyRecord finish(CopyRecord record) {
     Verdict verdict = status.verdict(record);
     if (!verdict.reasonsBeforeLastComparison().isEmpty()) {
@@ -76,8 +79,8 @@ record CopyEnding(CopyHost host, CopyTables tables, CopyStatus status) {
   }
 
   /**
-   * Shifts all reads back to the source, and waits for the nodes. This precedes the stop, or one
-   * node could read the target while another has stopped mirroring.
+   * Shifts all reads back to the source, and waits for the nodes. This precedes the stop. Otherwise
+   * one node could read the target while another has stopped mirroring.
    */
   private void shiftReadsBack(CopyRecord record) {
     tables.control().update(record.id(), now -> now.shifted(0));
@@ -85,8 +88,8 @@ record CopyEnding(CopyHost host, CopyTables tables, CopyStatus status) {
   }
 
   /**
-   * Returns a test of whether every open node has built a heartbeat after this call. It requires
-   * two more heartbeats, because the first may already be on its way.
+   * Returns a test of whether every participating node has built a heartbeat after this call. It
+   * requires two more heartbeats, because the first may already be on its way.
    */
   private Predicate<Roster> newerThanNow(CopyRecord record) {
     Map<UUID, Long> beats =
@@ -99,8 +102,8 @@ record CopyEnding(CopyHost host, CopyTables tables, CopyStatus status) {
   }
 
   /**
-   * Waits for the condition, at most {@link ReadShifter#MAX_POLL_AGE}, and returns the last roster.
-   * A node that cannot poll for so long shifts its reads back by itself.
+   * Waits for the condition, at most {@link ReadShifter#MAX_POLL_AGE}, and returns the nodes'
+   * latest heartbeats. A node that cannot poll for so long shifts its reads back by itself.
    */
   private Roster await(CopyRecord record, Predicate<Roster> condition) {
     return await(record.id(), ReadShifter.MAX_POLL_AGE, condition);

@@ -8,7 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Describes the changes of a copy's record for operators. */
+/**
+ * Turns changes of a table copy's stored state into events for operators. In them, "history" is the
+ * backfill, and a "gap" means that the target may lack writes whose keys are unknown.
+ */
 final class CopyEvents {
   private CopyEvents() {}
 

@@ -12,8 +12,11 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * What a copy needs from its node.
+ * What a table copy needs from its node.
  *
+ * @param source the node's own database, from which the copy reads
+ * @param mirror repeats the application's writes on the target
+ * @param messages copies rows into Weir's message tables, if those are the target
  * @param members names the region's nodes that serve CQL drivers; does not block
  * @param remoteMembers names those of the other regions; does not block
  * @param writeTimeout how long the source may take to apply a write of unknown outcome

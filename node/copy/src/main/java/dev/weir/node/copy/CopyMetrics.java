@@ -6,7 +6,10 @@ import dev.weir.node.foundation.metrics.MetricGroup;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.concurrent.atomic.LongAdder;
 
-/** The metrics of a node's part in a copy. */
+/**
+ * The metrics of a node's part in a table copy. "History" is the backfill. A "repair" copies a key
+ * again whose write the target has missed; it is unrelated to {@code nodetool repair}.
+ */
 public final class CopyMetrics {
 
   public static final MetricGroup METRICS = new MetricGroup("Copy");

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The operator's commands. Each changes the region's record, which the nodes then follow.
- * Thread-safe; methods block.
+ * Serves the {@code weir copy} commands in the admin API. A command changes the region's {@link
+ * CopyRecord} in the database, which all nodes poll. Thread-safe; methods block.
  */
 public final class CopyOperations {
 
@@ -233,7 +233,7 @@ public final class CopyOperations {
             found.filter(CopyRecord::active).orElseThrow(() -> Problems.refused(NOT_ACTIVE))));
   }
 
-  /** Changes the record, and deletes the rows that no longer count. */
+  /** Changes the record, and deletes the state rows of the copy or comparison that it replaces. */
   private CopyRecord replace(Function<Optional<CopyRecord>, CopyRecord> change) {
     Optional<CopyRecord> before = tables.control().read();
     CopyRecord after = tables.control().replace(change);

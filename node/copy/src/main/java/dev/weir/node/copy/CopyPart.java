@@ -1,15 +1,15 @@
 package dev.weir.node.copy;
 
 /**
- * What a node does for one copy: it works on its own region's copy, or reports its writes to
+ * What a node does for one table copy: it works on its own region's copy, or reports its writes to
  * another region's. Not thread-safe; methods block.
  */
 sealed interface CopyPart permits CopyRun, RemoteCopyWatch {
 
   /**
-   * Reads the shared state, records what follows from it, and sends a heartbeat.
+   * Reads the copy's state tables, records any state change that is due, and sends a heartbeat.
    *
-   * @param serving whether the endpoint may have taken writes
+   * @param serving whether the node's CQL endpoint may already have accepted writes
    * @return false if the copy is over
    */
   boolean poll(boolean serving);
@@ -17,6 +17,6 @@ sealed interface CopyPart permits CopyRun, RemoteCopyWatch {
   /** Leaves a copy that is over. */
   void abandon();
 
-  /** Leaves a copy that goes on, after the endpoint has stopped. */
+  /** Leaves a copy that goes on, after the node's CQL endpoint has stopped. */
   void leave();
 }

@@ -26,7 +26,10 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Looks at both databases, and says what a copy would move. It changes nothing. */
+/**
+ * Inspects source and target for {@code weir copy plan}: estimates the tables' sizes, and lists
+ * obstacles and the schema that the target lacks. It changes nothing.
+ */
 final class CopyPlanner {
 
   private static final int TABLES_AT_A_TIME = 8;
@@ -88,7 +91,7 @@ final class CopyPlanner {
   }
 
   /**
-   * Opens sessions of its own. Blocks for seconds.
+   * Plans a copy, with driver sessions of its own. Blocks for seconds.
    *
    * @param isRunning whether this copy has started, so that the target's rows are its own
    */

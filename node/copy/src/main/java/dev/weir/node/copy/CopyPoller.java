@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a node join and leave the region's copy, or watch another region's. Before the first plan
- * it sends no statement, and without an active copy one a second. Thread-safe.
+ * Polls the database for an active table copy. The node then joins its own region's copy, or
+ * reports its writes to another region's. Before the first plan the poller sends no statement, and
+ * without an active copy one a second. Thread-safe.
  */
 public final class CopyPoller implements CopyService.Worker {
 

@@ -11,7 +11,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Gives the copy what it needs from a running node. */
+/**
+ * The entry point of the table copy module, which the node loads as a service. Builds the {@link
+ * CopyPoller} from the node's parts.
+ */
 public final class CopyProvider implements CopyService {
 
   @Override

@@ -15,8 +15,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's part in one copy: its mirror, its heartbeat and its threads. The copy has no leader.
- * Each node polls the copy's state tables, and the first node that finds a change due records it.
+ * This node's part in one table copy: it mirrors writes to the target, sends heartbeats, and runs
+ * the threads that copy and compare rows. The copy has no leader. Each node polls the copy's state
+ * tables, and the first node that finds a change due records it.
+ *
+ * <p>A {@link Pass} is the backfill or one comparison of all token ranges. A gap records that the
+ * target may lack writes whose keys are unknown, which calls for a new comparison.
  *
  * <p>Not thread-safe; methods block.
  */
@@ -145,8 +149,9 @@ final class CopyRun implements CopyPart {
   }
 
   /**
-   * Sends the first heartbeat, and ends this node's earlier incarnations. A late join or an unclean
-   * stop causes a gap. {@code record} must have been read after the mirror started.
+   * Sends the first heartbeat, and ends the participants left by this node's earlier runs
+   * (incarnations). A late join or an unclean stop causes a gap. {@code record} must have been read
+   * after the mirror started.
    */
   private void register(CopyRecord record, boolean serving) {
     if (serving && record.proof().history().stage() != Pass.Stage.WAITING) {

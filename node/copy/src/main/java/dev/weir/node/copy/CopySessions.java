@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A copy's sessions with both databases. The target may be down for any time. Thread-safe, but one
- * thread calls {@link #connectTarget}.
+ * A table copy's driver sessions with its source and target databases. The target may be down for
+ * any time. Thread-safe, but one thread calls {@link #connectTarget}.
  */
 final class CopySessions implements AutoCloseable {
 

@@ -23,6 +23,7 @@ import tools.jackson.databind.json.JsonMapper;
  * @param wholeKeyspaces the keyspaces that the file names as {@code KEYSPACE.*}
  * @param to the second database
  * @param into the columns that become Weir's own messages
+ * @param rangeBytes the intended size of a token range, the copy's unit of work
  * @param overwrites whether the target's own rows may be overwritten and deleted
  */
 record CopySpec(

@@ -23,10 +23,16 @@ import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
-/** Describes a copy from the shared tables, so every node gives the same answer. Blocks. */
+/**
+ * Builds the answer of {@code weir copy status} from the copy's state tables in the database, so
+ * every node gives the same answer. Blocks.
+ */
 record CopyStatus(CopyHost host, CopyTables tables) {
 
-  /** Every pass waits for the nodes' heartbeats. Only a longer wait is a problem. */
+  /**
+   * A backfill or comparison first waits for the nodes' heartbeats. Only a longer wait is a
+   * problem.
+   */
   private static final Duration USUAL_WAIT = Duration.ofSeconds(8);
 
   CopyView of(Optional<CopyRecord> record) {
@@ -49,7 +55,10 @@ record CopyStatus(CopyHost host, CopyTables tables) {
         Optional.of(CopyView.Verdict.of(List.of("no copy is planned"))));
   }
 
-  /** Reads the rosters, and then the record again. */
+  /**
+   * Finds out whether the application can switch to the target. Reads the record after the nodes'
+   * heartbeats, so that it is at least as new as they are.
+   */
   Verdict verdict(CopyRecord earlier) {
     Set<String> members = host.members().get();
     Roster roster = new Roster(tables.participants().read(earlier.id()));

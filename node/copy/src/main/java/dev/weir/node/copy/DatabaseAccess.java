@@ -21,14 +21,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** How to reach one database of a copy. */
+/** How to reach the source or the target database of a table copy. */
 record DatabaseAccess(
     List<NodeAddress> contactPoints,
     String datacenter,
     Optional<Login> login,
     Optional<DatabaseTls> tls) {
 
-  /** Above the database's own timeout for ranges, so that its error tells what failed. */
+  /** Above the database's own timeout for range scans, so that its error tells what failed. */
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
   private static final Duration HEARTBEAT = Duration.ofSeconds(2);

@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Records a gap when the target may lack unknown writes, for example because a node has stopped its
- * heartbeat. A gap voids earlier comparisons. Each method returns the present record. Not
- * thread-safe; methods block.
+ * Records a copy's gaps: events after which the target database may lack writes whose keys are
+ * unknown, such as a node's crash. A gap voids the earlier comparisons of its token ranges. The
+ * recording methods return the updated {@link CopyRecord}. Not thread-safe; methods block.
  */
 final class GapRecorder {
 

@@ -7,12 +7,15 @@ import dev.weir.node.store.driver.DriverInternals;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Finds a missed key's partition, token and range. It sends no statement. Thread-safe. */
+/**
+ * Finds the partition, the token and the plan's range number for the key of a write that was not
+ * mirrored to the copy's target. It sends no statement. Thread-safe.
+ */
 record KeyRanges(Plan plan, CqlSession source) {
 
   /**
    * Returns the values of the partition key. For a dropped table it assumes one column, which is
-   * harmless because all that table's ranges have a gap.
+   * harmless because all that table's ranges must be compared again.
    */
   List<ByteBuffer> partition(MissedKey key) {
     int columns =

@@ -12,8 +12,9 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * Reads all nodes' logs of missed keys, and deletes the entries that every node has processed.
- * Blocks.
+ * Fetches the keys that this node has to repair. Each node logs the keys of the writes that it
+ * could not mirror to the copy's target. The reader picks those of this node's tokens from all
+ * logs, and deletes the entries that every node has processed. Blocks.
  */
 record LogReader(RunParts run, RepairAssignment assignments) {
 
@@ -23,7 +24,7 @@ record LogReader(RunParts run, RepairAssignment assignments) {
   /** A round that is unlikely to repair anything stops reading after this many keys. */
   private static final int SMALL_ROUND_KEYS = 100;
 
-  /** Ended participants stay for their counts, up to this number. */
+  /** The rows of this many stopped nodes stay, so that the copy's totals include their counts. */
   private static final int MAX_ENDED = 100;
 
   /**

@@ -25,8 +25,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Tells the CQL endpoint which tables to mirror to which target, and updates that plan when the
- * source's schema or the target changes. Thread-safe.
+ * Tells the CQL endpoint which tables' writes to repeat (mirror) in a copy's target database, and
+ * updates that plan when the source's schema or the target changes. Thread-safe.
  */
 final class MirrorPlans {
 
@@ -62,7 +62,8 @@ final class MirrorPlans {
   }
 
   /**
-   * Starts the mirror, or replaces its plan. Until the target is reached, every write is missed.
+   * Starts the mirror, or replaces its plan. Until the target is reached, writes are only reported
+   * as missed.
    */
   synchronized void refresh() {
     // A dropped table stays, so that its writes are seen from the moment at which it returns.

@@ -27,9 +27,9 @@ final class MissedKeys implements MirrorPlan.MissedWrites {
   static final long MAX_BACKLOG = 1_000_000;
 
   /**
-   * The gaps that this node has met.
+   * This node's gaps: the events after which the target may lack writes whose keys are unknown.
    *
-   * @param reason the latest one's
+   * @param reason the cause of the latest gap
    * @param ranges those of the gaps that are not recorded yet; empty for all ranges
    */
   record Gaps(long count, String reason, Optional<RangeSet> ranges) {}
@@ -46,7 +46,10 @@ final class MissedKeys implements MirrorPlan.MissedWrites {
   private final AtomicReference<Gaps> gaps =
       new AtomicReference<>(new Gaps(0, "", Optional.of(RangeSet.NONE)));
 
-  /** The rows that the source has yet to acknowledge. The first lies at {@link #position}. */
+  /**
+   * The rows of the log that the source has yet to acknowledge. The first lies at {@link
+   * #position}.
+   */
   private final Deque<List<MissedKey>> unwritten = new ArrayDeque<>();
 
   private long position;
@@ -109,7 +112,7 @@ final class MissedKeys implements MirrorPlan.MissedWrites {
         recorded, new Gaps(recorded.count(), recorded.reason(), Optional.of(RangeSet.NONE)));
   }
 
-  /** Learns how far the log is repaired, and who reads it. */
+  /** Learns how far the log is repaired, and whether nodes of an older version read it. */
   void onPoll(Roster roster) {
     roster.find(incarnation).ifPresent(own -> repaired = own.repaired());
     hasOlderReaders = !roster.older().isEmpty();

@@ -26,7 +26,10 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Gives {@code weir copy --into weir} the node's pipeline and store. */
+/**
+ * Makes this node's message tables the target of {@code weir copy --into weir}, which turns the
+ * rows of an application's table into Weir's messages.
+ */
 final class NodeMessageCopy implements MessageStore {
 
   private final Messages pipeline;

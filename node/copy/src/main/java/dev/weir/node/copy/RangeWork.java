@@ -32,8 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Claims free token ranges, and copies or compares them. All of a node's workers call {@link
- * #step}.
+ * Works through the token ranges of a copy's passes: the backfill, which copies the existing rows,
+ * and the comparison of source and target. Nodes divide the work by taking each range with a
+ * compare-and-set. All of a node's workers call {@link #step}.
  */
 final class RangeWork {
 
@@ -60,7 +61,7 @@ final class RangeWork {
   private final JobTable jobs;
   private final Set<Slot> working = ConcurrentHashMap.newKeySet();
 
-  /** The free jobs of the block that was read last. */
+  /** The free jobs of the partition (block) of {@link JobTable} that was read last. */
   private final List<Task> candidates = new ArrayList<>();
 
   private long nextSurveyNanos;

@@ -6,14 +6,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Sets the percentage of the reads that this node's endpoint sends to the target. It never waits
- * for a database, so it also shifts the reads back while the poll hangs. Thread-safe.
+ * Sets the percentage of the reads that this node's endpoint sends to a copy's target database.
+ * That is the operator's percentage, or 0 while the target is unverified or lags. The shifter never
+ * waits for a database, so it also shifts the reads back while the poll of the copy's state hangs.
+ * Thread-safe.
  */
 final class ReadShifter {
 
   /**
-   * A node whose last poll is older reads only the source. It may have missed a gap, or the
-   * operator's command to shift the reads back.
+   * A node whose last poll is older reads only the source. It may have missed a report of lost
+   * writes (a gap), or the operator's command to shift the reads back.
    */
   static final Duration MAX_POLL_AGE = Duration.ofSeconds(5);
 

@@ -8,7 +8,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 
-/** The keys of this node's latest writes, for the last comparison. Lock-free, for event loops. */
+/**
+ * A ring buffer with the keys of this node's latest writes to copied tables. {@code weir copy
+ * finish} compares their rows in source and target before the application switches over. Lock-free,
+ * for event loops.
+ */
 final class RecentWrites {
 
   static final int MAX_KEYS = 1 << 14;

@@ -19,9 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's part in another region's copy. It mirrors nothing, and reports each write to a copied
- * table in its heartbeat. The nodes of that region record a gap, because a compare-and-set holds
- * only within one data centre.
+ * Reports this node's writes to tables that another region is copying, because they are not
+ * mirrored to that copy's target. The report travels in this node's heartbeat. The copying region's
+ * nodes then record that the tables need a new comparison (a gap). Only they change the copy's
+ * record, because its compare-and-set holds only within one data centre.
  */
 final class RemoteCopyWatch implements CopyPart, MirrorPlan.MissedWrites {
 

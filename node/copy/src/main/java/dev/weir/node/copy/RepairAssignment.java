@@ -14,11 +14,13 @@ import java.util.stream.Stream;
 
 /**
  * Assigns an equal part of the token ring to each open node, that is, each node that still takes
- * part in the copy. A node repairs the missed keys in its part. It does no I/O.
+ * part in the copy. Within its part, a node repairs the missed keys: it copies the rows of writes
+ * that were not mirrored to the target. This class does no I/O.
  *
  * <p>Each node announces a division in its heartbeat, and changes it only between two rounds. It
  * repairs only while all open nodes announce the same one. So no two nodes repair one partition.
- * Each node reads every log with cursors of its own, which start again when the division changes.
+ * Each node reads every node's log of missed keys with cursors of its own, which start again when
+ * the division changes.
  *
  * <p>One thread calls the methods, but any may call {@link #announced}.
  */

@@ -13,8 +13,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Decides which repairs a batch of missed keys needs, and which keys need a retry or a recheck
- * afterwards. Thread-safe and free of I/O.
+ * Schedules the repairs for a batch of keys whose writes were not mirrored to the copy's target. A
+ * repair copies a key's rows from the source. A key returns to the log if its repair fails, or if
+ * it needs a recheck: a later comparison on all replicas. Thread-safe and free of I/O.
  */
 final class RepairRound {
 
@@ -104,7 +105,10 @@ final class RepairRound {
     return due.stream().sorted(Comparator.comparing(List::getFirst, order)).toList();
   }
 
-  /** Strikes a key off. One whose write may still be applied returns as a recheck. */
+  /**
+   * Records a successful repair or recheck. A key whose write may still be applied returns as a
+   * recheck.
+   */
   synchronized void succeeded(MissedKey key, long nowMillis) {
     untried.remove(Rows.of(key));
     int rechecks = key.isRecheck() ? key.rechecks() - 1 : key.write().unsettled() ? RECHECKS : 0;

@@ -27,11 +27,12 @@ import java.util.concurrent.Executors;
 import java.util.function.Predicate;
 
 /**
- * Copies the rows of the writes that the mirror has missed, for this node's part of the token ring.
- * One thread calls {@link #step}.
+ * Copies rows from the source to the target after writes that the CQL endpoint could not mirror,
+ * for this node's part of the token ring. One thread calls {@link #step}.
  *
- * <p>A round reads keys, repairs them, appends what is left to this node's own log, and only then
- * moves its cursors. So a crash at any point repeats repairs, but loses none.
+ * <p>A round reads those writes' keys from the nodes' logs, repairs them, appends what is left to
+ * this node's own log, and only then moves its cursors. So a crash at any point repeats repairs,
+ * but loses none.
  */
 final class Repairs {
 
@@ -164,7 +165,7 @@ final class Repairs {
 
   /**
    * Returns the backfill's progress; empty once every range was tried. A later retry of a range
-   * records its own gap.
+   * voids that range's comparison instead.
    */
   private Optional<Survey> surveyOfBackfill() {
     return run.lease().record().proof().history().ended()

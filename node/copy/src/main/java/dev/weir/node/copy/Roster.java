@@ -75,8 +75,9 @@ record Roster(List<Participant> all) {
   }
 
   /**
-   * Returns the nodes that keep a round from beginning. A dead node is among them until its gap is
-   * recorded, so a comparison never begins just before a gap that is already there.
+   * Returns the nodes that have yet to acknowledge a request (round) for the backfill or a
+   * comparison. A dead node is among them until its possible loss of writes is recorded. Otherwise
+   * that record would void the comparison just after its start.
    */
   List<String> awaitedFor(int round, Set<String> members) {
     Stream<String> behind =

@@ -31,7 +31,7 @@ record RunParts(
     return recordGap(reason, Optional.empty());
   }
 
-  /** Records a gap in these ranges, or in all. */
+  /** Records that the target may lack unknown writes in these ranges; in all if none are given. */
   CopyRecord recordGap(String reason, Optional<RangeSet> ranges) {
     String text = Problems.shortened(reason);
     return update(record -> record.withProof(proof -> proof.withGap(text, ranges, host.millis())));

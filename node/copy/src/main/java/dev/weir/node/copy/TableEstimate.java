@@ -7,8 +7,9 @@ import dev.weir.node.copy.rows.schema.CqlTable;
 import dev.weir.node.copy.rows.schema.TableShape;
 
 /**
- * A table's size. A sample gives it while partitions are small. Otherwise the source's statistics
- * do, which lack the rows that are not yet on disk.
+ * A table's estimated size, which decides into how many token ranges a copy divides the table. A
+ * sample gives the size while partitions are small. Otherwise the source's statistics do, which
+ * lack the rows that are not yet on disk.
  *
  * @param readSeconds how long one reader would take at the sample's speed
  * @param isFromStatistics whether the sample alone could not give the size

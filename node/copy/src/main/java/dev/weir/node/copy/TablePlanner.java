@@ -21,7 +21,11 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Collects what a plan says about one table. One thread at a time uses it; methods block. */
+/**
+ * Checks one table for {@code weir copy plan}. It collects the table's estimated size, the
+ * obstacles that prevent its copy, and notes for the operator. One thread at a time uses it;
+ * methods block.
+ */
 final class TablePlanner {
 
   /**

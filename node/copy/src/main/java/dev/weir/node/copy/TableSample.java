@@ -26,8 +26,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first rows of some parts of a table's ring. Unlike the copy's scans, it gives up at the first
- * failure in a part, because the operator waits for it.
+ * Samples a table for {@code weir copy plan}, to estimate its size and to find TTLs that CQL cannot
+ * read. It reads the first rows of a few token ranges. Unlike the copy's scans, it gives up at the
+ * first failure in a part, because the operator waits for it.
  */
 final class TableSample {
 

@@ -29,7 +29,7 @@ final class TargetChecks {
   private TargetChecks() {}
 
   /**
-   * Says why the target is no second database.
+   * Returns an objection if the target is the source itself, or a Weir endpoint.
    *
    * @param ownKeyspace Weir's keyspace in the source
    */
@@ -107,7 +107,8 @@ final class TargetChecks {
   }
 
   /**
-   * Returns a lightweight transaction whose condition never holds; empty if the table allows none.
+   * Returns a lightweight transaction whose condition never holds, to test for LWT support without
+   * changing a row; empty if the table allows none.
    */
   static Optional<String> futileLwt(TableShape table) {
     if (table.primaryKey().stream().anyMatch(column -> anyValue(column.type()).isEmpty())) {

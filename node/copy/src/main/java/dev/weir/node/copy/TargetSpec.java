@@ -17,8 +17,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The key {@code to} of the operator's file. Its files are plain names in {@code copy.secrets}, so
- * the admin API cannot make a node read or send any other file.
+ * How to connect to a copy's target database: the section {@code to} of the file of {@code weir
+ * copy plan}. Password and TLS files are plain names in {@code copy.secrets}, so the admin API
+ * cannot make a node read or send any other file.
  */
 record TargetSpec(
     List<NodeAddress> contactPoints,

@@ -9,7 +9,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The key {@code element-ttl} or {@code row-ttl} of the operator's file.
+ * The operator's choice of the TTL that a copy writes where CQL cannot read the real one. In the
+ * file of {@code weir copy plan}, {@code element-ttl} covers the elements of collections, and
+ * {@code row-ttl} covers row markers.
  *
  * @param entries by {@code keyspace.table}, {@code keyspace.*}, or {@code *} for every table
  */

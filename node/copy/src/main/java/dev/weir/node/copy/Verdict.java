@@ -16,10 +16,11 @@ import java.util.stream.Stream;
 /**
  * Decides whether the application can switch to the target without losing a write. It does no I/O.
  *
- * @param record read after both rosters, so that it has every gap that their heartbeats imply
+ * @param record read after both rosters, so that it has every possible loss of writes that their
+ *     heartbeats imply
  * @param watchers the nodes of other regions
  * @param members the names of this region's nodes that serve drivers
- * @param remoteMembers those of the other regions, as far as the bridge knows them
+ * @param remoteMembers those of the other regions, as far as those regions have reported them
  */
 record Verdict(
     CopyRecord record,

@@ -5,11 +5,12 @@ import java.time.Duration;
 import java.util.function.UnaryOperator;
 
 /**
- * Makes sure that every node knows of writes below a quorum before the first one is mirrored.
+ * Keeps writes below a quorum, such as those at ONE, from being mirrored to a copy's target until
+ * every node knows that the application sends them.
  *
- * <p>Such a write may be in the target while a quorum of the source lacks it. A repair would take
- * it for deleted. So it has to ask all replicas, but only in a copy that has such writes.
- * Thread-safe.
+ * <p>Such a write may be in the target while a quorum of the source lacks it. The copy's repair
+ * would then delete it from the target. So in a copy with such writes, a repair must read all the
+ * source's replicas before it deletes. Thread-safe.
  */
 final class WeakWrites {
 
@@ -40,7 +41,8 @@ final class WeakWrites {
   }
 
   /**
-   * Follows the record, and returns the present one.
+   * Announces this node's writes below a quorum in the copy's record, and updates whether they may
+   * be mirrored. Returns the resulting record.
    *
    * @param delaysBackfill whether the backfill waits for this node, so that no repair can run
    * @param announce records that the copy has such writes

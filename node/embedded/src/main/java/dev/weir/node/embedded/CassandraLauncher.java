@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The command line that starts a member.
+ * The command line that starts a member, which is one node of the embedded Cassandra.
  *
  * @param jar see {@link LauncherJar}
  * @param startupCache see {@link StartupCache}; the JVM ignores one that does not fit it

@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Renders a member's cassandra.yaml. Identity and addresses come from the spec, and sizes from the
- * resource {@code tuning.yaml}. The spec's own entries override both.
+ * Renders the cassandra.yaml of a member, one node of the embedded database. Identity and addresses
+ * come from the spec, and sizes from the resource {@code tuning.yaml}. The spec's own entries
+ * override both.
  */
 final class CassandraYaml {
   /** Distance between the tokens of the data centers: tokens must be distinct in the whole ring. */

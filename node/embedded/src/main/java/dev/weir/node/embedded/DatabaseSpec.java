@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Describes an embedded database: its members and its data directory.
+ * Describes an embedded database: its Cassandra nodes (members) and its data directory.
  *
  * @param clusterName stored with the data; Cassandra refuses to restart under another name
  * @param members 1 to {@link #MAX_MEMBERS}, all of them seeds. A restart must list the same members

@@ -18,9 +18,9 @@ import java.util.concurrent.TimeoutException;
 /**
  * Keeps two database processes from sharing a directory.
  *
- * <p>The child holds the lock until it exits, and the parent checks it before a launch. Checking
- * ports is not enough: an orphan frees them long before its last flush. The lock file holds the
- * process ids of the child and its parent.
+ * <p>Cassandra, the child process, holds the lock until it exits. Weir, the parent, checks it
+ * before a launch. Checking ports is not enough: an orphan, whose parent has died, frees them long
+ * before its last flush. The lock file holds the process ids of the child and its parent.
  */
 final class DirectoryLock {
   private DirectoryLock() {}

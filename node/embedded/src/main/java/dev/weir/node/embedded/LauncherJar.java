@@ -27,7 +27,7 @@ import java.util.jar.Manifest;
 import org.apache.cassandra.security.ThreadAwareSecurityManager;
 
 /**
- * The small jar that starts a member with {@code java -jar}.
+ * The small jar that starts a node of the embedded Cassandra with {@code java -jar}.
  *
  * <p>Its manifest supplies Cassandra's class path and opens the modules that Cassandra needs. It
  * holds the child's main class and the security manager's replacement, which must precede

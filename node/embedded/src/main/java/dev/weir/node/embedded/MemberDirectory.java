@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One member's files: {@code data} outlives runs, {@code conf} is written at each start, {@code
- * logs} is bounded.
+ * The files of one node (member) of the embedded Cassandra: {@code data} outlives runs, {@code
+ * conf} is written at each start, {@code logs} is bounded.
  */
 record MemberDirectory(Path root) {
   /** Enough for an error with a few stack traces after it. */

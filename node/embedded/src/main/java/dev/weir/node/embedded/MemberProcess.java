@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The parent's handle on a member's process, from launch to exit; a restart creates a new one. It
- * holds the child's standard input open, and speaks the protocol of {@link
- * dev.weir.node.embedded.child.DatabaseMain}.
+ * Weir's handle on the child process of one embedded Cassandra node (member), from launch to exit;
+ * a restart creates a new one. It holds the child's standard input open, and speaks the protocol of
+ * {@link dev.weir.node.embedded.child.DatabaseMain}.
  */
 final class MemberProcess {
   private static final Logger LOG = LoggerFactory.getLogger(MemberProcess.class);

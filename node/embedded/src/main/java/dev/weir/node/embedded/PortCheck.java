@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 
 /**
- * Checks a member's ports before its launch, and names the process that holds one. Cassandra itself
- * would fail ten seconds later with a stack trace.
+ * Checks an embedded Cassandra node's ports before its launch, and names the process that holds
+ * one. Cassandra itself would fail ten seconds later with a stack trace.
  */
 final class PortCheck {
   private static final int LONGEST_COMMAND = 160;

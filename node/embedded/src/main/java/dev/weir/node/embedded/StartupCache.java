@@ -20,7 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Provides the JVM's ahead-of-time cache, which cuts a member's start from twelve seconds to three.
+ * Provides the JVM's ahead-of-time cache, which cuts the start of an embedded Cassandra node
+ * (member) from twelve seconds to three.
  *
  * <p>A throwaway member trains it once per JDK and jar list. Real members never train, because
  * training delays the JVM's exit by seconds. The cache is optional, so a failed training is only a

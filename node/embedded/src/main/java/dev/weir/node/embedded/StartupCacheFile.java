@@ -12,7 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file of a JVM's start-up cache. Its name changes with the jars and the JDK that it fits.
+ * The file of a JVM's ahead-of-time cache, which a training run writes to speed up later starts.
+ * Its name changes with the jars and the JDK that it fits.
  *
  * @param path ends with {@code .aot}
  */

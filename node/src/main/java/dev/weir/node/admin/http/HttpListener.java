@@ -35,7 +35,7 @@ import java.util.function.Function;
  */
 public final class HttpListener implements AutoCloseable {
 
-  /** Small, because the only body is a copy's file. */
+  /** Small, because a body holds only a copy's settings or a statement rule. */
   private static final int MAX_BODY_BYTES = 64 << 10;
 
   /** Above the connection limit, because a request can outlive its connection. */

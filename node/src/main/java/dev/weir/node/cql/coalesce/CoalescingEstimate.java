@@ -5,9 +5,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates which reads would have joined a query, while every read really runs its own. An
- * imagined coalesced query lasts until the real query of its last waiter ends, because the two
- * would have started at about the same time. Thread-safe.
+ * Estimates which reads would have joined a query, while every read really runs its own ({@code
+ * cql.share: measure}). An imagined coalesced query lasts until the real query of its last waiter
+ * ends, because the two would have started at about the same time. Thread-safe.
  */
 final class CoalescingEstimate {
   /**

@@ -48,7 +48,9 @@ public final class CoalescingStep {
       CqlHandler next,
       Consumer<Frame> respond) {}
 
-  /** Kept answers take at most this part of {@code cql.buffer}, on top of it. */
+  /**
+   * Answers cached for {@code max-age} rules take at most half of {@code cql.buffer}, on top of it.
+   */
   private static final int KEPT_PARTS = 2;
 
   private final CoalescingMode setting;

@@ -5,9 +5,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Remembers which reads have lately come from peers, so that the reads of this node's own drivers
- * can coalesce with them. A wrong answer costs only a query, so a fixed table of hashes serves.
- * Thread-safe.
+ * Remembers which reads other Weir nodes have lately forwarded here, so that the reads of this
+ * node's own drivers can coalesce with them. A collision costs only a query, so a fixed table of
+ * hashes serves. Thread-safe.
  */
 final class ForwardedReads {
   private static final int SLOTS = 4_096;

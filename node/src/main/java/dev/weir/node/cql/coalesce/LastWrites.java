@@ -9,9 +9,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Records when each partition was last written through this node, so that a read with {@code
- * max-age} gets no answer from before that write. A fixed table of times serves, because a
- * collision costs only a query. Thread-safe.
+ * Records when each partition was last written through this node. A {@code max-age} rule lets a
+ * read reuse an earlier query's answer, but none from before that write. A fixed table of times
+ * serves, because a collision costs only a query. Thread-safe.
  */
 final class LastWrites {
 

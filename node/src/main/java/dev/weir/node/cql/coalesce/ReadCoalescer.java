@@ -57,7 +57,7 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
   private static final long MIN_USUAL_NANOS = Duration.ofMillis(1).toNanos();
   private static final long FIRST_USUAL_NANOS = Duration.ofMillis(10).toNanos();
 
-  /** On a calm shard, a read waits for this part of its baseline latency. */
+  /** While queries run as fast as on an idle database, a read waits a quarter of that time. */
   private static final int CALM_PARTS = 4;
 
   private static final long MIN_CALM_NANOS = Duration.ofMillis(5).toNanos();

@@ -20,7 +20,7 @@ public final class ReadKey {
    * @param forwarded whether the query serves a peer, and so goes neither to another peer nor to a
    *     copy's target
    * @param regional whether it serves another region, and so never fails over
-   * @param rules those that throttle its query or keep its answer
+   * @param rules the operators' rules that throttle its query or cache its answer
    */
   public record Scope(
       String login, String keyspace, boolean forwarded, boolean regional, List<ActiveRule> rules) {}

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 /**
  * The settings of the CQL endpoint.
  *
- * @param tables each as {@code keyspace.table}; empty for all
+ * @param tables the tables whose reads may coalesce, each as {@code keyspace.table}; empty for all
  * @param bufferBytes applies separately to requests, arriving answers and unread answers
  */
 public record CqlConfig(

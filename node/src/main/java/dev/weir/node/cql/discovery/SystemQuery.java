@@ -17,9 +17,9 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * A SELECT on {@code system.local} or a peers table. The database has accepted it, so its syntax is
- * valid. Understands columns, aliases, {@code count}, restrictions with {@code =} and {@code IN},
- * and LIMIT.
+ * Evaluates a SELECT on {@code system.local} or a peers table, whose rows the endpoint replaces
+ * with Weir's nodes. The database has accepted the query, so its syntax is valid. Understands
+ * columns, aliases, {@code count}, restrictions with {@code =} and {@code IN}, and LIMIT.
  */
 final class SystemQuery {
   static final String COUNT = "count()";

@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Rewrites one connection's answers from {@code system.local}, {@code system.peers} and {@code
- * system.peers_v2}. The database runs each query first, so errors, permissions, columns and types
- * are its own.
+ * system.peers_v2}, so that its driver discovers Weir's nodes in place of the database's. The
+ * database runs each query first, so errors, permissions, columns and types are its own.
  */
 public final class SystemTables {
   private static final String LOCAL = "system.local";

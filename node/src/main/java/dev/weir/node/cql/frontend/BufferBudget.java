@@ -92,8 +92,8 @@ public final class BufferBudget {
   }
 
   /**
-   * Whether a connection may be read while it sends, so that the next coalesced query fills
-   * meanwhile.
+   * Whether a connection with unsent answers may still be read, so that its new reads can join the
+   * next coalesced query.
    */
   public boolean toleratesBacklog(long backlogBytes) {
     return backlogBytes == 0 || (!isLagging(backlogBytes) && usedBytes() < limit / 2);

@@ -25,7 +25,10 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A driver's request from arrival to answer, as the node's observers see it. Event loop only. */
+/**
+ * A driver's request from arrival to answer, with its timeout and the facts that metrics, logs and
+ * traces report. Event loop only.
+ */
 public final class DriverRequest extends StatementProgress implements AnsweredRequest {
   private final DecodedRequest decoded;
   private final CallerIdentity caller;
@@ -63,7 +66,7 @@ public final class DriverRequest extends StatementProgress implements AnsweredRe
       long nowNanos) {
     super(nowNanos);
     this.maxTimeoutNanos = config.requestTimeout().toNanos();
-    // An endpoint without protection acts on this guess only at a rule's limit.
+    // An endpoint without protection applies the driver's default timeout only at a rule's limit.
     this.timeoutNanos =
         config.protect() == CqlConfig.Protect.ON
             ? session.driver().timeout().toNanos()

@@ -21,7 +21,8 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * What one request writes to the copied tables.
+ * What one request writes to the tables that {@code weir copy} is copying. It tells whether the
+ * request can be repeated on the target database, and else which rows to copy again (a repair).
  *
  * @param changes one for each statement on a copied table
  * @param understood false if a statement's table is unknown

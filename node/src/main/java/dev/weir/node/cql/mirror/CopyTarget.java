@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Runs drivers' requests on a copy's target, under the copy's login. Thread-safe. */
+/**
+ * Runs drivers' requests on the target database of {@code weir copy}, under the copy's login.
+ * Thread-safe.
+ */
 final class CopyTarget {
 
   private final DatabasePools pools;

@@ -110,8 +110,9 @@ public final class Mirror {
   }
 
   /**
-   * Reports a write that the source's local replicas may lack. Repairs read those, so only a
-   * comparison, which reads all replicas, proves its tables again.
+   * Reports a write that has failed over, so the source's local replicas may lack it. The copy
+   * reads missed rows from those replicas. Only a comparison, which reads all replicas, can verify
+   * the write's tables again.
    */
   public void onFailedOver(CqlRequest write) {
     MirrorPlan plan = active.map(Active::plan).orElse(null);

@@ -1,15 +1,15 @@
 package dev.weir.node.cql.mirror;
 
 /**
- * What a node has sent to a copy's target since it started.
+ * What a node has sent to the target database of {@code weir copy} since the node started.
  *
  * @param mirrored the writes that the target acknowledged
  * @param unrepeatable the writes that were not sent, because a repetition could differ
  * @param dropped the writes that failed at either database, or met a full queue
  * @param queued the writes that await the target's answer
  * @param targetReads the reads that the target answered
- * @param fallbackReads the shifted reads that the source answered, because the target failed or was
- *     slow
+ * @param fallbackReads the reads meant for the target that the source answered, because the target
+ *     failed or was slow
  * @param underWay the writes to copied tables that await the source's answer
  */
 public record MirrorCounts(

@@ -11,7 +11,8 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Which writes the endpoint repeats, and where.
+ * Which writes the endpoint repeats on the target database during {@code weir copy}. A write that
+ * is not repeated is reported as missed, and its rows are copied again.
  *
  * @param tables by {@code keyspace.table}, without quotes
  * @param target empty if no frame can be repeated, so that every write is missed
@@ -28,7 +29,8 @@ public record MirrorPlan(
    * @param unrepeatable the counters and the lists that are not frozen
    * @param collections the lists, sets and maps that are not frozen
    * @param statics the static columns
-   * @param ambiguous the columns that hold timestamps, decimals or varints, at any depth
+   * @param ambiguous the columns that hold timestamps, decimals or varints, at any depth; two
+   *     databases may read such literals differently
    * @param defaultTtl in seconds; 0 for none
    */
   public record Table(

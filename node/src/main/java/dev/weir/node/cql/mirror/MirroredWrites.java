@@ -21,9 +21,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Repeats the writes of one driver connection on a copy's target. Each write that may have changed
- * a copied table is acknowledged by the target, or reported as missed. The driver never waits for
- * the target's answer to a write, and never gets one of its errors.
+ * Repeats the writes of one driver connection on the target database of {@code weir copy}. Each
+ * write that may have changed a copied table is acknowledged by the target, or reported as missed,
+ * so that its rows are copied again (a repair). The driver never waits for the target's answer to a
+ * write, and never gets one of its errors.
  *
  * <p>Without a copy, a request only runs on the source. Runs on the connection's event loop.
  */

@@ -20,8 +20,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Lets a copy's target answer the reads of one driver connection. The source answers in every case
- * of doubt, so the driver never gets an error of the target. Runs on the connection's event loop.
+ * Lets the target database of {@code weir copy} answer one driver connection's reads, for the
+ * percentage of partitions that the operator has shifted there. The source answers in every case of
+ * doubt, so the driver never gets an error of the target. Runs on the connection's event loop.
  */
 public final class ShiftedReads {
   /** After this time, the source answers a shifted read. */

@@ -19,9 +19,14 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Binds a statement on a copied table to its values, and tells which rows it reaches. */
+/**
+ * Binds a statement on a copied table to its values, and tells which rows it reaches. If the target
+ * database misses a write, {@code weir copy} copies those rows again (a repair).
+ */
 record StatementKeys(RowAccess access, MirrorPlan.Table table, List<StatementFrame.Value> values) {
-  /** The most keys of one statement. Beyond it, the keys stay shorter. */
+  /**
+   * The most keys of one statement. Beyond it, keys omit clustering columns and cover more rows.
+   */
   private static final int MAX_KEYS = 4_096;
 
   private static final Set<String> EMPTY_LITERALS = Set.of("null", "[]", "{}");

@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Tracks this node's writes that a copy's source has and its target may lack. They bound the queue
- * to the target, and keep the reads of their partitions at the source.
+ * Tracks this node's writes that the source database of {@code weir copy} has and its target may
+ * lack. It bounds the queue to the target, and keeps the reads of those partitions at the source.
  *
  * <p>Partitions are hashed to a fixed number of slots, so a read may stay at the source without
  * need. Thread-safe.
@@ -27,8 +27,8 @@ final class UnfinishedWrites {
   private static final int MIN_WRITE_BYTES = 2_048;
 
   /**
-   * Within this time a missed write is repaired, or the copy has shifted all reads back to the
-   * source.
+   * Within this time the rows of a missed write are copied again (a repair), or the copy has
+   * shifted all reads back to the source.
    */
   static final Duration REPAIR_TIME = Duration.ofSeconds(30);
 

@@ -3,14 +3,15 @@ package dev.weir.node.cql.missed;
 import java.util.Optional;
 
 /**
- * Describes the writes to one key that a copy's target may lack, so that the copy can repair them.
+ * Describes the writes to one key that the target database of {@code weir copy} may lack, so that
+ * the key's rows can be copied again.
  *
  * @param belowQuorum whether a single replica of the source may hold a write
  * @param unsettled whether either database may still apply a write
  * @param openLwt whether an LWT has an unknown outcome; a serial read ends it
  * @param lateMicros the newest write time that the target may still apply; or {@link #NOT_LATE}
- * @param marker that of the latest INSERT which the source has applied, or may have, to the key's
- *     one row
+ * @param marker the row marker of the latest INSERT which the source has applied, or may have, to
+ *     the key's one row
  * @param rowsSinceMillis for a key of several rows: the next clustering column is at least this
  *     time; or {@link #ALL_ROWS}, or {@link #STATICS_ONLY}
  */

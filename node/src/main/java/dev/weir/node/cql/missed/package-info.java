@@ -1,5 +1,6 @@
 /**
- * What the endpoint tells a copy about a write that the target may lack. All types are immutable.
+ * What the endpoint tells {@code weir copy} about a write that the target database may lack. All
+ * types are immutable.
  */
 @NullMarked
 package dev.weir.node.cql.missed;

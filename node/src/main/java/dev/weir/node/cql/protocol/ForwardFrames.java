@@ -13,7 +13,8 @@ import java.util.Optional;
 
 /**
  * The protocol extensions with which a Weir node forwards a request to a partition's owner, or to
- * another region. The database sees none of them.
+ * another region. The entry node has the driver's connection. The owner is the Weir node at which a
+ * partition's requests meet. The database sees none of them.
  */
 public final class ForwardFrames {
 
@@ -155,7 +156,7 @@ public final class ForwardFrames {
 
   /**
    * Tells the entry node to keep forwarding. An older one, which sends no {@link Unwrapped#left},
-   * would pass the flag on.
+   * must not get this flag, because it would pass the flag on to its driver.
    */
   public static Frame throttled(Frame answer) {
     return with(answer, answer.flags() | THROTTLED, answer.body());

@@ -3,8 +3,9 @@ package dev.weir.node.cql.protocol;
 import io.netty.buffer.ByteBuf;
 
 /**
- * A frame as one connection sends it. Its own head replaces the first bytes of the body, so all
- * waiters of an answer share the rows.
+ * A frame as one connection sends it. Coalesced reads use one answer body, but protocol version 5
+ * needs different metadata at its start. The connection sends {@code head} in place of those bytes,
+ * so the translation copies no rows.
  *
  * @param replaced how many bytes of the body the head stands for
  */

@@ -14,7 +14,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** The statements of a QUERY, EXECUTE or BATCH frame, and the edits that another database needs. */
+/**
+ * The statements of a QUERY, EXECUTE or BATCH frame. It can rewrite the frame's consistency level,
+ * timestamp and prepared ids, so that the request can run in another region or database.
+ */
 public final class RequestStatements {
   /**
    * One statement.

@@ -15,9 +15,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Translates one answer from version 4 to version 5. It neither reads nor copies rows.
+ * Translates one answer from protocol version 4, which the endpoint speaks to the database, to a
+ * driver's version 5. It neither reads nor copies rows.
  *
- * <p>A result metadata id is a digest of the column definitions. So all nodes agree on it, and each
+ * <p>A result metadata id is a hash of the column definitions. So all nodes agree on it, and each
  * answer shows whether the driver's columns are its own.
  */
 final class Version5Answer {

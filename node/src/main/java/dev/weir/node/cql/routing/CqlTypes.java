@@ -24,7 +24,10 @@ public final class CqlTypes {
     return Stream.concat(parts.stream().flatMap(CqlTypes::within), Stream.of(type));
   }
 
-  /** Spells a type for a statement in its own keyspace. The driver gives a vector's Java class. */
+  /**
+   * Spells a type for a statement in its own keyspace. The driver's own {@code asCql} would give a
+   * Java class name for a vector.
+   */
   public static String cql(DataType type) {
     String inner = parameters(type).stream().map(CqlTypes::cql).collect(joining(", "));
     return switch (type) {

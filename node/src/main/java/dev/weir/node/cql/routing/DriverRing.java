@@ -43,7 +43,7 @@ public final class DriverRing implements Ring {
   public List<UUID> replicas(String keyspace, long token) {
     Metadata metadata = metadata();
     CqlIdentifier name = CqlIdentifier.fromInternal(keyspace);
-    // A copy's target may have any partitioner.
+    // The target database of a table copy may have any partitioner.
     Optional<TokenMap> tokens =
         metadata
             .getTokenMap()

@@ -22,8 +22,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Says which bound values or literals of a statement form its partition key. A textual batch goes
- * by its first statement.
+ * Says which bound values or literals of a statement form its partition key. With the plan, the
+ * node computes a request's token without parsing its text again. A textual batch is routed by its
+ * first statement.
  *
  * @param columns the table's partition key when the plan was made; empty if it was unknown
  * @param components one for each key column; empty unless the statement names its partitions
@@ -140,7 +141,7 @@ record KeyPlan(
     return !table.isEmpty() && effects.conditional();
   }
 
-  /** False once the table has appeared, or has returned with another key. */
+  /** False once the table has appeared, or has been recreated with another key. */
   boolean fits(Ring ring) {
     return table.isEmpty() || columns.equals(ring.partitionKey(keyspace, table));
   }

@@ -13,7 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.Set;
 
-/** Serializes the CQL literals of key columns. */
+/** Serializes the CQL literals of key columns, so that the node can compute a partition's token. */
 public final class Literals {
   private static final Set<DataType> TEXTS = Set.of(DataTypes.TEXT, DataTypes.ASCII);
   private static final Set<DataType> OTHER_QUOTED =

@@ -31,7 +31,7 @@ public final class Partitions {
   private static final int MAX_SIMPLE_BYTES = 4 << 20;
   private static final int PLAN_BYTES = 512;
 
-  /** The text, and the literals that its plan keeps. */
+  /** A cache entry's weight, which covers the text and the literals that its plan keeps. */
   private static final int BYTES_PER_CHARACTER = 4;
 
   private record Simple(String keyspace, String text) {}

@@ -20,9 +20,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * The tablets of one ScyllaDB cluster. The database describes a tablet in its answer to a request
- * that has reached the wrong node or shard. The tablets of a table in use are also read once a
- * minute. Lookups take no lock.
+ * Caches the tablets of one ScyllaDB cluster, so that requests go straight to a replica. A tablet
+ * is a token range of one table, with its own replicas. The database describes a tablet in its
+ * answer to a request that has reached the wrong node or shard. The tablets of a table in use are
+ * also read once a minute. Lookups take no lock.
  */
 public final class Tablets {
   /** The option of SUPPORTED and STARTUP, whose value is empty. */
@@ -62,7 +63,7 @@ public final class Tablets {
     }
   }
 
-  /** Call this regularly. */
+  /** Lets {@link #refresh} read a table again after a minute. Call this regularly. */
   public void tick(long nowNanos) {
     readNanos.values().removeIf(then -> nowNanos - then > READ_INTERVAL.toNanos());
   }

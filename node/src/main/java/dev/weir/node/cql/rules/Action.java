@@ -5,12 +5,12 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * What a rule does with its statements. A constructor throws {@code INVALID_ARGUMENT} for a value
- * out of bounds.
+ * What an operator's {@link Rule} does with the statements that it matches. A constructor throws
+ * {@code INVALID_ARGUMENT} for a value out of bounds.
  */
 public sealed interface Action {
 
-  /** Its option, without the dashes. */
+  /** The action's command-line option, without the dashes. */
   default String kind() {
     return switch (this) {
       case Block _ -> "block";
@@ -32,10 +32,13 @@ public sealed interface Action {
     };
   }
 
-  /** Refuses them. */
+  /** Refuses the statements. */
   record Block() implements Action {}
 
-  /** Lets the region run at most so many at once. */
+  /**
+   * Limits the statements that run at once in the region. The nodes divide the limit, but each may
+   * run at least one.
+   */
   record Limit(int statements) implements Action {
     private static final int MOST = 100_000;
 

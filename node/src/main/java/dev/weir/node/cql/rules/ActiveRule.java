@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * A rule in force at this node. It keeps its counts and its permits when a rule with the same id
- * replaces it.
+ * An operator's {@link Rule} in force at this node. It keeps its counts and its permits when a rule
+ * with the same id replaces it.
  */
 public final class ActiveRule {
 
@@ -38,7 +38,7 @@ public final class ActiveRule {
     return !rule.target().caller().isEmpty();
   }
 
-  /** Only a limit uses them. */
+  /** Returns the rule's limiter, which only an {@link Action.Limit} uses. */
   public RuleLimiter limiter() {
     return limiter;
   }

@@ -1,6 +1,9 @@
 package dev.weir.node.cql.rules;
 
-/** What the endpoint does with identical reads. */
+/**
+ * Whether identical concurrent reads are coalesced: answered by one database query. {@code MEASURE}
+ * runs every read, and only counts the queries that {@code ON} would save.
+ */
 public enum CoalescingMode {
   OFF,
   MEASURE,

@@ -15,9 +15,10 @@ import java.util.stream.Stream;
  * @param limits the smallest first, so that a statement that waits there holds no permit of a wider
  *     one
  * @param coalescing empty if the settings decide
- * @param maxAgeNanos 0 without that rule
- * @param timeoutNanos 0 without that rule
- * @param basis set only with limits, because only they make a statement wait
+ * @param maxAgeNanos see {@link Action.MaxAge}; 0 without such a rule
+ * @param timeoutNanos see {@link Action.Timeout}; 0 without such a rule
+ * @param basis lets a waiting statement be matched again after the rules change. It is set only
+ *     with limits, because only they make a statement wait
  */
 public record MatchedRules(
     List<ActiveRule> rules,

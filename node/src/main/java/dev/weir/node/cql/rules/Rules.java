@@ -14,7 +14,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** The rules in force at one endpoint. Thread-safe; a request takes no lock here. */
+/**
+ * Holds the operator's {@link Rule rules} at one CQL endpoint, and finds those that match a
+ * request. Thread-safe; a request takes no lock here.
+ */
 public final class Rules {
 
   private final Ring ring;
@@ -70,7 +73,8 @@ public final class Rules {
   }
 
   /**
-   * Ends rules and waits, and follows the schema. Call it several times a second.
+   * Removes expired rules, refuses statements that have waited too long for a permit, and indexes
+   * the rules again after a schema change. Call it several times a second.
    *
    * @param ownRank this node's position among the region's serving endpoints, from 0
    */

@@ -77,7 +77,10 @@ public record CqlRequest(
     return statement.kind();
   }
 
-  /** Whether it is a read whose answer depends only on its bytes, its scope and replicated data. */
+  /**
+   * Whether it is a read whose answer depends only on its bytes, its connection's login and
+   * keyspace, and replicated data. Identical reads of this kind can use one query.
+   */
   public boolean isCoalescable() {
     return statement.coalescable() && parameters.orElseThrow().allowsCoalescing();
   }

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
  * a token of its own.
  */
 public final class CqlTokenizer {
-  /** Saves a string and its hash for each sign. */
+  /** The one-character tokens, cached so that punctuation needs no allocation and no new hash. */
   private static final String[] ASCII =
       IntStream.range(0, 128)
           .mapToObj(each -> Character.toString(each).intern())

@@ -8,11 +8,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * What failover has to know about the statements of a request. Unlike a copy, it classifies them
- * without the table's schema, which a node may lack while its database is down.
+ * The properties of a request's statements that decide whether it may be retried or fail over. They
+ * are derived without the table's schema, which a node may lack while its database is down.
  *
  * @param keyspaces empty if a text is not understood
- * @param conditional also true if a text is not understood
+ * @param conditional whether any statement is an LWT; also true if a text is not understood
  * @param idempotent whether a second run with the same timestamp provably ends in the same cells
  * @param single whether it is one statement, on named rows of one partition at most
  */

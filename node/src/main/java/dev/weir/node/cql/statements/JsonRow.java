@@ -16,7 +16,7 @@ import tools.jackson.databind.json.JsonMapper;
  * The document of an {@code INSERT JSON}.
  *
  * @param columns each value as a CQL literal, if it is simple
- * @param vague as in {@link RowAccess}
+ * @param vague the columns whose value two databases may read differently
  */
 record JsonRow(Map<String, Term> columns, Set<String> vague) {
   private static final JsonMapper JSON =

@@ -28,7 +28,10 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class PreparedStatements {
 
-  /** The longest PREPARE. Its text stays in memory, for the other database nodes. */
+  /**
+   * The longest PREPARE. Its text stays in memory, so that the node can prepare it on further
+   * database nodes.
+   */
   public static final int MAX_PREPARE_BYTES = 4 << 20;
 
   private static final int ENTRY_BYTES = 512;

@@ -11,13 +11,16 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The rows and columns that one SELECT, INSERT, UPDATE or DELETE names.
+ * The rows and columns that one SELECT, INSERT, UPDATE or DELETE names. Routing finds the partition
+ * key here, and a table copy finds whether a write means the same on its target database.
  *
  * @param table {@code keyspace.table}
  * @param fixed the columns that are inserted, or restricted by {@code =} or {@code IN}
  * @param assigned the columns that are written or deleted
- * @param replacements what an UPDATE or DELETE puts in place of cells; null where it removes them
- * @param vague the columns with a literal whose meaning may depend on the database
+ * @param replacements what an UPDATE or DELETE puts in place of cells; the CQL literal {@code null}
+ *     where it removes them
+ * @param vague the columns with a literal whose meaning may depend on the database, such as a
+ *     timestamp without a time zone
  */
 public record RowAccess(
     String table,

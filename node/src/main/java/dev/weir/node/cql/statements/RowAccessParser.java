@@ -15,8 +15,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Cuts a statement's tokens into clauses. It checks no syntax, because the database does. It relies
- * on the reserved words, which cannot be unquoted names.
+ * Parses CQL text into a {@link RowAccess} for each statement. It checks no syntax, because the
+ * database does. It relies on the reserved words, which cannot be unquoted names.
  */
 final class RowAccessParser {
   private static final int MAX_TOKENS = 1 << 18;

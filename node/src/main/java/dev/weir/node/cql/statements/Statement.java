@@ -6,7 +6,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * What the text of a statement tells about it. In doubt, a statement is not coalescable.
+ * A CQL statement, classified by its text alone. Identical concurrent reads may use one query if
+ * their statement is <i>coalescable</i>. In doubt, a statement is not coalescable.
  *
  * @param text empty if it is longer than {@value #MAX_TEXT} characters
  * @param table {@code keyspace.table} of a SELECT; otherwise empty

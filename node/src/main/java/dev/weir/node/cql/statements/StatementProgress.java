@@ -2,7 +2,10 @@ package dev.weir.node.cql.statements;
 
 import dev.weir.node.foundation.requests.RequestProgress;
 
-/** The progress of a driver's request, or of a coalesced query. Any thread may call. */
+/**
+ * Tracks the timing and the deadline of a driver's request, or of a coalesced query, which answers
+ * several identical reads. Any thread may call.
+ */
 public abstract class StatementProgress extends RequestProgress {
 
   private volatile boolean congested;
@@ -19,13 +22,16 @@ public abstract class StatementProgress extends RequestProgress {
     return this;
   }
 
-  /** The one bound on all its waits: for a rule's limit, a gate, another node and a connection. */
+  /**
+   * Returns the time until the driver gives up. It bounds all waits: for a rule's limit, admission
+   * control, another node and a connection.
+   */
   public final long leftNanos(long nowNanos) {
     return arrivedNanos() + timeoutNanos() - nowNanos;
   }
 
   /**
-   * Takes what admission control knows when it lets the statement go.
+   * Records the state of the statement's shard when admission control lets the statement run.
    *
    * @param baselineNanos the statement's latency on an idle database; 0 if that is unknown
    */

@@ -14,8 +14,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads the text of a timestamp, without its quotes. Databases differ here: each has its own zone,
- * {@code .5} is 5 ms or 500 ms, and some use the Julian calendar before 1583.
+ * Finds the instants that a CQL timestamp literal, given without its quotes, may mean. Databases
+ * read one text differently: each has its own time zone, {@code .5} is 5 ms or 500 ms, and some use
+ * the Julian calendar before 1583.
  */
 public final class TimeLiteral {
   private static final Pattern INTEGER = Pattern.compile("-?\\d{1,18}");

@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Reads the {@link TimeoutTerms} of a request. Only late or failed requests need them, so the
- * others pay nothing.
+ * Finds a request's {@code USING TIMEOUT} and write type, so that the endpoint can time it out as
+ * the database would. Only late or failed requests need them, so the others pay nothing.
  */
 public final class TimeoutParser {
   /** The protocol library has no constant for this write type. */

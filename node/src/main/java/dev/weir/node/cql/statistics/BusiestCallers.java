@@ -9,8 +9,9 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
 /**
- * Counts a few callers by Space-Saving: a new one replaces the lowest-ranked one, and inherits its
- * rank. The counts are lower bounds. Not thread-safe.
+ * Counts the calls of the busiest callers in bounded memory, with the Space-Saving algorithm: a new
+ * caller replaces the lowest-ranked one, and inherits its rank. The counts are lower bounds. Not
+ * thread-safe.
  */
 public final class BusiestCallers {
 

@@ -63,7 +63,10 @@ public final class CqlFailures {
 
   private CqlFailures() {}
 
-  /** A rule's refusal is the operator's wish, so it burns no budget. */
+  /**
+   * Returns null for a success. A refusal by an operator's rule is intended, so it does not count
+   * against the error budget.
+   */
   public static @Nullable WeirException of(Frame answer, RequestKind kind) {
     return ErrorFrames.isRefusedByRule(answer) ? RULED_OUT : of(answer.errorCode(), kind);
   }

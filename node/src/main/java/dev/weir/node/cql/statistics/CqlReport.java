@@ -3,7 +3,7 @@ package dev.weir.node.cql.statistics;
 import java.util.List;
 
 /**
- * What one node's endpoint has seen since its start.
+ * The reads of one node's CQL endpoint since its start, and the queries that coalescing has saved.
  *
  * @param coalescing the value of {@code cql.share}; with {@code off}, only {@code reads} is counted
  * @param coalescable the reads that were allowed to coalesce
@@ -22,8 +22,8 @@ public record CqlReport(
    *
    * @param key the partition key, or the statement's fingerprint if the key is not among its
    *     variables
-   * @param coalescedByRule whether its latest saving was real although {@code cql.share} is not
-   *     {@code on}
+   * @param coalescedByRule whether an operator's rule coalesced its latest joined read, although
+   *     {@code cql.share} is not {@code on}
    */
   public record Partition(
       String table,

@@ -3,10 +3,10 @@ package dev.weir.node.cql.statistics;
 /** Where a request's answer has come from. */
 public enum Source {
   OWN_QUERY,
-  /** Its own query, but with coalescing on it would have needed none. */
+  /** Its own query, which coalescing would have saved. Coalescing is only being measured. */
   MEASURED,
   /** Another read's query, which started after it arrived. */
   SHARED,
-  /** A query that started before it arrived, under {@code max-age}. */
+  /** A query that started before it arrived, as an operator's {@code max-age} rule allows. */
   REUSED
 }

@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One statement's recent requests at one node. A request counts where its driver sends it, and a
- * query where it leaves for the database.
+ * One statement's recent requests at one node. A <i>call</i> is a driver's request, counted at the
+ * node that the driver uses. A <i>query</i> is a request to the database, counted at the node that
+ * sends it.
  *
  * @param id empty for the sum of all statements that are not listed
  * @param text empty until the database has accepted the statement, and so are its {@code tables}
@@ -14,7 +15,9 @@ import java.util.Map;
  * @param latency of the calls, from arrival to answer
  * @param bytes of the answers
  * @param coalesced the calls without a query of their own, including the {@code reused}
- * @param wouldCoalesce an estimate for the calls that are only measured
+ * @param wouldCoalesce an estimate of the calls that would need no query, where coalescing is only
+ *     measured
+ * @param reused the calls answered by an earlier query, under a {@code max-age} rule
  * @param callers the calls of the busiest callers, as lower bounds
  * @param rules the ids of the rules that have applied to any call
  * @param maxAgeMillis the greatest {@code max-age} of any call; 0 without one

@@ -39,8 +39,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A CQL statement on its way through owner routing, failover and admission control. These stages
- * call from any thread; the statement is sent and answered on its connection's event loop.
+ * A CQL statement on its way through owner routing, failover and admission control. Owner routing
+ * forwards the statements of a hot partition to one Weir node, its <i>owner</i>. The stages call
+ * from any thread; the statement is sent and answered on its connection's event loop.
  */
 public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStatement {
 
@@ -340,7 +341,7 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
     return request.kind().isRepeatable();
   }
 
-  /** A deferrable statement could starve, and no driver can ask for that. */
+  /** Never returns the deferrable priority, at which a statement could starve. */
   @Override
   public Priority priority() {
     return caller.regional() ? Priority.OTHER_REGION : Priority.HOME;

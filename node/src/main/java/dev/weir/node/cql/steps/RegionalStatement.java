@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A statement that may run in another region, because {@code cql.failover} covers its consistency
- * level.
+ * level. The failover stage chooses the region; this class classifies the statement and sends it
+ * there.
  */
 public final class RegionalStatement extends CqlWork implements RegionalWork<Frame> {
 

@@ -87,7 +87,10 @@ public final class RuleSteps {
     return callerNames;
   }
 
-  /** Ends the kept answers that a statement may have outdated. */
+  /**
+   * After a write, invalidates the answers that {@code max-age} rules keep for reuse, if it may
+   * have outdated them.
+   */
   public void noteWrite(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
     if (request.kind().isRepeatable()) {
       next.handle(request, respond);

@@ -12,10 +12,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets the timestamp of a write that brings none, if the write may run twice: on a copy's target,
- * or in another region. Both runs then write the same cells. It also sets that of a write that has
- * waited long, which must not overwrite a newer one. Any other write gets its time from the
- * database. Runs on the connection's event loop.
+ * Sets the timestamp of a write that brings none, if the write may run twice: on the target
+ * database of a table copy, or in another region. Both runs then write the same cells. It also sets
+ * that of a write that has waited long, which must not overwrite a newer one. Any other write gets
+ * its time from the database. Runs on the connection's event loop.
  */
 public final class WriteClock {
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Attempt {
 
-  /** A read whose answer found no room runs again after this time. */
+  /** A read whose answer was discarded for lack of buffer memory runs again after this time. */
   private static final Duration PAUSE = Duration.ofMillis(250);
 
   final PooledConnection connection;
@@ -96,7 +96,9 @@ final class Attempt {
     return unsent;
   }
 
-  /** Asks a peer to leave a sent write out of the database. Its answer tells whether it has. */
+  /**
+   * Asks the other Weir node not to run a forwarded write. The write's answer tells whether it ran.
+   */
   void withdrawAtPeer() {
     if (exchange != null) {
       connection.withdrawAtPeer(exchange);
@@ -168,7 +170,8 @@ final class Attempt {
 
   /**
    * Records the answer to a repeated PREPARE, and returns whether the statement's columns are
-   * unchanged. Always true on a copy's target, whose further columns do not concern the driver.
+   * unchanged. Always true on the target database of a table copy, whose further columns do not
+   * concern the driver.
    */
   private boolean isUnchanged(ByteBuffer id, PreparedStatements.Entry entry, Prepared answer) {
     boolean ambiguous = PreparedStatements.hasAmbiguousId(entry.text(), entry.keyspace(), answer);

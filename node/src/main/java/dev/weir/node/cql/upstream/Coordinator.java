@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A local database node, with its circuit breaker and its load. While the breaker is open the node
- * is <i>ejected</i>: it gets probes, and the requests that no other node serves as well.
- * Thread-safe.
+ * A local database node, with its circuit breaker and its load. In the pools for forwarding, it is
+ * another Weir node. While the breaker is open the node is <i>ejected</i>: it gets probes, and the
+ * requests that no other node serves as well. Thread-safe.
  */
 final class Coordinator {
 
@@ -113,8 +113,9 @@ final class Coordinator {
   }
 
   /**
-   * Whether this node may serve schema changes and schema reads. A briefly ejected node still may,
-   * because a change of the control node makes drivers reload the schema.
+   * Whether this node may be the control node, which serves schema changes and schema reads. A
+   * briefly ejected node still may, because a change of the control node makes drivers reload the
+   * schema.
    */
   boolean mayBeControlNode() {
     return isReachable()
@@ -226,7 +227,10 @@ final class Coordinator {
     return lacksSample.compareAndSet(true, false);
   }
 
-  /** Call this once a second, with the other nodes' median; 0 if that is unknown. */
+  /**
+   * Updates the average latency, and ejects a node that stays slow. Call this once a second, with
+   * the other nodes' median latency; 0 if that is unknown.
+   */
   void endSecond(long othersNanos) {
     stepsLeft.updateAndGet(steps -> Math.max(0, steps - 1));
     long calls = timedCalls.sumThenReset();

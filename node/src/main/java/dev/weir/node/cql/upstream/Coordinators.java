@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Chooses the local database node that coordinates a request. Thread-safe. */
 final class Coordinators {
 
-  // What speaks against a node. Each outweighs all below it.
+  // A node's penalties. Each outweighs all below it.
   private static final int UNREACHABLE = 16;
   private static final int TRIED = 8;
   private static final int EJECTED = 4;
@@ -62,7 +62,7 @@ final class Coordinators {
     return node.equals(byId.get(node.node().hostId()));
   }
 
-  /** Follows the database's list of nodes, and compares their speed once a second. */
+  /** Updates the list of database nodes, and compares their speed once a second. */
   synchronized void refresh() {
     Map<UUID, Coordinator> latest = new TreeMap<>();
     for (Database.Node node : database.nodes().get()) {

@@ -157,8 +157,9 @@ public final class DatabaseCall extends DatabasePools.Running {
   }
 
   /**
-   * Whether a request of the session should end as not run, so that another region can serve it.
-   * The failover stage moves the statements that may move, and the others wait.
+   * Whether a request that keeps a driver's session alive, such as a PREPARE, should end as not
+   * run, so that another region can serve it. The failover stage moves the statements that may
+   * move, and the others wait.
    */
   private boolean shouldFailOver() {
     return request.forControlNode()
@@ -374,16 +375,16 @@ public final class DatabaseCall extends DatabasePools.Running {
   }
 
   /**
-   * Whether a write that may have run can be sent again. It needs a timestamp, or a late first run
-   * could overwrite a newer write.
+   * Whether a write that may have run can be sent again. It needs a timestamp. Otherwise a late
+   * first run could overwrite a newer write.
    */
   private boolean mayRunTwice() {
     return isRepeatableWrite() && new RequestStatements(request.frame()).hasTimestamp();
   }
 
   /**
-   * Whether the write is idempotent. False on a copy's target, because the copy repairs the writes
-   * that fail there.
+   * Whether the write is idempotent. False on the target database of a table copy, because the copy
+   * repairs the writes that fail there.
    */
   private boolean isRepeatableWrite() {
     return !pools.limits().failFast() && pools.isIdempotent(request);

@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One socket to one database node: its streams and its heartbeats. It always reads, because its
- * answers are for many drivers. Runs on its event loop.
+ * One socket to one database node: its streams and its heartbeats. It never pauses reading, because
+ * its answers are for many drivers. Runs on its event loop.
  *
  * <p>No request gets stream 0. Databases send errors there that belong to the connection, or to a
  * request on another stream.

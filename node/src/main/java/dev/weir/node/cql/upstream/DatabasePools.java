@@ -31,7 +31,11 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All of an endpoint's connections to one database, in a pool for each login. Thread-safe. */
+/**
+ * All of an endpoint's connections to one database, in a pool for each login. Further instances
+ * lead to other Weir nodes; see {@link Link}. A <i>lane</i> is a ScyllaDB shard, or one of several
+ * connections to a Cassandra node. Thread-safe.
+ */
 public final class DatabasePools implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DatabasePools.class);
 
@@ -42,8 +46,8 @@ public final class DatabasePools implements AutoCloseable {
   private static final Duration SWEEP = Duration.ofSeconds(1);
 
   /**
-   * At the limit, a connection that has been idle for this long makes room. One to a peer always
-   * closes.
+   * A connection that has been idle for this long closes if the pools are full, or if it leads to a
+   * Weir node.
    */
   private static final Duration UNUSED = Duration.ofMinutes(1);
 
@@ -59,7 +63,8 @@ public final class DatabasePools implements AutoCloseable {
    * The limits of the connections.
    *
    * @param answerBytes the limit for one answer, and for all large answers that are arriving
-   * @param failFast true for a copy's target, whose requests should fail instead of waiting
+   * @param failFast true for the target database of a table copy, whose requests should fail
+   *     instead of waiting
    */
   public record Limits(
       Duration requestTimeout, int answerBytes, int connections, boolean failFast) {

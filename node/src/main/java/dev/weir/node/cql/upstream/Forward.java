@@ -12,9 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards one request to another Weir node. Forwarding to an owner uses only a connection that is
- * ready, so a missing node costs no time. Forwarding to another region waits for a connection, and
- * tries further endpoints unless a write may have run.
+ * Forwards one request to another Weir node. Forwarding to an owner, the node of this region that
+ * serves a hot partition, uses only a connection that is ready, so a missing node costs no time.
+ * Forwarding to another region waits for a connection, and tries further endpoints unless a write
+ * may have run.
  *
  * <p>A forwarded request has no timeout and no hedge, because it may wait long in the other node's
  * queue. That node answers each request within its own timeouts, and heartbeats tell whether it is

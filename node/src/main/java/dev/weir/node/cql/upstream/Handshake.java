@@ -90,7 +90,7 @@ final class Handshake {
     pools.coordinators().onSupported(options.keySet());
     // Version 3 has no custom payload, in which a tablet arrives.
     offersTablets = options.containsKey(Tablets.OPTION) && login.version() > Frame.LOWEST_VERSION;
-    // A peer's one shard is meant for drivers.
+    // A Weir node advertises a shard only so that drivers recognise ScyllaDB.
     Optional<Sharding> sharding = pools.leadToPeers() ? Optional.empty() : Sharding.of(options);
     node.setSharding(sharding);
     int actual = sharding.map(Sharding::shard).orElse(lane);
@@ -150,7 +150,10 @@ final class Handshake {
     return loggedIn;
   }
 
-  /** The wanted lane, until ScyllaDB has named the actual shard. */
+  /**
+   * The connection's lane in its {@link LoginPool}: the requested one, until ScyllaDB names the
+   * actual shard.
+   */
   int lane() {
     return lane;
   }

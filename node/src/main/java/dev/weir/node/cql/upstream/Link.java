@@ -3,8 +3,8 @@ package dev.weir.node.cql.upstream;
 import java.time.Duration;
 
 /**
- * The kind of server that a pool connects to: a database node, a peer, or a Weir node of another
- * region. Each kind has its own heartbeat timeouts.
+ * The kind of server that a pool connects to: a database node, a Weir node of this region (a peer),
+ * or one of another region. Each kind has its own heartbeat timeouts.
  */
 enum Link {
   DATABASE("database node", 500, 750, 750),

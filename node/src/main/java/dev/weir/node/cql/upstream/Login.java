@@ -25,7 +25,10 @@ import java.util.Optional;
  */
 public record Login(int version, List<Frame> steps, boolean complete) {
 
-  /** These name no host. ScyllaDB's Go driver recognises its database by them. */
+  /**
+   * The ScyllaDB protocol extensions that pass between driver and database, because they name no
+   * host. ScyllaDB's Go driver recognises its database by them.
+   */
   public static final List<String> PASSED_EXTENSIONS =
       List.of("SCYLLA_LWT_ADD_METADATA_MARK", "SCYLLA_RATE_LIMIT_ERROR");
 

@@ -47,8 +47,8 @@ public final class OtherRegions implements AutoCloseable {
   private static final Duration KEYSPACES_INTERVAL = Duration.ofSeconds(1);
 
   /**
-   * Whether a keyspace has replicas in another region's data centre. During a rebuild it has none
-   * here.
+   * Whether a keyspace has replicas in another region's data centre. A region whose endpoints use
+   * this region's data centre counts as having none.
    */
   public enum Replicas {
     YES,
@@ -114,14 +114,18 @@ public final class OtherRegions implements AutoCloseable {
     }
   }
 
-  /** Follows the bridge. Call this regularly. */
+  /**
+   * Updates the other regions' endpoints from the bridge, over which regions exchange their status.
+   * While the local database is cut off, it also reads the keyspaces' replication from another
+   * region. Call this regularly.
+   */
   public synchronized void refresh() {
     if (isEmpty()) {
       return;
     }
     for (Region region : contacts.names()) {
       List<Database.Node> latest = contacts.endpoints().apply(region);
-      // A new site master's first digest can lack the endpoints.
+      // When another node starts to report for a region, its first report can lack the endpoints.
       if (!latest.isEmpty()) {
         endpoints.put(region, latest);
       }

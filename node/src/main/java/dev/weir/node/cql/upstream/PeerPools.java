@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 public final class PeerPools implements AutoCloseable {
 
   /**
-   * For the reads of drivers' sessions in another region. The pipeline charges the retries of
-   * forwarded requests.
+   * The retry budget for requests that keep drivers' sessions alive in another region, such as
+   * reads of system tables. Forwarded statements use the node's own budget.
    */
   private static final int SESSION_RETRIES = 100;
 

@@ -12,7 +12,7 @@ import java.util.Objects;
 
 /**
  * Maps the drivers' prepared statement ids to those of one database node, where they differ. They
- * differ between versions of Cassandra, and on a copy's target. Thread-safe.
+ * differ between versions of Cassandra, and on the target database of a table copy. Thread-safe.
  */
 final class PreparedIds {
 

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends one driver connection's requests to the database, to a partition's owner, or to another
- * region. Runs on the driver connection's event loop.
+ * Sends one driver connection's requests to the database, to the Weir node that owns a partition,
+ * or to another region. Runs on the driver connection's event loop.
  *
  * <p>Some requests only keep the driver's session alive: the login, USE, REGISTER, PREPARE and
  * reads of system tables. If the local database does not run one of them, another region does. Each
@@ -37,7 +37,7 @@ public final class Upstream {
 
   private static final Logger log = LoggerFactory.getLogger(Upstream.class);
 
-  /** The driver's side of an upstream. */
+  /** The driver connection that this upstream serves. It is unrelated to a partition's owner. */
   public interface Owner {
     /** Whether the driver has disconnected. Any thread may call. */
     boolean isGone();

@@ -23,8 +23,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Encodes reports and digests: a version byte, a type byte, then the fields. New fields go at the
- * end, where older nodes ignore them. Malformed input decodes to an empty result.
+ * Encodes the status messages of a node ({@link MemberReport}) and of a region ({@link
+ * RegionDigest}): a version byte, a type byte, then the fields. New fields go at the end, where
+ * older nodes ignore them. Malformed input decodes to an empty result.
  */
 final class BridgeCodec {
 

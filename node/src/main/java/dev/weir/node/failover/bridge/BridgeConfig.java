@@ -20,9 +20,10 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 
 /**
- * Configures the bridge between regions. The bridge uses four ports. Peers connect to {@code
- * listen}. Remote site masters connect {@value #RELAY_OFFSET} ports above it. Failure detection
- * uses the port 100 above each of these.
+ * Configures the bridge, over which regions exchange their status. One node of each region, its
+ * <i>site master</i>, connects to the other regions. The bridge uses four ports. This region's
+ * nodes connect to {@code listen}. Remote site masters connect {@value #RELAY_OFFSET} ports above
+ * it. Failure detection uses the port 100 above each of these.
  *
  * @param localRegion this node's region; one of {@code regions}
  * @param number the local region's number in message ids

@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.function.Supplier;
 
-/** The metrics of the bridge. */
+/** The metrics of the bridge, over which regions exchange status reports (digests). */
 public final class BridgeMetrics {
 
   public static final MetricGroup METRICS = new MetricGroup("Bridge");

@@ -3,7 +3,8 @@ package dev.weir.node.failover.bridge;
 import dev.weir.topology.NodeId;
 
 /**
- * Acknowledges a digest, so that its sender can compute the clock offset.
+ * Acknowledges a region's status report ({@link RegionDigest}), so that its sender can compute the
+ * offset between the two regions' clocks.
  *
  * @param sender the digest's sender
  * @param sentMicros when the digest was sent, by its sender's clock

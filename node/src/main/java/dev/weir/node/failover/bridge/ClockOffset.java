@@ -3,8 +3,8 @@ package dev.weir.node.failover.bridge;
 import dev.weir.topology.Region;
 
 /**
- * The offset of a remote region's clock. The site master measures it with a digest and its echo, as
- * NTP does (RFC 5905).
+ * The offset of a remote region's clock. The node that sends this region's status reports measures
+ * it from a report and its {@link ClockEcho}, as NTP does (RFC 5905).
  *
  * @param offsetMicros positive if the remote clock is ahead
  * @param errorMicros the maximum error: half the round trip

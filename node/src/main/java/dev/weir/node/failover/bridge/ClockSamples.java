@@ -6,7 +6,10 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.Optional;
 
-/** The recent samples of one region's clock offset. Not thread-safe. */
+/**
+ * Estimates a remote region's clock offset from the recent round trips of status reports. Not
+ * thread-safe.
+ */
 final class ClockSamples {
 
   /** At one sample a second, clocks drift less than a millisecond within this window. */
@@ -22,7 +25,7 @@ final class ClockSamples {
   /**
    * Adds a sample.
    *
-   * @param echo the remote region's echo of a digest from this node
+   * @param echo the remote region's echo of a status report from this node
    * @param theirSentMicros when the echo was sent, by the remote clock
    * @param nowMicros when it arrived, by the local clock
    */

@@ -4,7 +4,7 @@ import dev.weir.topology.NodeId;
 import java.net.InetSocketAddress;
 
 /**
- * A node's CQL endpoint, as published on the bridge.
+ * A node's CQL endpoint, as published to the other regions so that they can fail over to it.
  *
  * @param datacenter the database's data centre that the endpoint serves
  * @param address resolved

@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Checks before an evacuation whether the other regions can take the load. Rates are in requests
- * per second.
+ * Checks whether the other regions can take a region's load, before an operator evacuates it: moves
+ * its requests to them. Rates are in requests per second.
  *
  * @param leaving the region to evacuate
- * @param load its rate, from its latest digest
+ * @param load its rate, from its latest status report ({@link RegionDigest})
  * @param needed {@code load} plus 20 %
  * @param spare the total unused capacity of the eligible regions
  * @param survivors all other regions

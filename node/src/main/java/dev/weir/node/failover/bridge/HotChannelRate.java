@@ -3,7 +3,8 @@ package dev.weir.node.failover.bridge;
 import dev.weir.topology.ChannelId;
 
 /**
- * The read rate of a hot channel.
+ * The read rate of a much-read message channel. Regions exchange these rates, so that each knows
+ * which reads to expect if another fails.
  *
  * @param readsPerSecond reads from clients; a lower bound
  */

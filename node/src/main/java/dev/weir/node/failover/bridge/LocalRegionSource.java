@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Supplies what the bridge publishes about this node. The bridge's thread calls it once a second;
- * no method may block.
+ * Supplies what the {@link RegionBridge} tells other nodes and regions about this node. The
+ * bridge's thread calls it once a second; no method may block.
  */
 public interface LocalRegionSource {
 
@@ -16,7 +16,10 @@ public interface LocalRegionSource {
   /** Returns this node's most-read channels, hottest first. */
   List<HotChannelRate> hot();
 
-  /** Returns the range table's epoch; empty before the first table. */
+  /**
+   * Returns the version of the table that assigns ranges of channels to Weir nodes; empty before
+   * the first table.
+   */
   Optional<Epoch> epoch();
 
   /** Returns this node's CQL endpoint; empty if it has none, or is leaving. */

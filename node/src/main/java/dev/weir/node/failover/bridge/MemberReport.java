@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The message that each node sends to its region once a second.
+ * The status that each node sends to its region's nodes once a second. One of them combines the
+ * reports into a {@link RegionDigest} for the other regions.
  *
  * @param hot the node's most-read channels; at most {@value RegionDigest#MAX_HOT}
  * @param endpoint empty if the node has none, is leaving, or is too old to list other regions

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Keeps the latest report of each node in the local region. Thread-safe. */
+/**
+ * Keeps the latest report of each node in the local region, to build the region's status report
+ * ({@link RegionDigest}). Thread-safe.
+ */
 final class MemberReports {
 
   /** Older reports are left out of the digest. */

@@ -8,8 +8,9 @@ import org.jgroups.protocols.relay.SiteAddress;
 import org.jgroups.protocols.relay.SiteAddress.Type;
 
 /**
- * RELAY3 for a region that can split. RELAY3 drops unicasts to nodes of its own site that are
- * outside its view. The request to merge two views is such a unicast, so a split would never end.
+ * Adapts RELAY3, JGroups' protocol between sites (regions), so that a region's nodes rejoin after a
+ * network partition. RELAY3 drops unicasts to nodes of its own site that are outside its view. The
+ * request to merge two views is such a unicast, so a split would never end.
  */
 final class MergingRelay extends RELAY3 {
 
@@ -23,7 +24,10 @@ final class MergingRelay extends RELAY3 {
     return isForAnotherView(message) ? down_prot.down(message) : super.down(message);
   }
 
-  /** RELAY3's answer stays true on the site master that a merge has replaced. */
+  /**
+   * Whether this node relays for its region. RELAY3's own method keeps returning true after a merge
+   * has given that role to another node.
+   */
   @Override
   public boolean isSiteMaster() {
     return is_site_master;

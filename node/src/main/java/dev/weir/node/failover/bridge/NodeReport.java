@@ -4,12 +4,12 @@ import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;
 
 /**
- * A node's state, as published on the bridge.
+ * A Weir node's state, as published to all regions by the {@link RegionBridge}.
  *
  * @param address where clients reach it
  * @param ready whether it should get requests
  * @param draining whether it is draining or drained
- * @param owned the number of ranges that it owns
+ * @param owned the number of ranges of message channels that it owns
  * @param database the health of its region's database
  */
 public record NodeReport(

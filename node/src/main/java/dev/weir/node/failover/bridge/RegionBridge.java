@@ -27,8 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exchanges status between regions. Every node reports to its own region. The site master also
- * sends the region's digest to all regions.
+ * Exchanges status between regions. Every node reports to its own region. The region's oldest node,
+ * its <i>site master</i>, combines the reports into a {@link RegionDigest} and sends that to all
+ * regions.
  *
  * <p>Call {@link #start} and {@link #close} from one thread; the rest is thread-safe and does not
  * block. If joining fails, the node serves without the bridge and keeps trying.
@@ -88,7 +89,8 @@ public final class RegionBridge implements AutoCloseable {
    * Starts joining the bridge in the background.
    *
    * @param source supplies this node's report
-   * @param overrides exchanged with the remote regions
+   * @param overrides the operators' evacuations and declarations of lost regions, exchanged with
+   *     the remote regions
    * @throws WeirException {@code PORT_TAKEN}
    */
   public static RegionBridge start(

@@ -7,15 +7,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The status that a region sends to all regions once a second.
+ * The status that a region sends to all regions once a second. One node, the region's <i>site
+ * master</i>, builds it from the reports of the region's nodes.
  *
  * @param number the region's number in message ids
- * @param epoch the epoch of the site master's range table
+ * @param epoch the version of the site master's table that assigns ranges of channels to nodes
  * @param nodes the nodes that reported recently; at most {@value #MAX_NODES}
  * @param hot the region's most-read channels; at most {@value #MAX_HOT}
  * @param echoes acknowledge the other regions' latest digests
  * @param clocks the other regions' clock offsets from the site master
- * @param overrides all overrides that the region knows
+ * @param overrides the operators' evacuations and declarations of lost regions, as far as known
  * @param endpoints the CQL endpoints that are not leaving; at most {@value #MAX_NODES}
  */
 public record RegionDigest(

@@ -9,7 +9,7 @@ import java.util.OptionalInt;
  * The last known status of a remote region.
  *
  * @param number its number in message ids, if known
- * @param digest the latest digest; empty before the first
+ * @param digest the region's latest status report; empty before the first
  * @param age the time since that digest arrived; zero before the first
  * @param clock its clock offset, if known
  */

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 /** An immutable snapshot of the remote regions' statuses. */
 public final class RemoteRegionStatuses {
 
-  /** How long the node expects the readers of a stale region. */
+  /** How long after a region's last status report its readers are expected to fail over here. */
   static final Duration EXPECT_READERS_FOR = Duration.ofMinutes(5);
 
   /** The snapshot of a node without a bridge. */

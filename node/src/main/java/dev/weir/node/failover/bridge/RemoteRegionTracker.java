@@ -12,10 +12,10 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps each region's latest digest and clock offset. Thread-safe.
+ * Keeps each region's latest status report (digest) and clock offset. Thread-safe.
  *
- * <p>Only the site master measures offsets, because only its digests are echoed. The other nodes
- * read the offsets from its digest.
+ * <p>Only the site master, the node that sends this region's digests, gets their echoes and so can
+ * measure offsets. The other nodes read the offsets from its digest.
  */
 final class RemoteRegionTracker {
 

@@ -4,7 +4,10 @@ import dev.weir.messages.Ticker;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Measures this node's request rate and requests in flight for the bridge. Not thread-safe. */
+/**
+ * Measures this node's request rate and requests in flight for its status report to the other
+ * regions. Not thread-safe.
+ */
 public final class RequestRateMeter {
 
   private final LongSupplier requests;

@@ -3,9 +3,9 @@ package dev.weir.node.failover.bridge;
 import dev.weir.topology.NodeId;
 
 /**
- * Identifies and orders the messages of a sender.
+ * Identifies and orders a node's status messages, which may arrive out of order.
  *
- * @param started distinguishes restarts of the sender
+ * @param started the sender's start in milliseconds since 1970, which distinguishes its restarts
  * @param sequence counts the sender's messages since its start
  * @param sentMicros microseconds since 1970, by the sender's clock
  */

@@ -18,8 +18,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Repairs the local database after an outage, because it lacks the writes that ran in the failover
- * region. Like an operator, it notes the outage's number, repairs, and reports that number as
- * repaired. It repairs only the partitions that the journals name.
+ * region. Each node has listed the partitions that it wrote there in a <i>journal</i>. The catch-up
+ * reads those partitions at {@code ALL}, which triggers read repair. It then marks the outage as
+ * repaired, so that the region can fail back.
  *
  * <p>One node of the region does the work. Two that do it at once only waste reads, so the choice
  * needs no agreement.

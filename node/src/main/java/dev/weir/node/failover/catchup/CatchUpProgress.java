@@ -8,11 +8,13 @@ import java.util.SortedMap;
 import java.util.stream.Collectors;
 
 /**
- * How far a catch-up has come.
+ * The progress of a {@link CatchUp}, which repairs the partitions that were written in another
+ * region during an outage. It works through their list in 16 buckets.
  *
  * @param partitions those repaired so far; a whole table counts as one
- * @param left an estimate; empty until the first sixteenth is done
- * @param wholeTables those that it reads completely, in the first sixteenth
+ * @param left the estimated remaining time; empty until the first bucket is done
+ * @param wholeTables the tables that it reads completely in the first bucket, because a write's
+ *     partitions were unknown
  * @param waitingFor the error of a read that is being repeated
  * @param needRepair the tables that reads cannot repair, each with the reason
  */

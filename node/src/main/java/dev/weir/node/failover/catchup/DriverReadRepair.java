@@ -21,11 +21,11 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Reads at {@code ALL} with Weir's own login. Both databases repair the replicas before they
- * answer.
+ * Repairs a partition or a table by reading it at {@code ALL}, with Weir's own login. Cassandra and
+ * ScyllaDB repair the replicas before they answer.
  *
  * <p>{@code EACH_QUORUM} would not do, because Cassandra may count a repair in the wrong data
- * centre. It also repairs only the selected columns.
+ * centre. The read selects all columns, because Cassandra repairs only the selected ones.
  *
  * @param session empty until the node has reached its database
  */

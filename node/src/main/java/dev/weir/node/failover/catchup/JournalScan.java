@@ -21,9 +21,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * One pass over the journals of an outage, which repairs each entry's partition. It takes one
- * bucket of all journals at a time, and holds one page of entries in memory. Runs on the catch-up's
- * thread.
+ * Runs a read repair for each partition in the journals of an outage. A journal lists the
+ * partitions that one process, named by its {@link Claim}, wrote in the failover region. Its
+ * entries are divided into buckets by token. The scan takes one bucket of all journals at a time,
+ * and holds one page of entries in memory. Runs on the catch-up's thread.
  */
 final class JournalScan {
 

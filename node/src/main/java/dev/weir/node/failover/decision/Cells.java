@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes and decodes the CQL types of the claims and the journal. */
+/** Encodes and decodes the CQL values of {@link CqlClaimTable} and {@link CqlJournalTable}. */
 final class Cells {
 
   private Cells() {}

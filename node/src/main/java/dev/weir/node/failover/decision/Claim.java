@@ -4,13 +4,14 @@ package dev.weir.node.failover.decision;
  * One process's row in {@code region_claims}. It tells the other nodes where the process runs, or
  * wants to run, {@code LOCAL_*} statements.
  *
- * @param holder a random number of the process
+ * @param holder a random number that identifies the process
  * @param version rises with each write, and is its timestamp. Its high bits are flags, which an
  *     older node takes for part of the number
  * @param outage the latest version up to which the process may have served at the failover region,
  *     or 0
  * @param moved the same for LWTs that committed only there
- * @param repaired the latest outage that has been repaired, or 0
+ * @param repaired the highest {@code outage} whose writes the local database has received since, or
+ *     0
  */
 public record Claim(
     long holder,
@@ -25,7 +26,10 @@ public record Claim(
   /** The flag of a claim whose routing mode expires. */
   static final long LEASED = 1L << 32;
 
-  /** The flag of a process whose journal names all its unrepaired writes. */
+  /**
+   * The flag of a process that lists the partitions of all its unrepaired writes in the {@link
+   * JournalTable}.
+   */
   static final long JOURNALED = 1L << 33;
 
   /** Above all versions of a running process. As a timestamp it lies in 1970. */

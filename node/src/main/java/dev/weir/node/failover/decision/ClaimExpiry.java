@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds the leased claims that their holders have stopped renewing. It compares no clocks: it times
- * on its own clock how long a version stays unchanged. Not thread-safe.
+ * Expires the leased claims that their nodes have stopped renewing, so that a dead node cannot
+ * block a failover. A {@link Claim} says where a node runs {@code LOCAL_*} statements. This class
+ * compares no clocks: it times on its own clock how long a version stays unchanged. Not
+ * thread-safe.
  */
 final class ClaimExpiry {
 

@@ -4,8 +4,9 @@ import dev.weir.messages.Ticker;
 import java.time.Duration;
 
 /**
- * One uninterrupted period in which the other nodes respect this node's routing mode. A lease that
- * has lapsed is never valid again. Any thread may check it.
+ * One uninterrupted period in which the other nodes respect this node's {@link Claim}: the database
+ * row that says where it runs {@code LOCAL_*} statements. The node renews the lease by rewriting
+ * the row. A lease that has lapsed is never valid again. Any thread may check it.
  */
 final class ClaimLease {
 

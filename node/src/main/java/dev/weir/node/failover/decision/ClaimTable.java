@@ -4,8 +4,9 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A region's claims, on a quorum of the failover region's database. Does not block. A failed write
- * may take effect at any later time.
+ * Stores the {@link Claim} rows through which a region's nodes agree where {@code LOCAL_*}
+ * statements run. The rows are on a quorum of the failover region's database, which stays available
+ * in a local outage. Does not block. A failed write may take effect at any later time.
  */
 public interface ClaimTable {
 

@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** All claims of a region, as one read saw them. */
+/**
+ * All claims of a region, as one read saw them. Each {@link Claim} says where one node runs {@code
+ * LOCAL_*} statements. Together they decide which {@link RoutingMode} a node may take.
+ */
 public record Claims(List<Claim> all) {
 
   static final Claims NONE = new Claims(List.of());

@@ -8,7 +8,11 @@ import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** The {@code region_claims} table. */
+/**
+ * The {@code region_claims} table, in which each node records where it runs {@code LOCAL_*}
+ * statements. The columns {@code stance}, {@code conditions} and {@code absence} hold a {@link
+ * Claim}'s {@code routingMode}, {@code lwtRegion} and {@code outage}.
+ */
 public final class CqlClaimTable implements ClaimTable {
 
   private static final String COLUMNS = "holder, node, version, stance, conditions, absence, moved";

@@ -5,7 +5,11 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** The {@code outage_journal} table. */
+/**
+ * The {@code outage_journal} table, which lists the partitions to repair because a process ({@code
+ * holder}) wrote them in the failover region. An entry's timestamp is the version of that process's
+ * {@link Claim}, so deleting one outage's entries keeps those of the next.
+ */
 public record CqlJournalTable(RemoteDatabase database, String keyspace, Region region)
     implements JournalTable {
 

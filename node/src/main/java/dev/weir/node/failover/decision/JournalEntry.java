@@ -3,7 +3,8 @@ package dev.weir.node.failover.decision;
 import java.util.Comparator;
 
 /**
- * A partition that was written during an outage. It holds no value of the user, not even the key.
+ * A partition that was written in the failover region during an outage, and so needs repair in the
+ * local region. The entry holds the partition's token, and no user data.
  *
  * @param table {@code keyspace.table}, without quotes
  */

@@ -5,8 +5,11 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Stores the journals, which list the partitions that a region's nodes have written in the failover
- * region during an outage. It uses a quorum of the failover region's database. Does not block. A
- * failed write may take effect at any later time.
+ * region during an outage. It uses a quorum of the failover region's database. Only those
+ * partitions need repair afterwards.
+ *
+ * <p>Each process has one journal, under the {@code holder} number of its {@link Claim}. Does not
+ * block. A failed write may take effect at any later time.
  */
 public interface JournalTable {
 

@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Stores the journal entries of one {@link ModeLease}, and skips those that it has stored lately.
- * Thread-safe.
+ * Records which partitions the node writes in the failover region, for the repair after the outage.
+ * It serves one {@link ModeLease}, and skips the entries that it has stored lately. Thread-safe.
  */
 final class JournalWriter implements ModeLease.Journal {
 

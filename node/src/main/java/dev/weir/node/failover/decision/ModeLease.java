@@ -69,8 +69,8 @@ public final class ModeLease {
   }
 
   /**
-   * Whether the other nodes may have stopped respecting the routing mode. Ask after an answer has
-   * arrived.
+   * Whether the node's {@link ClaimLease} has expired, so that other nodes may have stopped
+   * respecting the routing mode. Ask after an answer has arrived.
    */
   public boolean hasLapsed() {
     return !lease.getAsBoolean();
@@ -80,7 +80,7 @@ public final class ModeLease {
     return journal;
   }
 
-  /** Voids the answers that are still to come. */
+  /** Marks the answers of the running statements to be discarded. */
   public void revoke() {
     revoked = true;
   }

@@ -5,11 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The current {@link ModeLease}, and the ended ones that still have running statements.
+ * The current {@link ModeLease}, and the ended ones that still have running statements. A node must
+ * wait for those statements, or discard their answers, before it gives up their routing mode.
  *
  * <p>No statement is overlooked. It counts itself, and then checks that its mode lease is current.
  * A change replaces the mode lease, and then reads the count. Any thread may call {@link #enter}
- * and {@link #current}; the owner's lock guards the rest.
+ * and {@link #current}; the monitor of {@link RegionLock} guards the rest.
  */
 final class ModeLeases {
 
@@ -47,8 +48,8 @@ final class ModeLeases {
   }
 
   /**
-   * Returns whether no statement needs more than {@code kept}. Revokes the mode leases that
-   * overstay.
+   * Returns whether all statements that need more rights than {@code kept} have ended or are
+   * revoked. Revokes their mode leases after {@link #DRAIN_NANOS}, or {@code atOnce}.
    */
   boolean drainTo(Rights kept, boolean atOnce, long nowNanos) {
     boolean drained = true;

@@ -13,14 +13,17 @@ public interface RegionDecision {
   ModeLease current();
 
   /**
-   * Reports the node's breakers, every 20 to 250 ms.
+   * Takes the state of the node's circuit breakers. Call it every 20 to 250 ms.
    *
    * @param down whether the local database has failed for {@code failover.region-delay}
    * @param healthy whether the local database is fully back
    */
   void tick(boolean down, boolean healthy, boolean failoverRegionReachable);
 
-  /** Whether a statement that cannot keep its guarantee runs anyway, and gets the fallback mark. */
+  /**
+   * Whether a statement that cannot keep its guarantee runs anyway. Its answer then gets the
+   * fallback mark, which says that another region may disagree.
+   */
   default boolean allowsFallbacks() {
     return false;
   }
@@ -33,7 +36,9 @@ public interface RegionDecision {
   /** Whether a tick every 250 ms is enough. */
   boolean isIdle();
 
-  /** Returns the decision of a node whose {@code LOCAL_*} statements never leave. */
+  /**
+   * Returns the decision of a node whose {@code LOCAL_*} statements always run in the local region.
+   */
   static RegionDecision atLocal() {
     ModeLease localRegion = new ModeLease(RoutingMode.HOME, LwtRegion.HOME, false);
     return new RegionDecision() {

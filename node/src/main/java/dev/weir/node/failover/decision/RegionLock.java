@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Keeps a region's nodes from running {@code LOCAL_*} statements in different regions, where reads
  * would miss writes. The routing modes HOME (local region) and AWAY (failover region) exclude each
  * other like the modes of a lock. Each node publishes the {@link Rights} that it wants in its
- * {@link Claim}.
+ * {@link Claim}, a row in the failover region's database.
  *
  * <pre>
  *   to gain a right:  want it ─► write the claim ─► read all ─► still want it ─► hold it ─► serve
@@ -37,8 +37,8 @@ public final class RegionLock implements RegionDecision {
   private static final Logger log = LoggerFactory.getLogger(RegionLock.class);
 
   /**
-   * How long writes wait for the other nodes' probes. With leases it takes twice as long to tell a
-   * dead node.
+   * How long writes wait for the other nodes to notice the outage too. With leases the wait is
+   * twice as long, to detect a dead node.
    */
   private static final long WAIT_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -533,7 +533,10 @@ public final class RegionLock implements RegionDecision {
     }
   }
 
-  /** Takes an operator's word that a node is dead. Completes with false if it has no claim. */
+  /**
+   * Retires the claim of a node that an operator reports dead. Completes with false if it has no
+   * claim.
+   */
   public CompletionStage<Boolean> forget(String dead) {
     ClaimTable failoverRegion = connected().claims();
     return failoverRegion

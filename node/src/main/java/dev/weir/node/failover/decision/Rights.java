@@ -19,7 +19,7 @@ record Rights(RoutingMode routingMode, LwtRegion lwtRegion, boolean moved) {
         moved && other.moved);
   }
 
-  /** Returns the rights that outlast a lease. */
+  /** Returns the rights that remain when the {@link ClaimLease} expires. */
   Rights withoutMode() {
     return new Rights(RoutingMode.WAITING, lwtRegion, false);
   }

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 
 /**
- * The latest override of each region. Merging is commutative, associative and idempotent, so nodes
- * that exchange their sets converge.
+ * Each region's latest operator override, such as an evacuation. Merging is commutative,
+ * associative and idempotent, so nodes that exchange their sets converge.
  */
 public final class OverrideSet {
 

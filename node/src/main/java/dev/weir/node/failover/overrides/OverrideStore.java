@@ -2,7 +2,7 @@ package dev.weir.node.failover.overrides;
 
 import java.util.concurrent.CompletionStage;
 
-/** Durable storage for overrides. Does not block. */
+/** Durable storage for operators' region overrides, such as evacuations. Does not block. */
 public interface OverrideStore {
 
   /** Reads all overrides from a local quorum. */

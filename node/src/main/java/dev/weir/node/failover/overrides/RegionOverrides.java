@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The overrides in effect on this node. They come from the database and from the bridge, so they
- * also reach a region whose database is down. Overrides that the database lacks are written as soon
- * as it answers.
+ * The operators' overrides in effect on this node: evacuations, and regions declared lost. They
+ * come from the database and from the bridge between the regions, so they also reach a region whose
+ * database is down. Overrides that the database lacks are written as soon as it answers.
  *
  * <p>Thread-safe. Only {@link #applyAndWait} blocks.
  */

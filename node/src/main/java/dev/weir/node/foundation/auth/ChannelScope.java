@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A set of channels, such as one tenant's. The text form is a comma-separated list like {@code
- * 42,1000..1999}, or {@code *} for all channels.
+ * The message channels that an access token allows, such as one tenant's. The text form is a
+ * comma-separated list like {@code 42,1000..1999}, or {@code *} for all channels.
  *
  * @param intervals at most {@value #MAX}
  */

@@ -12,9 +12,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The TLS of a CQL endpoint whose drivers have authorities of their own. No other port trusts them.
+ * The TLS of a CQL endpoint whose drivers have certificate authorities of their own. No other port
+ * trusts them.
  *
- * @param tls shows the node's certificate
+ * @param tls presents the node's certificate to drivers
+ * @param authorities the file of {@code cql.tls.authorities}
+ * @param nodeAuthorities the file of {@code server.tls.authorities}, to warn of an overlap
  */
 public record DriverTls(Tls tls, Path authorities, Optional<Path> nodeAuthorities) {
   private static final Logger log = LoggerFactory.getLogger(DriverTls.class);

@@ -47,7 +47,10 @@ public final class CrossRegionLimit {
   private final Queue<Waiter> queued = new ArrayDeque<>();
 
   private int limit = INITIAL_LIMIT;
+
+  /** The statements that have a permit and wait for their replicas. */
   private int waiting;
+
   private long failedNanos;
 
   public CrossRegionLimit(Ticker ticker) {
@@ -111,7 +114,7 @@ public final class CrossRegionLimit {
     fail(false);
   }
 
-  /** The statement failed for a reason of its own. */
+  /** The statement failed for a reason unrelated to the replicas, so the limit stays. */
   public void onNoVerdict() {
     passOnPermit();
   }

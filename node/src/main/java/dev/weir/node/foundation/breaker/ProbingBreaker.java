@@ -55,8 +55,8 @@ public final class ProbingBreaker {
   }
 
   /**
-   * A window full of successes needs no further one, so a healthy callee's calls skip the breaker's
-   * lock.
+   * Records a success. It skips the breaker's lock once the window holds only successes, because
+   * one more would change nothing.
    */
   public void onSuccess() {
     if (successes.get() <= window || !isClosed()) {

@@ -146,7 +146,7 @@ final class ConfigSources {
         : Optional.of(entries.stream().map(config::getRawValue).collect(Collectors.joining(",")));
   }
 
-  /** Empty unless the source that counts has a list. */
+  /** Returns a key's list entries; empty unless its highest-priority source gives a list. */
   private List<String> entriesOf(String name) {
     for (ConfigSource source : config.getConfigSources()) {
       List<String> entries =

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drives the pipeline's timeouts. It ticks every {@link #TICK} while anything waits, and otherwise
- * sleeps until the next periodic task. A native request ends the sleep.
+ * Drives the request pipeline's timeouts. It ticks every {@link #TICK} while anything waits, and
+ * otherwise sleeps until the next periodic task. A request of Weir's own protocol ends the sleep.
  *
  * <p>No request is overlooked. A request enters its stage, then sets {@code USED}. The timer clears
  * {@code USED}, then asks the stages, and sleeps only if {@code USED} is still clear. So the timer

@@ -6,7 +6,10 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A completed request, of the native port or the CQL endpoint. No method reads a clock. */
+/**
+ * A completed request, of Weir's own protocol or of CQL, as metrics, logs and traces see it. No
+ * method reads a clock.
+ */
 public interface AnsweredRequest {
   /** The outcome of a request that succeeded. */
   String OK = "ok";
@@ -33,10 +36,12 @@ public interface AnsweredRequest {
   /** Whether a peer or a node of a remote region sent the request, and so has counted it. */
   boolean fromNode();
 
-  /** Whether this node sent the request, or its flight, to the owner or the standby. */
+  /**
+   * Whether this node forwarded the request, or the coalesced query that it waited for, to a peer.
+   */
   boolean sentOn();
 
-  /** Where the request has been. */
+  /** When the request passed each stage of this node. */
   RequestProgress progress();
 
   /** {@link #OK} or the error code in lower case. */

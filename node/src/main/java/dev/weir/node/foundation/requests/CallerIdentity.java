@@ -6,7 +6,8 @@ import dev.weir.node.foundation.text.ControlCharacters;
  * The process at the other end of a connection. Its connections have equal identities. Each part is
  * one line of at most {@value #MAX_PART} characters.
  *
- * @param name the name from HELLO, which nothing verifies; a peer sends its node id
+ * @param name the name that the caller gives when it connects, which nothing verifies; a peer sends
+ *     its node id
  * @param subject the subject of the access token or certificate; empty without authentication
  * @param host the address, without the port
  */

@@ -10,7 +10,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One read's part of the answer to a coalesced query.
+ * One read's part of the answer to a coalesced query. One page of messages can answer reads of
+ * different sizes, and is encoded once for all of them.
  *
  * @param whole the common answer
  * @param part the waiter's part of the page; empty for the whole answer

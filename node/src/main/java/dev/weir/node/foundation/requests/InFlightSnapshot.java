@@ -1,7 +1,8 @@
 package dev.weir.node.foundation.requests;
 
 /**
- * A snapshot of the work in flight in a node.
+ * A snapshot of the work in progress in a node. A flight is one running query and the coalesced
+ * reads that wait for it.
  *
  * @param connections open connections
  * @param waiters reads that wait for a flight

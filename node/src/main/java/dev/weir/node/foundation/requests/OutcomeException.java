@@ -4,8 +4,8 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 
 /**
- * Carries an {@link Outcome} through the stages that serve both ports, which pass failures as
- * exceptions. {@link Outcome#of} takes it out again.
+ * Carries an {@link Outcome} through the stages that serve both CQL and Weir's own protocol. They
+ * pass failures as exceptions. {@link Outcome#of} takes it out again.
  */
 @SuppressWarnings("serial") // It never leaves the process.
 public final class OutcomeException extends WeirException {

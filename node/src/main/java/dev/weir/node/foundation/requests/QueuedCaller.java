@@ -17,7 +17,7 @@ public interface QueuedCaller extends Caller {
     return deadlineNanos;
   }
 
-  /** The request or flight that this caller stands for. */
+  /** The request or coalesced query (flight) that this caller stands for. */
   default Caller origin() {
     return this;
   }

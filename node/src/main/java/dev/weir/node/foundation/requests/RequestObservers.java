@@ -8,7 +8,10 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The listeners and the tracer that both ports tell of their requests. Thread-safe. */
+/**
+ * Passes each completed request, of CQL or of Weir's own protocol, to the listeners and the tracer.
+ * Thread-safe.
+ */
 public final class RequestObservers {
 
   private static final Logger log = LoggerFactory.getLogger(RequestObservers.class);

@@ -67,7 +67,7 @@ public abstract class RequestProgress implements QueuedCaller {
     return progress == null ? null : progress.span;
   }
 
-  /** A caller that waits until its deadline, and has the span of {@code caller}. */
+  /** Returns a caller that never disconnects, and has the span of {@code caller}. */
   public static Caller staying(Caller caller) {
     RequestSpan span = spanOf(caller);
     return span == null ? Caller.STAYS : new Staying(span);

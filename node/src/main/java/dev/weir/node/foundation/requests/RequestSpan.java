@@ -5,8 +5,8 @@ import dev.weir.messages.WeirException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The span of a sampled request, or of its flight or statement. It keeps the pipeline and the store
- * free of the tracing library. Thread-safe; no method blocks.
+ * The tracing span of a sampled request, of its coalesced query (flight) or of its statement. It
+ * keeps the pipeline and the store free of the tracing library. Thread-safe; no method blocks.
  */
 public interface RequestSpan {
 

@@ -10,8 +10,9 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides a request's time on this node into phases, which add up to the whole. A waiter gets those
- * parts of its flight's phases that passed while it waited.
+ * Divides a request's time on this node into phases, which add up to the whole. A coalesced read
+ * waits for a shared query (flight), and gets those parts of the flight's phases that passed while
+ * it waited.
  */
 public final class RequestTimes {
 

@@ -42,7 +42,7 @@ public record RetryPolicy(int tries, Duration firstPause, Duration maxPause) {
     }
   }
 
-  /** Whether the failure, or its cause, is an error of Weir that may pass by itself. */
+  /** Whether the failure, or its cause, is an error of Weir that may be temporary. */
   public static boolean isTransient(RuntimeException failure) {
     return weirError(failure)
         .map(WeirException::code)

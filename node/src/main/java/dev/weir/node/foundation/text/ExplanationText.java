@@ -5,7 +5,10 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** Formats the steps of {@code --explain} as text and as JSON, for the commands and the node. */
+/**
+ * Formats the steps of {@code --explain} as text and as JSON, for the commands and the node. A step
+ * tells how one node served a read: alone, or in a flight, which is one query for several reads.
+ */
 public final class ExplanationText {
 
   private ExplanationText() {}

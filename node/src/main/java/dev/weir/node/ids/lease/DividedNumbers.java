@@ -9,7 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Reserves a worker number while clients lease eighths of it, so that no process leases the whole
- * number and generates the same ids. Thread-safe.
+ * number and generates the same message ids. An eighth is 128 of the number's 1,024 ids per
+ * millisecond. Thread-safe.
  *
  * <p>A divided number is leased to {@link LeaseRow#DIVIDED}, by the same transactions as to any
  * other holder. All nodes act for this holder. An eighth is granted only for a period that a

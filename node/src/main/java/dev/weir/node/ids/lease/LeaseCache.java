@@ -15,8 +15,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the last seen lease of each slot. The cache only picks candidates; the database decides.
- * Slots that this node is trying to lease count as taken. Thread-safe.
+ * Caches the last seen lease of each {@linkplain LeaseSlots slot}, to find free worker numbers
+ * without a query. The cache only picks candidates; the database decides. Slots that this node is
+ * trying to lease count as taken. Thread-safe.
  */
 final class LeaseCache {
 

@@ -3,7 +3,7 @@ package dev.weir.node.ids.lease;
 import java.util.Optional;
 
 /**
- * The result of a lightweight transaction on a lease.
+ * The result of a lightweight transaction on a row of the {@link LeaseTable}.
  *
  * @param current the conflicting row; empty if the change was applied or no row exists
  */

@@ -5,9 +5,10 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The stored lease of a worker number, or of an eighth of one.
+ * The stored lease of a worker number, or of an eighth of its ids. Only the holder may generate
+ * those message ids during the lease.
  *
- * @param holder the latest holder
+ * @param holder the random id of the process that leased it last
  * @param sinceMicros the earliest time that the holder's ids may carry
  * @param untilMicros the exclusive end of the lease
  */

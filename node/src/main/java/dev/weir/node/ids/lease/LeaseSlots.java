@@ -4,8 +4,9 @@ import dev.weir.messages.EighthGrant;
 import dev.weir.messages.MessageId;
 
 /**
- * Numbers the rows of a {@link LeaseTable}; a row's number is its slot. A whole worker number has
- * the slot of the same number. The eighths follow, from slot 512.
+ * Numbers the rows of a {@link LeaseTable}; a row's number is its slot. A row leases either a whole
+ * worker number, which keeps message ids unique, or an eighth of that number's ids. A whole number
+ * has the slot of the same number. The eighths follow, from slot 512.
  */
 public final class LeaseSlots {
 

@@ -5,8 +5,9 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One region's worker leases, by {@linkplain LeaseSlots slot}. Changes are atomic and serialized
- * per slot. After a failure, a change may still be applied at any time.
+ * Stores one region's leases of worker numbers, which keep message ids unique. It has one row per
+ * {@linkplain LeaseSlots slot}. Changes are atomic and serialized per slot. After a failure, a
+ * change may still be applied at any time.
  */
 public interface LeaseTable {
 

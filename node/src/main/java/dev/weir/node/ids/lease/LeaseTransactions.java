@@ -8,7 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Changes the row of a slot, so that its leases never overlap. Thread-safe.
+ * Changes the row of a worker number's {@linkplain LeaseSlots slot}, so that its leases never
+ * overlap. Otherwise two processes could generate the same message id. Thread-safe.
  *
  * <p>Each row holds a holder and a period, and changes only by lightweight transactions. Let {@code
  * now} be the node's wall time before the transaction, and {@code life} the lease duration:

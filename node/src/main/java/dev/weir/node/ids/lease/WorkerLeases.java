@@ -43,8 +43,8 @@ public final class WorkerLeases {
   private static final int TRIES = 12;
 
   /**
-   * The table is read as a hint when this many tries remain. Most numbers are free, so this is
-   * rare.
+   * The cache is refreshed from the table when this many tries remain. Most numbers are free, so
+   * this is rare.
    */
   private static final int TRIES_AFTER_HINT = 8;
 

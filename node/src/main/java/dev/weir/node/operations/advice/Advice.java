@@ -4,7 +4,8 @@ import java.util.Comparator;
 import java.util.Locale;
 
 /**
- * One finding. Its texts may quote callers, so every output escapes them.
+ * One finding of {@code weir advise}: a problem, its evidence and the next command. Its texts may
+ * quote callers, so every output escapes them.
  *
  * @param rule the name of a {@link Rule}; a newer node may send a name that this one lacks
  * @param subject the region, node, channel or database node concerned
@@ -56,7 +57,7 @@ public record Advice(
     command = shortened(command, MAX_TEXT);
   }
 
-  /** Whether the banner counts this finding. */
+  /** Whether the console's banner counts this finding. */
   public boolean needsOperator() {
     return severity != Severity.NOTICE;
   }

@@ -7,15 +7,22 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A {@code max-age} rule in force, which marks the throttled partitions that it may cover.
+ * A {@code max-age} rule in force, which lets the CQL endpoint reuse recent answers. Reports show
+ * it beside each throttled partition that it may cover.
  *
+ * @param table empty for any table
+ * @param partition empty for any partition
  * @param narrowed whether it covers only some statements or callers
+ * @param value the maximum age, such as {@code 100ms}
  */
 public record MaxAgeRule(String table, String partition, boolean narrowed, String value) {
   /** Reports cut a key's values at this length. */
   private static final int MAX_KEY_BYTES = 128;
 
-  /** Returns the marks of a partition in the console's words; empty if no rule can cover it. */
+  /**
+   * Returns a partition's labels, such as {@code max-age 100ms may apply}; empty if no rule can
+   * cover it.
+   */
   public static String marks(List<MaxAgeRule> rules, ThrottledView throttled) {
     return rules.stream()
         .flatMap(rule -> rule.mark(throttled).stream())

@@ -13,20 +13,27 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The rules of {@code weir advise}, causes before their effects. Scripts rely on the names. */
+/**
+ * The problems that {@code weir advise} detects, causes before their effects. Scripts rely on the
+ * names.
+ */
 public enum Rule {
   DATABASE_UNAVAILABLE(CRITICAL, 2, 10),
   REGION_STALE(CRITICAL, 2, 10),
   REGION_SPLIT(CRITICAL, 5, 10),
+  /** The failover region's database does not answer. */
   REFUGE_UNREACHABLE(WARNING, 15, 0),
+  /** An absent node's row in {@code region_claims} can block a failover or the return. */
   ABSENT_NODE_CLAIMS(WARNING, 10, 0),
   FAILOVER_SETTING_DIFFERS(WARNING, 10, 0),
+  /** A region's database needs repair after an outage. */
   REGION_BEHIND(WARNING, 2, 0),
   NODE_NOT_READY(WARNING, 5, 10),
   NODE_WITHOUT_DATABASE(WARNING, 4, 10),
   SLOW_DATABASE_NODE(WARNING, 12, 30),
   TOMBSTONE_SCAN(WARNING, 0, 60),
   SCATTERED_CURSORS(WARNING, 0, 30),
+  /** A partition is throttled. */
   HELD_PARTITION(WARNING, 5, 15),
   OVERLOAD(WARNING, 3, 15),
   HEAP_FULL(WARNING, 30, 30),

@@ -8,7 +8,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Serves the page at {@code /} and its data at {@code /console/events}. */
+/** Serves the operators' live status page at {@code /} and its data at {@code /console/events}. */
 public final class Console implements AutoCloseable {
 
   private final EventStreams streams;

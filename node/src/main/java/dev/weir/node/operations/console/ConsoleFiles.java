@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 
-/** The page's files. They are read once, so no request chooses a resource's name. */
+/** The web console's static files. They are read once, so no request chooses a resource's name. */
 final class ConsoleFiles {
 
   /**

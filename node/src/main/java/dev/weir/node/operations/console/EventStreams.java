@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends each viewer the tables once, and then their changes, as server-sent events. All viewers
- * hold the same tables, so one comparison serves them all.
+ * Sends each viewer of the web console the page's {@link Tables} once, and then their changes, as
+ * server-sent events. All viewers hold the same tables, so one comparison serves them all.
  */
 final class EventStreams implements AutoCloseable {
 

@@ -12,8 +12,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
- * The names of the channels on the page. At most one lookup runs, and nothing waits for it, so the
- * page stays live while the database is down.
+ * Caches the names of the channels on the console's page, because telemetry has only their numbers.
+ * At most one lookup runs, and nothing waits for it, so the page stays live while the database is
+ * down.
  */
 public final class HotChannelNames {
 

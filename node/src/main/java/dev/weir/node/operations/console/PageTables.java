@@ -17,7 +17,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the newest snapshot into the tables that the page's blocks read. One thread only. */
+/**
+ * Turns the newest telemetry snapshot into the {@link Tables} that the web console shows. One
+ * thread only.
+ */
 final class PageTables {
 
   /** The table of channel names, which only readers of all channels get. */
@@ -51,7 +54,7 @@ final class PageTables {
   /** The section of the runbooks for a kind of finding. */
   record Runbook(String rule, String section) {}
 
-  /** How much of a region's CQL endpoints the statements and rules cover. */
+  /** The number of a region's CQL endpoints that report, and of its rules, listed or not. */
   record Endpoints(String region, int nodes, int ruleCount) {}
 
   private record StatementRow(

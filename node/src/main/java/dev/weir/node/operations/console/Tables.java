@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Everything that the page shows, as named tables of rows with keys. Rows are immutable values, so
- * {@code equals} finds the differences and only those are turned into JSON.
+ * Everything that the web console shows, as named tables of rows with keys. Rows are immutable
+ * values, so {@code equals} finds the differences and only those are turned into JSON.
  */
 record Tables(Map<String, Map<String, Object>> byName) {
 

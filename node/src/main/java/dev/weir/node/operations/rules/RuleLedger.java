@@ -12,7 +12,8 @@ import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The latest change of each rule of a region. Copies that are merged with each other converge.
+ * The latest change of each of a region's statement rules, such as an operator's block of a query.
+ * Copies that are merged with each other converge.
  *
  * <p>A removal stays as an entry, so that an old copy cannot bring its rule back. To bound its
  * size, the ledger drops the oldest removals and raises the {@code horizon}. Its JSON is stored,
@@ -25,7 +26,9 @@ record RuleLedger(long horizon, Map<String, Entry> entries) {
 
   static final int MAX_RULES = 256;
 
-  /** Both sides of a split may fill their ledgers. Beyond this number, the oldest rules end. */
+  /**
+   * Both sides of a network split may fill their ledgers. Beyond this number, the oldest rules end.
+   */
   static final int MAX_MERGED_RULES = 2 * MAX_RULES;
 
   static final int MAX_REMOVALS = 1_024;

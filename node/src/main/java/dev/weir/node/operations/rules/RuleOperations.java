@@ -35,7 +35,10 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/** Keeps a node's {@link RuleReplica} current, and serves the routes for statements and rules. */
+/**
+ * Serves the admin API for CQL statement statistics and for rules, such as an operator's block of a
+ * query. It also keeps the node's copy of the rules, its {@link RuleReplica}, current.
+ */
 public final class RuleOperations implements AutoCloseable {
 
   /** The most statements that a node lists. */
@@ -208,7 +211,8 @@ public final class RuleOperations implements AutoCloseable {
   }
 
   /**
-   * Reports show a name with capitals without its quotes, so the schema decides whether it folds.
+   * Quotes a table's name if the schema has it with these capitals. Reports show such a name
+   * without quotes, so a pasted one would fold to lower case.
    */
   private String resolve(String given, String folded) {
     if (given.contains("\"") || given.equals(folded) || !exists(given)) {

@@ -21,8 +21,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A rule as named options. The command, the admin API, the configuration and the stored ledger all
- * use this form.
+ * Converts a statement rule to and from named options, such as {@code --table shop.items --block}.
+ * The command, the admin API, the configuration and the stored ledger all use this form.
  */
 public final class RuleOptions {
 

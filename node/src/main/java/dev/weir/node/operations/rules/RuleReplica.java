@@ -25,9 +25,9 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
 
 /**
- * One node's copy of its region's rules. The node merges it with the shared map's copy and the
- * database's, and writes back what those lack. So either one carries a change while the other
- * fails, and a lost write is repeated.
+ * One node's copy of its region's statement rules. The node merges it with the copies in the
+ * database and in the in-memory map that the region's nodes share, and writes back what those lack.
+ * So either one carries a change while the other fails, and a lost write is repeated.
  *
  * <p>Thread-safe. Only {@link #store} blocks, and it holds no lock meanwhile.
  */
@@ -39,7 +39,10 @@ final class RuleReplica {
   private static final Logger log = LoggerFactory.getLogger(RuleReplica.class);
   private static final int STORE_ATTEMPTS = 4;
 
-  /** A configured rule returns this long before its replacement ends, so no gap opens. */
+  /**
+   * A configured rule applies again this long before its temporary replacement ends. Otherwise
+   * neither would apply until the next tick.
+   */
   private static final Duration HANDOVER = TICK.multipliedBy(2);
 
   /** A rule, with its entry unless it comes from the configuration. */

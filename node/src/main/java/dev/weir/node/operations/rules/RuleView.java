@@ -5,9 +5,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A rule in the admin API.
+ * An operator's rule for CQL statements, as the admin API shows it.
  *
- * @param action {@code block}, {@code limit}, {@code share}, {@code max-age} or {@code
+ * @param action {@code block}, {@code limit}, {@code share} (coalescing), {@code max-age} or {@code
  *     caller-timeout}
  * @param value that of the action's option; empty for a block
  * @param configured whether it comes from {@code cql.rules}; then it has no {@code by}, and

@@ -3,7 +3,8 @@ package dev.weir.node.operations.rules;
 import java.util.List;
 
 /**
- * One node's rules. The answer to a change lists only the added or removed rule.
+ * One node's statement rules in the admin API. The answer to a change lists only the added or
+ * removed rule.
  *
  * @param endpoint whether the node has a CQL endpoint
  * @param stored whether the database has the changes that the node knows

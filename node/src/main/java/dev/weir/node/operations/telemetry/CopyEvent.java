@@ -1,7 +1,7 @@
 package dev.weir.node.operations.telemetry;
 
 /**
- * A step of a copy, for the log and the console's timeline.
+ * A step in copying tables to another database, for the log and the console's timeline.
  *
  * @param detail may be empty
  */

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The statements and rules of one CQL endpoint, or of a region's.
+ * The statement statistics and the operators' rules of one CQL endpoint, or of all in a region.
  *
  * @param statements the most database time first
  * @param rules those with {@code max-age} first, so that a cut list still shows them

@@ -21,7 +21,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Finds events by comparing the node's state with that of the previous check. Not thread-safe. */
+/**
+ * Finds the events for the console's {@link Timeline} by comparing the node's state with that of
+ * the previous check. Not thread-safe.
+ */
 final class EventDetector {
 
   private final Telemetry.Identity self;
@@ -55,7 +58,7 @@ final class EventDetector {
     checkOverrides(node.overrides(), previousMillis);
     remotes.forEach(this::checkLink);
     found.addAll(rules.check(node.cqlRules(), now));
-    // Older nodes drop a message with an unknown kind, so a copy has none of its own.
+    // Older nodes drop a message with an unknown kind, so these events reuse DATABASE.
     node.takeCopyEvents().forEach(event -> add(Kind.DATABASE, event.text(), event.detail()));
     List<TimelineEvent> events = List.copyOf(found);
     found.clear();

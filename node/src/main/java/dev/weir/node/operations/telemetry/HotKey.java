@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * @param nodes the number of nodes at which clients read it
  * @param callers the busiest first; at most {@value #MAX_CALLERS}
  * @param wouldSave the part of {@code queries} that coalescing would save; empty unless a CQL
- *     endpoint measures
+ *     endpoint only measures coalescing, as a dry run
  */
 public record HotKey(
     Kind kind,
@@ -75,7 +75,7 @@ public record HotKey(
             .toList();
   }
 
-  /** A key without an estimate. */
+  /** Creates a key without {@code wouldSave}. */
   public HotKey(
       Kind kind,
       String table,

@@ -54,14 +54,20 @@ public interface LocalNode {
 
   List<Advice> findings();
 
-  /** How it serves {@code LOCAL_*} statements; empty without {@code cql.failover: region}. */
+  /**
+   * How it serves {@code LOCAL_*} statements; empty unless {@code cql.failover} is {@code auto} or
+   * {@code region}.
+   */
   Optional<String> routingMode();
 
-  /** The progress of the catch-up, if this node runs one. */
+  /** The progress of the repair after an outage, if this node runs one. */
   Optional<String> catchUp();
 
   List<ThrottledView> throttleReports();
 
-  /** Returns the steps of a copy that this node has recorded since the last call. */
+  /**
+   * Returns the steps of a copy to another database that this node has recorded since the last
+   * call.
+   */
   List<CopyEvent> takeCopyEvents();
 }

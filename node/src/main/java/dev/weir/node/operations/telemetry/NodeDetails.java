@@ -3,7 +3,7 @@ package dev.weir.node.operations.telemetry;
 import java.util.Optional;
 
 /**
- * A node's own figures.
+ * The figures that a Weir node reports about itself in telemetry.
  *
  * @param startedMillis when it started, in Unix milliseconds
  * @param admin its admin address as HOST:PORT; empty until it has joined its region
@@ -11,10 +11,12 @@ import java.util.Optional;
  * @param inFlight requests that run at the database or are queued for it
  * @param limit the adaptive limit of requests at the database
  * @param storageFormat the highest storage format that it can use; empty from an older node
- * @param recordsLateWrites empty from an older node
+ * @param recordsLateWrites whether it records writes of messages with old ids; empty from an older
+ *     node
  * @param stance its routing mode for {@code LOCAL_*} statements; empty without {@code cql.failover:
  *     auto} or {@code region}
- * @param catchUp the progress in words; empty unless this node runs a catch-up
+ * @param catchUp the progress of the repair after an outage, in words; empty unless this node runs
+ *     it
  */
 public record NodeDetails(
     String version,

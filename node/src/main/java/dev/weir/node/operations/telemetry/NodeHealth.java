@@ -4,7 +4,8 @@ import dev.weir.node.failover.RegionStatus;
 import dev.weir.node.operations.telemetry.DatabaseState.Condition;
 
 /**
- * The part of a sample whose change is sent at once.
+ * A node's readiness and its view of the database. When either changes, the node sends its {@link
+ * NodeSample} early.
  *
  * @param problem the first failing readiness check; empty if the node is ready
  */

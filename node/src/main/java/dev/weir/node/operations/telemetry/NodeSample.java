@@ -8,13 +8,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a node sends to its region's collector each second.
+ * The telemetry that a node sends each second to the collector, the node that merges the region's
+ * samples.
  *
  * @param database the local database, as this node sees it
  * @param latency of the answers to clients in the last second
  * @param slow the slow and failed requests since the previous sample
  * @param events an excerpt of the node's timeline
- * @param cql in some samples only; the collector keeps each node's latest
+ * @param held the throttled channels and partitions
+ * @param cql statement statistics and rules, in some samples only; the collector keeps each node's
+ *     latest
  */
 record NodeSample(
     String node,

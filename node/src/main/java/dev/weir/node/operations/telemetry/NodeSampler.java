@@ -11,10 +11,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Measures this node and writes its samples. Not thread-safe. */
+/** Measures this node and builds its {@link NodeSample}s. Not thread-safe. */
 final class NodeSampler {
 
-  /** In a larger region the nodes take turns, which bounds the collector's parsing. */
+  /**
+   * In a region with more nodes than this, they take turns to report their CQL statements, which
+   * bounds the collector's parsing.
+   */
   private static final int CQL_REPORTS_PER_SECOND = 50;
 
   private final Telemetry.Identity self;

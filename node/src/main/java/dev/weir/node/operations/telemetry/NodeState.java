@@ -5,7 +5,7 @@ import java.util.Optional;
 /**
  * One node in a {@link DeploymentSnapshot}.
  *
- * @param ranges the number of ranges that it owns
+ * @param ranges the number of key ranges that it owns
  * @param details empty for an absent node, an older release, or a node whose samples have stopped
  */
 public record NodeState(
@@ -13,7 +13,7 @@ public record NodeState(
 
   /** Whether the node serves. */
   public enum Status {
-    /** It passes its readiness checks. Without details: it is in the view and serves. */
+    /** It passes its readiness checks. Without details: it is in the cluster view and serves. */
     READY,
     /** It fails a readiness check. */
     NOT_READY,
@@ -21,7 +21,7 @@ public record NodeState(
     DRAINING,
     /** It has announced a restart. */
     RESTARTING,
-    /** The region knows it, but it is missing from the view. */
+    /** The region knows it, but it is missing from the cluster view. */
     ABSENT
   }
 

@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param refused requests that were shed because of load
  * @param writes answered writes; empty from an older node
  * @param wouldSave the part of {@code databaseReads} that coalescing would save; empty unless a CQL
- *     endpoint measures
+ *     endpoint only measures coalescing, as a dry run
  */
 public record Rates(
     long requests,

@@ -8,8 +8,8 @@ import java.util.Optional;
  * @param local whether it is the region of the node that built the snapshot
  * @param ageMillis the time since its figures arrived; 0 if none have
  * @param split whether the reporting node is cut off from most of the region
- * @param detailed false if an older node speaks for the region; of the rates and latencies, only
- *     {@code rates.requests} is known then
+ * @param detailed false if a node of an older release reports for the region; of the rates and
+ *     latencies, only {@code rates.requests} is known then
  * @param override the override in force
  * @param link empty for the local region, and until the first measurement
  */
@@ -50,7 +50,7 @@ public record RegionState(
       boolean lost, int awayPercent, String by, Optional<Long> endsAtMillis) {}
 
   /**
-   * The way from the local region to this one.
+   * The network link from the local region to this one.
    *
    * @param clockOffsetMicros positive if this region's clock is ahead; exact to half a round trip
    */

@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A region's merged samples. Each summary replaces the previous one, so a lost one needs no repair.
+ * A region's {@link NodeSample}s, merged by one of its nodes, the collector. Each summary replaces
+ * the previous one, so a lost one is not sent again.
  *
  * @param urgent whether a state has changed, so that receivers pass it on at once
  * @param split whether the collector is cut off from most of its region
  * @param slow the region's latest slow and failed requests, newest first
  * @param events an excerpt of the collector's timeline, which covers all regions
+ * @param held the throttled channels and partitions
  */
 record RegionSummary(
     boolean urgent,

@@ -26,7 +26,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Keeps each region's latest summary and the history, and builds snapshots. Not thread-safe. */
+/**
+ * Builds {@link DeploymentSnapshot}s from each region's latest summary and the history of rates.
+ * Not thread-safe.
+ */
 final class SnapshotBuilder {
 
   private static final RegionSummary NOTHING =
@@ -132,7 +135,10 @@ final class SnapshotBuilder {
     return new Known(region, freshness(age), age, true, received.summary(), link);
   }
 
-  /** Falls back on the digest when digests arrive without summaries, as from an older node. */
+  /**
+   * Describes a remote region. Its summary arrives with its status report (digest). An older node
+   * sends no summary, so the digest's fewer figures are used then.
+   */
   private Known remote(RemoteRegionStatus remote, long nowNanos) {
     Optional<Link> link =
         remote.clock().map(clock -> new Link(2 * clock.errorMicros(), clock.offsetMicros()));

@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends this node's samples, merges the region's while this node is its collector, and keeps the
- * newest snapshot. The collector is the oldest node on the {@link PeerChannel}.
+ * Keeps a snapshot of all regions' load and health, for the console and the advice. Each node sends
+ * samples to its region's collector, the oldest node on the {@link PeerChannel}. The collector
+ * merges them into a summary, which goes to its peers and over the bridge to the other regions.
  *
  * <p>Everything happens once a second, and early when a state changes. One thread calls {@link
  * #tick} every {@link #TICK}; {@link #snapshot} is thread-safe.

@@ -16,7 +16,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** Encodes a message as a type byte and compressed JSON. Unknown fields are ignored. */
 final class TelemetryCodec {
 
-  /** Larger messages are dropped. It is half of what a digest may hold. */
+  /** Larger messages are dropped. It is half of what a status report between regions may hold. */
   static final int MAX_BYTES = 256 << 10;
 
   /** The most JSON that a message may inflate to. */

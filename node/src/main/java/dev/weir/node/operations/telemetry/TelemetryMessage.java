@@ -4,8 +4,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What nodes send to each other. The names of the records' components are the wire format, also in
- * nested records. A new component must be an {@code Optional}, because older nodes omit it.
+ * The telemetry that nodes send to each other. The names of the records' components are the wire
+ * format, also in nested records. A new component must be an {@code Optional}, because older nodes
+ * omit it.
  */
 sealed interface TelemetryMessage permits NodeSample, RegionSummary {
 

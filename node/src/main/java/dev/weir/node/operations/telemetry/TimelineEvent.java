@@ -15,15 +15,15 @@ public record TimelineEvent(
   public enum Kind {
     /** A circuit breaker opened, began its return or closed. */
     BREAKER,
-    /** A region's database became unusable or usable, or its copy took a step. */
+    /** A region's database became unusable or usable, or a copy to another database advanced. */
     DATABASE,
-    /** Ranges moved. */
+    /** Key ranges moved between Weir nodes. */
     OWNERSHIP,
     /** An override or a CQL rule began, changed or ended. */
     OVERRIDE,
     /** A node started or left. */
     RESTART,
-    /** A remote region's digests stopped or resumed. */
+    /** A remote region's status reports stopped or resumed. */
     LINK
   }
 

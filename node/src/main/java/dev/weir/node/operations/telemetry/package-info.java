@@ -8,9 +8,12 @@
  *                                                          in the digest, to the remote regions
  * </pre>
  *
+ * <p>The collector is the region's oldest node. The site master is the node that sends the region's
+ * status report (digest) to the other regions.
+ *
  * <p>Start at {@link dev.weir.node.operations.telemetry.DeploymentSnapshot} for the data, and at
- * {@code Telemetry} for its way. One thread samples, sends and builds snapshots. The event loops
- * only count, and JGroups' threads only queue what they receive.
+ * {@code Telemetry} for how it travels. One thread samples, sends and builds snapshots. The event
+ * loops only count, and JGroups' threads only queue what they receive.
  */
 @NullMarked
 package dev.weir.node.operations.telemetry;

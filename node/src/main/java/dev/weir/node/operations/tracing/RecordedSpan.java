@@ -100,7 +100,10 @@ final class RecordedSpan implements RequestSpan {
     end(failure);
   }
 
-  /** Links to the flight that was waited for, unless that flight is this span's child. */
+  /**
+   * Links to the coalesced query (flight) that was waited for, unless that flight is this span's
+   * child.
+   */
   @SuppressWarnings("ReferenceEquality")
   private void describeFlight(RequestProgress progress) {
     FlightWaiter waiter = progress.waiter();

@@ -6,9 +6,10 @@ import dev.weir.node.foundation.config.Settings;
 import java.time.Duration;
 
 /**
- * Decides when the readers of a hot channel are spread over several nodes.
+ * Settings for spreading a hot channel's readers from the Weir node that owns it over several
+ * nodes.
  *
- * @param lasting how long clients follow the advice before they return to the owner
+ * @param lasting how long clients stay spread before they return to the owner
  */
 public record HotChannelSettings(int readsPerSecond, int nodes, Duration lasting) {
 

@@ -12,9 +12,10 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
- * Decides over how many nodes a hot channel's readers should spread. Only the owner decides, from
- * its own read rate. While readers are spread, it assumes that the other nodes see the same rate.
- * To avoid flapping, a spread shrinks only when half the nodes would suffice.
+ * Decides over how many nodes a hot channel's readers should spread. All of them normally ask the
+ * Weir node that owns the channel, and could overload it. Only the owner decides, from its own read
+ * rate. While readers are spread, it assumes that the other nodes see the same rate. To avoid
+ * flapping, a spread shrinks only when half the nodes would suffice.
  */
 public final class HotChannelSpreading {
 

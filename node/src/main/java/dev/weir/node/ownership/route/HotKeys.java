@@ -6,9 +6,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Decides which keys are worth forwarding to their owner. Frequent or concurrent reads are, because
- * they coalesce there. A write would only depend on one more node, so it is forwarded only while
- * its partition is throttled. Thread-safe; one thread calls {@link #tick}.
+ * Decides which CQL requests are worth forwarding to the Weir node that owns their partition's key.
+ * Frequent or concurrent reads are, because they coalesce there. A write would only depend on one
+ * more node, so it is forwarded only while its partition is throttled. Thread-safe; one thread
+ * calls {@link #tick}.
  */
 public final class HotKeys {
 
@@ -30,7 +31,7 @@ public final class HotKeys {
   private final Ticker ticker;
   private final TopChannels rates;
 
-  /** The in-flight limit bounds it. */
+  /** The unanswered reads of each key. The node's in-flight limit bounds the map. */
   private final Map<Long, Integer> unanswered = new ConcurrentHashMap<>();
 
   /** When each hot key was last seen busy. */
@@ -96,7 +97,7 @@ public final class HotKeys {
     return rates.perSecond(key) >= HOT_PER_SECOND;
   }
 
-  /** Lets calm keys cool. */
+  /** Forgets the keys that have not been busy or throttled for {@link #COOLING}. */
   public void tick() {
     rates.tick();
     throttled.values().removeIf(seenNanos -> ticker.nanos() - seenNanos > COOLING.toNanos());

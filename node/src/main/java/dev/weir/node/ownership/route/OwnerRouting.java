@@ -27,7 +27,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Sends each request to its channel's owner, where all reads of the channel can coalesce.
+ * Sends each request to the Weir node that owns its channel or partition, where all its reads can
+ * coalesce.
  *
  * <ol>
  *   <li>A request marked as forwarded is served here, whatever the range table says. Otherwise two
@@ -40,14 +41,14 @@ import java.util.function.Supplier;
  *       may be the only node that has lost the database.
  * </ol>
  *
- * <p>CQL drivers cannot aim at owners, so their statements are forwarded only while their partition
- * is {@linkplain HotKeys hot}. Those that queue here before the owner can take them follow later.
- * Step 4 is left to the driver. A request that is not repeatable never moves on after it may have
- * run.
+ * <p>CQL drivers do not know the owners, so their statements are forwarded only while their
+ * partition is {@linkplain HotKeys hot}. Statements that are already queued here may be forwarded
+ * later. Step 4 is left to the driver. A request that is not repeatable is never sent again after
+ * it may have run.
  */
 public final class OwnerRouting implements RequestHandler, SharedStage {
 
-  /** One request's ways to an answer, on either port. */
+  /** How to run one native or CQL request, at a peer or on this node. */
   private record Trip<T>(
       boolean write,
       boolean repeatable,

@@ -6,7 +6,11 @@ import dev.weir.topology.NodeId;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongPredicate;
 
-/** A request that may reach any node, and goes to its key's owner only while the key is hot. */
+/**
+ * A request that any node may receive, such as a CQL statement. While its partition is hot, the
+ * request is forwarded to the partition's owner: the Weir node that coalesces and throttles that
+ * partition's requests for the region.
+ */
 public interface RoutedWork<T> extends Work<T> {
 
   /** Whether another node may serve it. */
@@ -25,16 +29,19 @@ public interface RoutedWork<T> extends Work<T> {
    */
   CompletionStage<T> sendTo(NodeId peer, boolean throttled);
 
-  /** Lets the answer to a forwarded request say that this node throttles its partition. */
+  /**
+   * Flags a forwarded request's answer, to tell the sender that the partition is throttled here.
+   */
   void markThrottledAtOwner();
 
-  /** Whether the owner's answer has said so. */
+  /** Whether the owner's answer has the flag of {@link #markThrottledAtOwner}. */
   boolean isThrottledAtOwner();
 
   /**
-   * Lets it leave a local queue for the owner. If its key is hot and the owner accepts forwarded
-   * requests when its turn comes, it does not run, and the later stages fail with {@link
-   * Outcome.Cause#REDIRECTED}. That happens at most once, and never after another node has had it.
+   * Allows the request to move to the owner after waiting in a local queue. If its key is hot and
+   * the owner accepts forwarded requests when its turn comes, it does not run here, and the later
+   * stages fail with {@link Outcome.Cause#REDIRECTED}. That happens at most once, and never after
+   * another node has had it.
    */
   void moveWhenDequeued(NodeId owner, LongPredicate hot);
 }

@@ -7,7 +7,10 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.function.Function;
 
-/** The metrics of owner routing and of the read counts. */
+/**
+ * Counts how requests reach the Weir node that owns their channel or partition, and how many reads
+ * coalescing saves.
+ */
 public final class RoutingMetrics {
 
   public static final MetricGroup METRICS = new MetricGroup("Owner routing");

@@ -91,7 +91,7 @@ public final class CqlExecutor implements AutoCloseable {
     this.replication = new KeyspaceReplication(sessions.first());
   }
 
-  /** Blocks, so call it only while the store opens. */
+  /** Prepares a statement. Blocks, so call it only while the store opens. */
   public PreparedStatement prepare(String cql) {
     return sessions.prepare(cql);
   }

@@ -16,7 +16,7 @@ import javax.net.ssl.SSLParameters;
 /**
  * TLS settings for database connections.
  *
- * @param tls {@code database.tls.authorities}, {@code .certificate} and {@code .key}; the owner
+ * @param tls {@code database.tls.authorities}, {@code .certificate} and {@code .key}; the node
  *     {@linkplain Tls#refresh loads} them before the first connection and when the files change
  * @param verifiesHosts {@code database.tls.verify-hosts}: whether a certificate must name its
  *     database node's address

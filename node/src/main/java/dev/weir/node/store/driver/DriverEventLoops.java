@@ -40,7 +40,7 @@ public final class DriverEventLoops implements AutoCloseable {
       new DefaultEventLoopGroup(1, new DefaultThreadFactory(THREADS, true));
 
   /**
-   * The caller keeps ownership of {@code loops}.
+   * Creates the admin loop. The caller keeps ownership of {@code loops}.
    *
    * @param localDatacenter picks one of the database's data centres; its exception fails the
    *     session's start

@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks at startup that the keyspace supports lightweight transactions, which worker leases need.
- * ScyllaDB 6.0 to 2025.3 rejects them in keyspaces with tablets.
+ * Checks at startup that the keyspace supports lightweight transactions, with which nodes lease the
+ * worker numbers that keep message ids unique. ScyllaDB 6.0 to 2025.3 rejects them in keyspaces
+ * with tablets.
  */
 public final class LwtSupportCheck {
 
@@ -27,7 +28,8 @@ public final class LwtSupportCheck {
   private LwtSupportCheck() {}
 
   /**
-   * Blocks. An unresponsive database passes the check, because it may recover.
+   * Runs a transaction that changes nothing. Blocks. An unresponsive database passes the check,
+   * because it may recover.
    *
    * @throws WeirException CONFIG_INVALID if the database rejects the statement
    */

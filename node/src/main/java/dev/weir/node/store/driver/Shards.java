@@ -18,7 +18,10 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.ToIntFunction;
 
-/** Finds a statement's shard in the driver's metadata. */
+/**
+ * Finds the first local replica of a statement's partition in the driver's metadata, and on
+ * ScyllaDB the shard (CPU core) that serves it.
+ */
 public final class Shards {
 
   private Shards() {}

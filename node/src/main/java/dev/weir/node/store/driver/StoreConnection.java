@@ -24,7 +24,8 @@ import java.util.regex.Pattern;
  *
  * @param takesOnlyDatacenter whether the database's only data centre may replace {@code
  *     localDatacenter}. The open store's connection has the final name
- * @param createFormat the storage format of a new keyspace; if empty, 2 unless a replica is down
+ * @param createFormat the storage format of a new keyspace's message tables; if empty, 2 unless a
+ *     replica is down
  */
 public record StoreConnection(
     List<NodeAddress> contactPoints,

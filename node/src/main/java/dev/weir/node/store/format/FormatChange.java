@@ -15,10 +15,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Takes a keyspace through the {@link FormatStage}s. Blocks; one instance runs one change.
+ * Upgrades or downgrades the storage format of a keyspace's messages while its nodes serve, one
+ * {@link FormatStage} at a time. Blocks; one instance runs one change.
  *
- * <p>Each stage is stored on every replica, and all leases of the previous stage end, before the
- * next stage starts. So nodes are never two stages apart.
+ * <p>A node caches the stage for a fixed time, its lease ({@link FormatGate}). Each stage is stored
+ * on every replica, and all leases of the previous stage end, before the next stage starts. So
+ * nodes are never two stages apart.
  *
  * <p>A change may stop anywhere, and a later one may go either way. It first rewrites the row that
  * it finds. That completes a half-stored write, and stops a change that runs on another node.

@@ -18,10 +18,13 @@ import java.util.function.BinaryOperator;
 import java.util.function.Function;
 
 /**
- * Runs each request in the formats of the keyspace's stage. Thread-safe; no method blocks.
+ * Picks the {@linkplain StorageFormat storage formats} that each request reads and writes, so that
+ * a keyspace can change its format while it serves. One database row holds the {@link FormatStage}
+ * that decides. Thread-safe; no method blocks.
  *
- * <p>A read of the stage is a lease for {@link #LEASE}, and {@link FormatChange} outwaits all
- * leases before it relies on a stage. Requests renew the lease, so an idle node reads nothing.
+ * <p>A node may use the stage for {@link #LEASE} after reading it, and {@link FormatChange} waits
+ * for all such leases to end before it relies on a stage. Requests renew the lease, so an idle node
+ * reads nothing.
  *
  * <p>A request can outlast its lease:
  *

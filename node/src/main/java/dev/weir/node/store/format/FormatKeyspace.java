@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * What a change of format does to a keyspace. Every method blocks, and throws a {@link
+ * The database operations with which {@link FormatChange} moves a keyspace's messages from one
+ * {@link StorageFormat} to the other. Every method blocks, and throws a {@link
  * dev.weir.messages.WeirException} if the database fails. Each can be repeated.
  */
 public interface FormatKeyspace {

@@ -3,11 +3,12 @@ package dev.weir.node.store.format;
 import dev.weir.node.store.layout.StorageFormat;
 
 /**
- * The keyspace's row in {@code storage_format}.
+ * The keyspace's row in {@code storage_format}, which tells all nodes the {@linkplain StorageFormat
+ * formats} in which to read and write messages.
  *
  * @param revision rises by one with each write
- * @param fromMillis the id time at which format 2 starts. In the stages without format 2, the
- *     earliest time at which it may start again
+ * @param fromMillis format 2 holds the messages whose ids have this time or a later one. In the
+ *     stages without format 2, the earliest time at which it may start again
  * @param sinceCreation whether format 2 has been in use since the keyspace's creation
  */
 public record FormatRow(long revision, FormatStage stage, long fromMillis, boolean sinceCreation) {

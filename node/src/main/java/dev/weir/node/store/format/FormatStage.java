@@ -4,7 +4,8 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * The formats that the nodes of a keyspace write and read.
+ * The storage formats in which a keyspace's nodes write and read messages. Format 1 has a partition
+ * (bucket) per channel and ten days; format 2 adapts that span to each channel's growth.
  *
  * <pre>
  *   ONE ───────────────────► BOTH_READ_ONE ◄──► BOTH_READ_TWO ◄──► TWO

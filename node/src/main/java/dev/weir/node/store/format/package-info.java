@@ -1,5 +1,6 @@
 /**
- * Moves a keyspace between storage formats 1 and 2 while its nodes serve.
+ * Moves a keyspace between storage formats 1 (ten-day partitions) and 2 (partitions that adapt to a
+ * channel's growth) while its nodes serve.
  *
  * <p>Start at {@link dev.weir.node.store.format.FormatStage}. {@link
  * dev.weir.node.store.format.FormatGate} applies the stage to each request and never blocks. {@link

@@ -8,8 +8,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes all regions agree on a change of a channel's bucket width before it starts. Otherwise two
- * nodes would look for one message in different partitions.
+ * Makes all regions agree on a change of a channel's bucket width (the time span of its partitions)
+ * before it starts. Otherwise two nodes would look for one message in different partitions.
  *
  * <pre>
  *   1. announce   The proposer stores the change, to start in an hour, in every region.

@@ -3,14 +3,15 @@ package dev.weir.node.store.layout;
 import dev.weir.messages.MessageId;
 
 /**
- * A range of a channel's ids, stored as one partition. A higher number holds higher ids, across
- * formats and widths.
+ * One time span of a channel's messages, stored as one partition. Ids begin with their time, so the
+ * span is a range of ids. Its length, the width, depends on the {@link StorageFormat}. A higher
+ * number holds higher ids, across formats and widths.
  *
  * <p>Only the number identifies a bucket: a change of width can end the newest bucket early.
  *
  * @param number below {@link #INITIAL}: days since 2015-01-01, divided by ten and rounded down.
- *     From {@link #INITIAL} on: that number plus the minutes from the start of format 2 to the
- *     bucket's
+ *     From {@link #INITIAL} on: {@code INITIAL} plus the minutes from the start of format 2 to the
+ *     bucket's start
  * @param first the lowest id
  * @param last the highest id
  */

@@ -1,9 +1,11 @@
 package dev.weir.node.store.layout;
 
 /**
- * A proposal: a new bucket starts at a time, and buckets have a given width from there on.
+ * A proposed change of the time span that each of a channel's partitions (buckets) covers. If
+ * {@link Agreement} commits it, a new bucket starts at {@code fromMillis}, and buckets have {@code
+ * width} from there on.
  *
- * @param fromMillis id time, in milliseconds since 1970
+ * @param fromMillis compared with the time in a message's id; in milliseconds since 1970
  * @param nonce tells equal proposals of two nodes apart, so that each has one proposer
  */
 public record Change(long fromMillis, Width width, long nonce) {}

@@ -5,8 +5,9 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The stored changes of one channel's bucket width. After a failure, a write may still be applied
- * at any time and in any region.
+ * The stored changes of one channel's bucket width, the time span of its partitions. {@link
+ * Agreement} announces, decides and publishes each change here. After a failure, a write may still
+ * be applied at any time and in any region.
  */
 public interface ChangeLog {
 

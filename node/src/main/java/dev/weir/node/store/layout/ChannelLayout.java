@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Maps a channel's ids to buckets. The buckets cover all ids without gaps or overlaps:
+ * Maps a channel's message ids to buckets: partitions that each hold one time span. The buckets
+ * cover all ids without gaps or overlaps:
  *
  * <pre>
  *   ... | ten days | ten d|  initial bucket       | 1 d | 1 d | 1|h|h|h|h| ...

@@ -11,7 +11,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Stores samples of a channel's appends and proposes the bucket widths that {@link WidthPolicy}
+ * Keeps a channel's partitions (buckets) from growing too large or staying tiny. It stores samples
+ * of the channel's appends, and proposes the bucket widths (time spans) that {@link WidthPolicy}
  * chooses.
  *
  * <p>It reviews a channel after each sample. It also does so at the node's first append to a
@@ -40,7 +41,10 @@ final class GrowthMonitor {
   private final Consumer<LayoutEvent> events;
   private final Cache<ChannelId, Integer> reviewedBucket = cache();
 
-  /** Each failed proposal leaves a tombstone in the log, so the next one waits. */
+  /**
+   * The message id from which a channel may propose again. A retry waits, because each failed
+   * proposal leaves a tombstone in the {@link ChangeLog}.
+   */
   private final Cache<ChannelId, Long> retryId = cache();
 
   GrowthMonitor(

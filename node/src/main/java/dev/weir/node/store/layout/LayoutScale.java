@@ -1,12 +1,13 @@
 package dev.weir.node.store.layout;
 
 /**
- * The units of time and size in format 2. All nodes of a keyspace must use the same scale, so
- * {@link #REAL} is part of the format. Tests shrink it to see changes within seconds.
+ * The units of time and size by which {@linkplain StorageFormat format 2} divides channels into
+ * partitions (buckets). All nodes of a keyspace must use the same scale, so {@link #REAL} is part
+ * of the format. Tests shrink it to see changes within seconds.
  *
  * @param minuteMillis the unit of bucket numbers and widths
  * @param driftMillis the most that two nodes' clocks differ, and that an id is ahead of its node
- * @param sampleBytes the stored bytes that one sample stands for
+ * @param sampleBytes the stored bytes that one sampled append stands for
  */
 public record LayoutScale(long minuteMillis, long driftMillis, int sampleBytes) {
 
@@ -15,7 +16,7 @@ public record LayoutScale(long minuteMillis, long driftMillis, int sampleBytes) 
 
   private static final int MINUTES_PER_HOUR = 60;
 
-  /** How far ahead a change starts: one hour. */
+  /** How far ahead a {@link Change} of bucket width starts: one hour. */
   public long leadMillis() {
     return 6 * driftMillis;
   }
@@ -30,7 +31,9 @@ public record LayoutScale(long minuteMillis, long driftMillis, int sampleBytes) 
     return 2 * driftMillis;
   }
 
-  /** A log that is read now has every change that starts within this time: 40 minutes. */
+  /**
+   * A {@link ChangeLog} that is read now has every change that starts within this time: 40 minutes.
+   */
   long horizonMillis() {
     return 4 * driftMillis;
   }

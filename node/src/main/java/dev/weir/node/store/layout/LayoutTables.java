@@ -6,7 +6,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** The storage of {@link Layouts}. No method blocks. */
+/**
+ * Stores what {@link Layouts} needs to size a channel's partitions (buckets): the changes of their
+ * time span, and sampled message ids that measure the channel's growth. No method blocks.
+ */
 public interface LayoutTables {
 
   /**

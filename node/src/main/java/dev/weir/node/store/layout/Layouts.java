@@ -22,12 +22,14 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's cache of channel layouts.
+ * Caches each channel's {@link ChannelLayout}, so that most requests find a message's partition
+ * without a query.
  *
- * <p>A log that was read at a local quorum shows every change that starts within the next 40
- * minutes, because {@link Agreement} commits none on shorter notice. The layout is final for ids up
- * to that time, or up to the first change without a verdict. Stored ids are at most 20 minutes
- * ahead, so a cached layout serves all requests for 20 minutes, and those about older ids for ever.
+ * <p>A {@link ChangeLog} that was read at a local quorum shows every change of bucket width that
+ * starts within the next 40 minutes, because {@link Agreement} commits none on shorter notice. The
+ * layout is final for ids up to that time, or up to the first change without a verdict (committed
+ * or aborted). Stored ids are at most 20 minutes ahead, so a cached layout serves all requests for
+ * 20 minutes, and those about older ids for ever.
  *
  * <p>Methods take {@code upToId}, the highest id that the request touches. Their layout is right
  * for every id up to it that a message can have. An edit or deletion of a later id has no effect in
@@ -169,7 +171,10 @@ public final class Layouts {
     return Math.min(Bucket.millisOf(upToId), nowMillis + scale.aheadMillis());
   }
 
-  /** Timestamps the read by both clocks, so that a wall clock that was ahead leaves no trace. */
+  /**
+   * The time before which the entry's layout is final. Both clocks count, so that a wall clock that
+   * was ahead during the read cannot extend it.
+   */
   private long finalBeforeMillis(Known entry, long nowMillis) {
     long ageMillis = TimeUnit.NANOSECONDS.toMillis(ticker.nanos() - entry.read().nanos());
     long readMillis = Math.min(entry.read().millis(), nowMillis - ageMillis);

@@ -1,6 +1,9 @@
 package dev.weir.node.store.layout;
 
-/** How long the buckets of a channel last. The constants are ordered from narrow to wide. */
+/**
+ * The time span of messages that one partition ({@link Bucket}) of a channel holds. The constants
+ * are ordered from narrow to wide.
+ */
 public enum Width {
   HOUR(1),
   DAY(24),

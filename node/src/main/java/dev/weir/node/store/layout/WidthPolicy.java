@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Chooses a channel's bucket width from samples of its appends. All sizes are counts of samples,
- * and each sample stands for 250 kB.
+ * Chooses a channel's bucket width, the time span of each partition, to keep partitions below 100
+ * MB. It estimates their size from samples of the appends. All sizes are counts of samples, and
+ * each sample stands for 250 kB.
  *
  * <p>The thresholds lie far apart, so that a steady channel keeps its width: a bucket is ended at
  * 40 MB, a new width aims at 25 MB, and a wider one must have fitted into 12 MB.
@@ -52,7 +53,7 @@ final class WidthPolicy {
     return (int) ((chance + bodyBytes + ROW_BYTES) / scale.sampleBytes());
   }
 
-  /** Whether an id was made just now. Only such an append vouches for this node's clock. */
+  /** Whether an id was made just now. Only such an append shows that this node's clock is right. */
   boolean isLive(long id) {
     return Math.abs(Bucket.millisOf(id) - wall.millis()) <= scale.driftMillis();
   }

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
-/** Import progress and channel claims of the in-memory store. Not thread-safe. */
+/**
+ * Tracks, for the in-memory store, each import's progress and the channels that it has reserved.
+ * Not thread-safe.
+ */
 final class InMemoryImports {
 
   private static final long LIFE_NANOS =

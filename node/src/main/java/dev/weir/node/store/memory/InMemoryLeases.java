@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** One region's worker leases in memory. Returns completed stages. Thread-safe. */
+/**
+ * Holds a region's leases of worker numbers, which keep message ids unique, in memory for tests and
+ * simulation. Returns completed stages. Thread-safe.
+ */
 public final class InMemoryLeases implements LeaseTable {
   private final Map<Integer, LeaseRow> rows = new HashMap<>();
 

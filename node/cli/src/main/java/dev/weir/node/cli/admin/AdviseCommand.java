@@ -13,7 +13,7 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Shows what needs an operator. */
+/** {@code weir advise}: lists the problems that a node has found, each with a next command. */
 @Command(
     name = "advise",
     header = "Names what is wrong, with the evidence and the next command.",

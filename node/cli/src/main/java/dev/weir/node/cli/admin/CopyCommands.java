@@ -215,7 +215,7 @@ public final class CopyCommands extends CommandGroup {
     }
   }
 
-  /** Waits for the verdict, and ends the copy. */
+  /** Waits until the nodes find it safe to leave the source, and ends the copy. */
   @Command(
       name = "finish",
       header = "Ends the copy once it is safe to leave the source.",
@@ -258,7 +258,7 @@ public final class CopyCommands extends CommandGroup {
     }
   }
 
-  /** Pauses ranges and repairs. */
+  /** Pauses the backfill, comparisons, and the recopying of keys whose writes the target missed. */
   @Command(
       name = "pause",
       header = "Pauses the backfill, comparisons and repairs.",
@@ -274,7 +274,7 @@ public final class CopyCommands extends CommandGroup {
     }
   }
 
-  /** Ends the copy. */
+  /** Abandons the copy. */
   @Command(
       name = "stop",
       header = "Gives the copy up: reads and writes go to the first database alone.",

@@ -7,10 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Lists what is wrong with a copy, the gravest first. Details are indented below their line. */
+/**
+ * Lists what is wrong with a copy of live tables to another database, the gravest first. Details
+ * are indented below their line. A pass is one scan of all token ranges: the backfill or a
+ * comparison. A repair here copies one key's rows again.
+ */
 final class CopyErrors {
 
-  /** A repair usually follows its write within two seconds. */
+  /** A repair usually follows within two seconds of the write that the target missed. */
   private static final int MAX_WAIT_SECONDS = 10;
 
   private CopyErrors() {}

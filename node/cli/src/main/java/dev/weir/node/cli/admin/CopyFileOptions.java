@@ -11,7 +11,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Mixin that reads the file of {@code weir copy plan}. The node checks its keys. */
+/**
+ * Mixin that reads the file of {@code weir copy plan}, which names the tables to move and the
+ * target database. The node validates its settings.
+ */
 final class CopyFileOptions {
 
   private static final String INTO = "into";

@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 
-/** Prints the plan and the state of a copy. Every report starts with its errors. */
+/**
+ * Prints the plan and the state of a copy of live tables to another database. Every report starts
+ * with its errors. {@link CopyView} defines the terms, such as pass, gap and repair.
+ */
 final class CopyPrinter {
 
   private static final int BAR_WIDTH = 20;
@@ -146,7 +149,10 @@ final class CopyPrinter {
     reasons.forEach(reason -> output.line("  " + reason));
   }
 
-  /** Says what the rules of the operator's file have done, by the latest pass that has ended. */
+  /**
+   * Counts the TTLs that the copy's YAML file has supplied, and the rows that it has left out. The
+   * figures are from the comparison if it has ended, or else from the backfill.
+   */
   private static List<String> ruleNotes(CopyView view) {
     List<String> notes = new ArrayList<>();
     view.comparison()
@@ -266,7 +272,7 @@ final class CopyPrinter {
     return pass.map(CopyPrinter::progress).orElse(otherwise);
   }
 
-  /** Returns the bar with rate and end. Only ranges that are done fill it. */
+  /** Returns the bar with the rate and the time left. Only ranges that are done fill it. */
   static String progress(Pass pass) {
     double done = pass.ranges() == 0 ? 1 : (double) pass.rangesDone() / pass.ranges();
     int filled = (int) (done * BAR_WIDTH);

@@ -13,7 +13,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Polls a copy's state and shows a progress line meanwhile. Methods block. */
+/**
+ * Polls the state of a copy of tables to another database, and shows a progress line meanwhile.
+ * Methods block.
+ */
 final class CopyWatcher {
 
   /** The pause doubles from here, so that a short wait ends soon. */
@@ -21,7 +24,10 @@ final class CopyWatcher {
 
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
 
-  /** A pass can take days, so the restart of a node or database does not end the command. */
+  /**
+   * A pass (the backfill or a comparison) can take days, so the restart of a node or database does
+   * not end the command.
+   */
   private static final int MAX_FAILED_POLLS = 60;
 
   private final Supplier<CopyView> request;

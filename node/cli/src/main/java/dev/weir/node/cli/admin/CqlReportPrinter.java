@@ -17,7 +17,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Prints the result of {@code weir cql report}.
+ * Prints the result of {@code weir cql report}: the queries that coalescing saves, and the hottest
+ * and the throttled partitions.
  *
  * @param limit the number of partitions
  */

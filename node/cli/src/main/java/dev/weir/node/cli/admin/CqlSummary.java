@@ -15,10 +15,13 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * The sum of a region's CQL reads, and whether coalescing pays on that load.
+ * The sum of a region's CQL reads, and whether coalescing pays on that load. Coalescing answers
+ * identical concurrent reads with one query. A node's {@code cql.share} turns it on or off, or only
+ * measures what it would save.
  *
  * @param nodes the members that answered
  * @param missing why each other member has not, by name
+ * @param held the throttled partitions
  */
 record CqlSummary(List<CqlView> nodes, Map<String, String> missing, List<ThrottledView> held) {
 
@@ -66,7 +69,9 @@ record CqlSummary(List<CqlView> nodes, Map<String, String> missing, List<Throttl
     return measured(CqlView::shareable);
   }
 
-  /** Returns the measured reads that joined or would have joined. */
+  /**
+   * Returns the measured reads that were coalesced into another read's query, or would have been.
+   */
   long joined() {
     return measured(CqlView::joined);
   }

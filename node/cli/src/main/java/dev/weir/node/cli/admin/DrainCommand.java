@@ -20,7 +20,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Moves a node's ranges to its peers. */
+/**
+ * {@code weir drain}: hands a Weir node's ranges of channels to its peers. Only requests move; it
+ * is unrelated to {@code nodetool drain}.
+ */
 @Command(
     name = "drain",
     header = "Moves a node's ranges to its peers, so that it can be stopped.",

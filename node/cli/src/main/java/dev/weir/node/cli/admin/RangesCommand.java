@@ -23,7 +23,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code weir ranges}: shows the range table. */
+/** {@code weir ranges}: shows which Weir node serves each hash range of channels. */
 @Command(
     name = "ranges",
     header = "Shows which node owns which ranges of channels.",

@@ -13,7 +13,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Shifts reads to a copy's target step by step, and back to the source if a step goes wrong. */
+/**
+ * Runs {@code weir copy turn}: shifts reads step by step to the database that the tables were
+ * copied to, and back to the source if a step goes wrong. A fallback is a shifted read that the
+ * source had to answer.
+ */
 final class ReadShift {
 
   /** The nodes follow a change in about 2 s. */

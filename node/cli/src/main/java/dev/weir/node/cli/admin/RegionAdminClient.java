@@ -44,7 +44,10 @@ final class RegionAdminClient implements AutoCloseable {
   /** Short, so that one hanging member delays the report little. */
   private static final Duration MEMBER_TIMEOUT = Duration.ofSeconds(2);
 
-  /** A plan connects to both databases and reads a sample, and the first one creates tables. */
+  /**
+   * Planning a copy of tables connects to both databases and reads a sample, and the first plan
+   * creates tables.
+   */
   private static final Duration COPY_TIMEOUT = Duration.ofMinutes(1);
 
   private static final Set<ErrorCode> FINAL_REFUSALS =
@@ -108,7 +111,7 @@ final class RegionAdminClient implements AutoCloseable {
     return getFromAny("/advice", AdviceReport.class);
   }
 
-  /** Posts a region override to the first contact that answers. */
+  /** Posts an override, such as a region's evacuation, to the first contact that answers. */
   OverrideResultView override(String path) {
     return firstThatAnswers(contact -> client.post(contact, path, OverrideResultView.class));
   }

@@ -24,7 +24,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code weir region}: shows all regions, and sets overrides. */
+/**
+ * {@code weir region}: shows all regions, and sets overrides, with which an operator evacuates a
+ * region or declares it lost.
+ */
 @Command(
     name = "region",
     header = "Shows, evacuates and restores regions.",
@@ -227,7 +230,7 @@ public final class RegionCommands extends CommandGroup {
     }
   }
 
-  /** Ends an evacuation, or the catching up. */
+  /** Ends an evacuation, or records that the region's database was repaired after an outage. */
   @Command(
       name = "restore",
       header = "Ends the evacuation of a region, or its catching up.",
@@ -261,7 +264,10 @@ public final class RegionCommands extends CommandGroup {
     }
   }
 
-  /** Retires a dead node's claim. */
+  /**
+   * Removes a dead node's claim: the database row that records in which region it runs {@code
+   * LOCAL_*} statements. A failover waits until the region's claims agree.
+   */
   @Command(
       name = "forget",
       header = "Removes a dead node's claim, so that its region can fail over.",

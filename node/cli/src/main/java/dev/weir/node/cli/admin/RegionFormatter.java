@@ -14,7 +14,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Formats regions and their overrides as tables and as JSON. */
+/**
+ * Formats regions and their overrides as tables and as JSON. An override ({@code order} in JSON) is
+ * an operator's evacuation of a region, or declaration that it is lost. A digest is the status
+ * report that regions send each other.
+ */
 final class RegionFormatter {
 
   private static final String NOTHING = "-";
@@ -73,7 +77,10 @@ final class RegionFormatter {
     table.print(output);
   }
 
-  /** Prints a node's routing mode and its region's claims, for {@code weir region status}. */
+  /**
+   * Prints a node's routing mode and its region's claims, for {@code weir region status}. A claim
+   * records in which region one node runs {@code LOCAL_*} statements.
+   */
   static void printDecision(Output output, String node, DecisionView decision) {
     output.line("");
     output.line("CQL routing mode of %s: %s".formatted(node, decision.stance()));

@@ -40,6 +40,7 @@ final class RegionStatusReport implements WatchOption.Snapshot {
    * @param seen the view of the contacted node
    * @param replies each member's own status, by name
    * @param remoteRegions the contacted node's view of the remote regions
+   * @param held the throttled channels and partitions
    */
   RegionStatusReport(
       NodeView seen,
@@ -65,7 +66,10 @@ final class RegionStatusReport implements WatchOption.Snapshot {
     };
   }
 
-  /** Whether every present member is ready, has a healthy database and is not degraded. */
+  /**
+   * Whether every present member is ready, has a healthy database and is not degraded (cut off from
+   * most of its region).
+   */
   boolean isHealthy() {
     return seen.ready()
         && !seen.degraded()
@@ -106,7 +110,7 @@ final class RegionStatusReport implements WatchOption.Snapshot {
                 .collect(Collectors.joining(", "));
   }
 
-  /** Prefers the member's own view. */
+  /** Whether the member computes the region's range table. Prefers the member's own view. */
   private boolean isCoordinator(MemberView member) {
     return view(member)
         .flatMap(view ->

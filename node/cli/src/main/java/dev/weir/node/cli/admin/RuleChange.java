@@ -18,8 +18,10 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 /**
- * How far an added or removed rule has spread.
+ * The result of {@code weir cql rule add} or {@code rm}: which of the region's nodes have applied
+ * the change of a statement rule.
  *
+ * @param stored whether the database holds the change, so that it survives a restart of all nodes
  * @param confirmed the members that have the change, and why the others may lack it
  */
 record RuleChange(RuleView rule, boolean added, boolean stored, RuleList confirmed) {

@@ -21,7 +21,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The rules of a region's members, as {@code weir cql rule ls} prints them.
+ * The statement rules of a region's nodes, as {@code weir cql rule ls} prints them. An operator
+ * sets such a rule, for example to block or limit matching CQL statements.
  *
  * @param missing why each other member has not answered, by name
  */

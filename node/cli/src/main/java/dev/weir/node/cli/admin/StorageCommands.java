@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code weir storage}: shows and changes the keyspace's storage format. */
+/** {@code weir storage}: shows and changes how Weir's message tables are partitioned. */
 @Command(
     name = "storage",
     header = "Shows and changes the storage format of the keyspace.",
@@ -37,7 +37,7 @@ public final class StorageCommands extends CommandGroup {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-  /** A copy can take hours, so a few failed polls do not end the command. */
+  /** A downgrade can take hours, so a few failed polls do not end the command. */
   private static final int MAX_FAILED_POLLS = 10;
 
   private static final String RUNS_ON_NODE =

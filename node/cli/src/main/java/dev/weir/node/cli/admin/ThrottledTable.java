@@ -10,7 +10,10 @@ import dev.weir.topology.ChannelId;
 import java.util.List;
 import java.util.Map;
 
-/** Prints the channels and partitions that are throttled. */
+/**
+ * Prints the channels and partitions that Weir throttles because they congest a database shard. A
+ * {@code measured} entry is from a dry run, which delays no request.
+ */
 final class ThrottledTable {
 
   private ThrottledTable() {}
@@ -46,7 +49,7 @@ final class ThrottledTable {
             .formatted(allMeasured ? "would have passed" : "passed"));
   }
 
-  /** Names the shard, the partition that fills it, and who waits, in one line. */
+  /** Names the shard, the partition that fills it, and the waiting callers, in one line. */
   static String warning(ThrottledView held) {
     return "CONGESTED: %s, by the %s of %s; %s: %s"
         .formatted(

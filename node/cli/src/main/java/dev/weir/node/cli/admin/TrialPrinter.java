@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Prints the report of {@code weir cql try}.
+ * Prints the report of {@code weir cql try}: the queries that coalescing would save on the observed
+ * load, and with a slower database.
  *
  * @param limit the number of partitions
  */

@@ -10,7 +10,8 @@ import java.util.SplittableRandom;
 public record AnsiStyle(boolean isColoured) {
 
   /**
-   * Replaces the escape sequence until {@link #render}. It is random, so that no data contains it.
+   * Stands for the ANSI escape sequence until {@link #render} has escaped the data's own control
+   * characters. It is random, so that no data contains it.
    */
   private static final String MARK = "<" + new SplittableRandom().nextLong() + ">";
 

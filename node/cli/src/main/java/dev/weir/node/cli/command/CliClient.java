@@ -28,7 +28,10 @@ public interface CliClient extends AutoCloseable {
   /** Finds a region's name by its number in message ids. May block. */
   Optional<String> regionName(int number);
 
-  /** Describes a degraded answer, with the region's name if it can be found. May block. */
+  /**
+   * Describes why an answer has weaker guarantees than requested, with the region's name if it can
+   * be found. May block.
+   */
   default String describe(Degraded degraded) {
     String text = degraded.toString();
     return regionName(degraded.region())

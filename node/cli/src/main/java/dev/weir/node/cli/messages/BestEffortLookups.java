@@ -28,7 +28,7 @@ import java.util.TreeMap;
 /** Requests that only improve a command's output. Their failure never fails the command. */
 record BestEffortLookups(CliClient connection) {
 
-  /** The answer, unless the request fails or the answer is degraded. */
+  /** The answer; empty if the request fails or the answer may lack another region's writes. */
   <A extends Answer> Optional<A> tryExecute(Request<A> request) {
     try {
       Served<A> served = Await.await(connection.messages().handle(request, connection.call()));

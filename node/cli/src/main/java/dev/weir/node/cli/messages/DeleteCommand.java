@@ -85,14 +85,16 @@ public final class DeleteCommand implements CliCommand {
     }
   }
 
-  /** Now, or just after the message if its writer's clock was ahead. */
+  /**
+   * The deletion's write timestamp: now, or just after the message if its writer's clock was ahead.
+   */
   private static long timeAfter(MessageId id, CliClient client) {
     return Math.max(client.nextMicros(), id.unixMicros() + 1);
   }
 
   /**
-   * Now, or just after a bound that is a little ahead. Nodes refuse one further ahead: it would
-   * delete messages that are still to be written.
+   * The deletion's write timestamp: now, or just after a bound that is a little ahead. Nodes refuse
+   * a bound further ahead, because it would delete messages that are still to be written.
    */
   private static long justAfter(MessageId bound, long nowMicros) {
     boolean isNear = bound.unixMicros() - nowMicros < NEAR_MICROS;

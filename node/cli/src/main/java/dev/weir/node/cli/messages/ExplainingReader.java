@@ -20,7 +20,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Reads at one level, and collects explanations and degradation notices to print after the result.
+ * Sends a command's reads at one level, and collects notes to print after the result: the steps of
+ * {@code --explain}, and the regions whose writes an answer may lack ({@link Degraded}).
  */
 final class ExplainingReader {
 
@@ -81,7 +82,7 @@ final class ExplainingReader {
     explanation.steps().stream().limit(MAX_STEPS - steps.size()).forEach(steps::add);
   }
 
-  /** Keeps the worst notice for each region. */
+  /** Keeps each region's notice with the latest time, which covers the most writes. */
   private void collect(Degraded degraded) {
     degradedByRegion.merge(
         degraded.region(),

@@ -151,7 +151,9 @@ public final class ExportCommand implements CliCommand {
     }
   }
 
-  /** Refuses a channel in the file's place, and a file that the final rename would destroy. */
+  /**
+   * Refuses a last argument that may be a channel, and a file that the final rename would destroy.
+   */
   private Path checked(String name) {
     Path file = Path.of(name);
     if (!all && !FILE_NAME.matcher(name).matches()) {

@@ -26,7 +26,7 @@ final class ImportReport implements ImportListener, AutoCloseable {
   private static final int MIN_MESSAGES_FOR_BAR = 2_000;
   private static final long MEGABYTE = 1_000_000;
 
-  /** An element of {@code assumed} and {@code left_out}. */
+  /** An element of the JSON arrays {@code assumed} and {@code left_out}. */
   record RemarkCount(String what, long count) {}
 
   private final Output output;

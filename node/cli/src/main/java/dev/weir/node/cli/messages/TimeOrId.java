@@ -16,7 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A position in a channel's history, given as a message id or a time.
+ * A position in a channel's history, given as a message id or a time. Ids begin with their time, so
+ * a time converts to an id.
  *
  * @param id the message id, or the lowest id of that time
  * @param isTime whether a time was given

@@ -42,6 +42,7 @@ final class CsvReader {
    * The header row: the one with the most known fields, or else the most cells.
    *
    * @param linesAbove titles and empty lines
+   * @param fields the number of cells that name a field of a message
    * @param isPadded whether a space follows each delimiter
    */
   record Header(int linesAbove, char delimiter, int cells, int fields, boolean isPadded) {}

@@ -20,7 +20,11 @@ import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Turns drafts into entries: the rules for channels, ids, authors and times of every format. */
+/**
+ * Parses and validates the {@link MessageDraft}s of every format's reader, and passes them to the
+ * import. A message keeps its id if that is a snowflake: a number with the layout of {@link
+ * MessageId} whose time fits the message's. Any other id goes into the payload.
+ */
 final class DraftConverter {
 
   /** Smaller numbers may be counters: as snowflakes they date from around New Year 2015. */
@@ -106,7 +110,10 @@ final class DraftConverter {
     }
   }
 
-  /** Whether a rejected line is basic and has a valid author and content. */
+  /**
+   * Whether a rejected line's placeholder sorts among the {@linkplain SourceMessage#isBasic basic}
+   * lines, which needs a valid author and content.
+   */
   private static boolean staysBasic(MessageDraft draft) {
     String text = draft.author + " " + draft.content;
     return draft.isBasic

@@ -41,8 +41,8 @@ final class IrcLogReader {
   private record Notice(SourceLocation location, String at, String text) {}
 
   /**
-   * WeeChat's notices follow the other messages of their time. Some releases skip notices, and a
-   * message must get the same positional id from every release.
+   * WeeChat's notices, delayed until after the other messages of the same time. Ids depend on that
+   * order, and older releases of Weir skip notices, so a notice must not shift another message.
    */
   private final List<Notice> heldNotices = new ArrayList<>();
 

@@ -16,7 +16,10 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.StringNode;
 
-/** JSON trees of single messages. A reader takes the fields it knows; the rest is kept. */
+/**
+ * JSON parsing for the format readers. A reader <i>takes</i> (removes) the fields that it knows
+ * from a message's tree. The remaining fields go into the message's payload.
+ */
 final class Json {
 
   private static final int MAX_DEPTH = 100;

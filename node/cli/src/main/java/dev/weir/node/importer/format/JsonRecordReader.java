@@ -55,6 +55,7 @@ final class JsonRecordReader {
     converter.add(location, draft);
   }
 
+  /** Whether the record has the strict form that every release of Weir imports. */
   private static boolean isBasic(ObjectNode record) {
     JsonNode at = record.path("at");
     return record.has("channel")

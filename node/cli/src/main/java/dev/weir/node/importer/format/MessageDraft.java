@@ -7,7 +7,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** The unparsed fields of a message, filled in by a format's reader. Empty text means absent. */
 final class MessageDraft {
 
-  /** A number, or a name that has a stable number. */
+  /** A number, or a name that hashes to one. */
   String channel = "";
 
   /** The display name, if it differs from {@link #channel}. */
@@ -35,7 +35,7 @@ final class MessageDraft {
   /** Whether ids are text even where they resemble a number. */
   boolean hasOpaqueIds;
 
-  /** The fields that the reader has not taken. */
+  /** The source's remaining fields, which go into the payload. */
   final ObjectNode extra;
 
   MessageDraft(ObjectNode extra) {

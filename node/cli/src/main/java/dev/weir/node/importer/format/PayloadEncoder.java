@@ -18,7 +18,11 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.StringNode;
 
-/** Writes the payload that docs/operations/import-and-export.md describes. */
+/**
+ * Builds an imported message's payload, the bytes stored beside its text. It is usually a JSON
+ * object with the author's name, attachments, reactions and the source's other fields. See
+ * docs/operations/import-and-export.md.
+ */
 final class PayloadEncoder {
 
   private static final List<String> URL_KEYS = List.of("url_private", "path");

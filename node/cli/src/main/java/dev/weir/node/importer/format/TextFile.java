@@ -36,7 +36,10 @@ final class TextFile extends Reader {
   private int position;
   private int limit;
   private long line;
+
+  /** The characters that the parser in {@link #readRecord} may still read. */
   private long allowance = Long.MAX_VALUE;
+
   private boolean afterReturn;
 
   /**

@@ -21,7 +21,9 @@ import java.util.regex.Pattern;
 /** Reads times as exports, databases and spreadsheets spell them. */
 final class TimestampParser {
 
-  /** The year 1973 in seconds. The threshold of each finer unit is 1,000 times higher. */
+  /**
+   * The year 1973 in Unix seconds. A number is read in the unit that puts it between then and 2084.
+   */
   private static final BigDecimal LEAST_SECONDS = BigDecimal.valueOf(100_000_000);
 
   private static final Instant END = MessageId.MAX.time();

@@ -15,9 +15,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Rechecks the keys of one range that a scan found different, because a write may have been under
- * way. A difference counts if three reads show it, and Weir's message stays the same between them.
- * Not thread-safe.
+ * Confirms the differences between a source table and the Weir messages copied from it, for one
+ * token range. It rereads the keys that a scan found different (suspects), because a write may have
+ * been under way. A difference counts if three reads show it, and Weir's message stays the same
+ * between them. Not thread-safe.
  *
  * <p>A deletion in Weir is final, and an emptied source looks like many deletions. So deletions
  * wait until the whole range is read. If there are too many, they count as differences and are not

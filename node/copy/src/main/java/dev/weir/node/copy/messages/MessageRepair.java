@@ -10,7 +10,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes Weir's messages equal to the rows of one partition. Not thread-safe. */
+/**
+ * Appends, replaces and deletes Weir's messages until they match one partition of the table that
+ * they are copied from. Not thread-safe.
+ */
 final class MessageRepair {
 
   private static final Logger log = LoggerFactory.getLogger(MessageRepair.class);

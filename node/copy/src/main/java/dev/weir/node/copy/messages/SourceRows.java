@@ -25,7 +25,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The source's side of a copy. Calls block, and throw a {@link DatabaseFailure}. */
+/**
+ * Reads the source table of {@code weir copy --into weir}, and converts its rows to messages. Calls
+ * block, and throw a {@link DatabaseFailure}.
+ */
 final class SourceRows {
 
   /** The most keys of one {@link #missing}; ScyllaDB's default limit for {@code IN}. */
@@ -60,7 +63,7 @@ final class SourceRows {
         "SELECT %s FROM %s WHERE %s AND %s IN ?".formatted(id, shape.quoted(), partition, id);
   }
 
-  /** Returns the same rows, as all replicas together return them. */
+  /** Returns a reader of the same table at consistency level ALL. */
   SourceRows fromAllReplicas() {
     return new SourceRows(table, converter, reader, ConsistencyLevel.ALL);
   }

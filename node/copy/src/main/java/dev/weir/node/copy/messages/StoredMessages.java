@@ -39,8 +39,9 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /**
- * Weir's side of a copy: blocking calls at a local quorum, which are retried and reported to the
- * pacer. Each throws a {@link DatabaseFailure}.
+ * Reads and writes Weir's messages as the target of a copy. Calls block, run at a local quorum, are
+ * retried, and report their latency to the {@link Pacer}. A failed call throws a {@link
+ * DatabaseFailure}.
  */
 final class StoredMessages {
 

@@ -26,7 +26,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Reads both sides in bulk, and finds the keys that may differ. {@link #look} then decides.
+ * Finds the keys at which a source table and the Weir messages copied from it may differ
+ * (suspects). It reads both sides in bulk; {@link #look} then rereads single keys.
  *
  * <p>The sides are partitioned differently, so no single scan can merge them. Each side is scanned
  * in its own order, and its rows are looked up in the other.

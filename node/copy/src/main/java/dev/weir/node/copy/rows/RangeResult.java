@@ -3,7 +3,7 @@ package dev.weir.node.copy.rows;
 import java.util.List;
 
 /**
- * The outcome of the work on a range.
+ * The outcome of copying or comparing one token range.
  *
  * @param rows the source's rows that were copied or compared, outside the failures' tokens
  * @param failures the parts that were left out; at most {@value #MAX_LISTED}, which may be merged

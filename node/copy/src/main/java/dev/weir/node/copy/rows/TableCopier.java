@@ -26,8 +26,9 @@ public interface TableCopier {
   boolean repair(KeyPrefix key, MissedWrite write, RangeProgress progress);
 
   /**
-   * Like {@link #repair}, but reads all replicas of both sides, and leaves tombstones for a late
-   * write. It returns true only if one read has found the rows equal.
+   * Like {@link #repair}, but reads all replicas of both sides, and leaves tombstones that cover a
+   * timed-out write if it still reaches the target. It returns true only if one read has found the
+   * rows equal.
    */
   boolean recheck(KeyPrefix key, MissedWrite write, RangeProgress progress);
 }

@@ -11,8 +11,8 @@ import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 
 /**
- * Caches the partitions (blocks) of {@link JobTable} for one round, so that a poll of the progress
- * reads only a few of them.
+ * Caches the partitions (blocks) of {@link JobTable} for one round of a copy's backfill or
+ * comparison, so that a poll of the progress reads only a few of them.
  *
  * <p>A block whose ranges were all tried is read once, and added to a sum. Only the backfill
  * changes such a block, by a retry. So a block with a failed range is read again when that retry is
@@ -20,7 +20,10 @@ import java.util.function.UnaryOperator;
  */
 final class BlockMemory {
 
-  /** Nodes take from this many blocks, so that their compare-and-sets meet in few partitions. */
+  /**
+   * Nodes take token ranges from this many blocks, so that their compare-and-sets meet in few
+   * partitions.
+   */
   static final int WINDOW = 8;
 
   private record Failing(Totals totals, long dueMillis) {}

@@ -10,7 +10,7 @@ import java.util.function.UnaryOperator;
  * @param readPercent the percentage of the reads that the operator has shifted to the target
  * @param repairer the node that repairs while older versions take part; only they set it
  * @param weakSinceMillis when a node announced writes below a quorum; 0 if before the backfill
- * @param finish the operator's request to leave the source
+ * @param finish the latest step of {@code weir copy finish}
  */
 public record CopyRecord(
     UUID id,

@@ -14,7 +14,8 @@ import java.util.UUID;
  * The state of one token range in the backfill or in a comparison.
  *
  * @param version counts the changes of its row; 0 while it has none
- * @param owner the incarnation that works on it; its heartbeat is the lease
+ * @param owner the {@link Participant} that works on the range, and holds it while its heartbeat
+ *     goes on
  */
 public record Job(int number, int version, Optional<UUID> owner, Optional<Outcome> outcome) {
 

@@ -12,7 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Holds one row per range and pass, from the moment at which a node first takes it.
+ * Stores which node works on each token range of a copy, and with what result. A range gets one row
+ * per {@link Pass} (the backfill or a comparison) when a node first takes it.
  *
  * <p>A partition is a block of {@value #BLOCK} ranges. Nodes take from the first few blocks that
  * have work. {@link BlockMemory} keeps a poll of the progress from reading the others.

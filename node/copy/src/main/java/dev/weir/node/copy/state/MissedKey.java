@@ -10,13 +10,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The key of a write that was not mirrored. The target may lack its rows until a repair.
+ * The key of a write that was not mirrored to the copy's target. The target may differ in the key's
+ * rows until a repair copies them from the source.
  *
  * @param values the partition key and any leading clustering columns
- * @param sinceMillis when they were missed
+ * @param sinceMillis when the write was missed
  * @param dueMillis the earliest time of the next repair
  * @param tries the repairs that failed
- * @param rechecks 0 for a repair; else the reads of all replicas that still have to find them equal
+ * @param rechecks 0 for a repair; else the reads of all replicas that still have to find the rows
+ *     equal
  */
 public record MissedKey(
     String table,

@@ -7,8 +7,9 @@ import java.util.Objects;
 import java.util.UUID;
 
 /**
- * Holds each participant's log of missed keys. A row has many keys, so a failed target costs the
- * source few writes. Its position is the number of keys before it.
+ * Holds each node's log of the keys whose writes it could not mirror to the copy's target. A row
+ * has many keys, so a failed target costs the source few writes. A row's position is the number of
+ * keys before it.
  *
  * <p>Nodes read from their cursors, and delete whole partitions. So no read meets a tombstone.
  */

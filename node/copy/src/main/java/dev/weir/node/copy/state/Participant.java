@@ -8,8 +8,9 @@ import java.util.UUID;
  * One run (incarnation) of a node in a copy, with its latest heartbeat. A node that restarts is a
  * new participant.
  *
- * @param closedAt the last heartbeat whose possible losses are recorded as a gap
- * @param listed the length of its log of missed keys
+ * @param closedAt the number of the heartbeat after which it fell silent and was given up; 0 if
+ *     that never happened; {@code ENDED} once it has left for good
+ * @param listed the length of its log of the keys whose writes it could not mirror
  * @param repaired the position up to which all nodes have worked through that log
  */
 public record Participant(
@@ -25,7 +26,8 @@ public record Participant(
    * What a node reports every second.
    *
    * @param number counts from 1
-   * @param round the latest round before which the node mirrors, and has recorded its gaps
+   * @param round the latest {@link Pass#round} that the node acknowledges: it mirrors its writes,
+   *     and has recorded those that it may have lost
    * @param held why the node shifts no reads, although the operator asks for it
    * @param repairedUpToMillis every key missed before this time is repaired; 0 if unknown
    * @param report empty if the node runs an older version
@@ -42,7 +44,8 @@ public record Participant(
       Optional<Report> report) {}
 
   /**
-   * What the verdict and the division of the repairs need from a heartbeat.
+   * The part of a heartbeat that tells whether the copy can finish safely, and how the nodes divide
+   * the repairs.
    *
    * @param lastWriteMillis of the latest write to a copied table; 0 before the first
    * @param underWay the writes that await the source's answer

@@ -3,7 +3,9 @@ package dev.weir.node.copy.state;
 import java.util.Optional;
 
 /**
- * One pass over all token ranges: the backfill or a comparison.
+ * One pass over all token ranges of a copy: the backfill of the existing rows, or a comparison of
+ * source and target. A comparison can resume in a new round, for example after a gap: an event
+ * after which the target may lack unknown writes.
  *
  * @param number names its rows in the table of ranges; a resumed comparison keeps it
  * @param round counts the requests for a pass; each node acknowledges the latest

@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a copy moves. Its ranges are numbered through all tables, from 0.
+ * The tables that a copy moves, divided into token ranges as units of work. The ranges are numbered
+ * through all tables, from 0.
  *
  * @param spec the operator's file, as JSON
  * @param revision 0 if an older version has planned the copy

@@ -11,7 +11,8 @@ import java.util.Optional;
  *
  * <p>Each transition may be repeated, or come late, without harm.
  *
- * @param gap the latest one
+ * @param history the backfill
+ * @param gap the latest gap
  * @param voided the ranges of the gaps since the latest round began; empty for all
  */
 public record Proof(

@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Some ranges of a plan, by their numbers. Beyond {@value #MAX_RUNS} runs, the closest runs join.
- * So a set may hold more ranges than were added, but never fewer.
+ * A set of a {@link Plan}'s token ranges, stored as runs of consecutive range numbers. Beyond
+ * {@value #MAX_RUNS} runs, the closest runs join. So a set may hold more ranges than were added,
+ * but never fewer.
  *
  * @param runs ascending, and apart from each other
  */

@@ -12,8 +12,8 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Creates the copy's tables, and runs their statements. The tables are no schema migration, so
- * older nodes go on starting.
+ * Creates the tables that hold a copy's state in Weir's keyspace, and runs their statements. The
+ * tables lie outside Weir's schema migrations, so nodes of older versions can still start.
  */
 public final class StateKeyspace {
 

@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The sums over some ranges of a pass.
+ * The summed results of some token ranges in a copy's backfill or comparison. {@link RangeResult}
+ * explains the counts of rows.
  *
  * @param failed the first {@value #MAX_LISTED} ranges with failures
  * @param differing the first {@value #MAX_LISTED} ranges with differences

@@ -7,8 +7,8 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * This member's view of its cluster. Gossip gives the live members and their generations; {@code
- * system.peers_v2} gives what drivers see.
+ * Tells when this Cassandra node (member) fully knows its peers. Gossip gives the live members and
+ * their generations; {@code system.peers_v2} gives what drivers see.
  *
  * <p>A member serves CQL seconds before it knows its peers. A keyspace created in between would
  * reach only part of the cluster.

@@ -22,8 +22,9 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.IntStream;
 
 /**
- * Finds channels whose history is read with many different cursors. Such reads cannot be coalesced.
- * Tail reads are left out, because the node batches them.
+ * Finds channels whose history is read with many different cursors, the message ids at which pages
+ * start. Such reads cannot be coalesced. Tail reads, which poll for new messages, are left out,
+ * because the node batches them.
  *
  * <p>Each cursor sets one bit in its channel's bitmap, and the fraction of unset bits gives the
  * count (linear counting). Only a new cursor takes a lock, and it has cost a query anyway.
@@ -46,7 +47,7 @@ public final class CursorCounter implements AnswerListener {
 
   private static final int BITS = 1 << HASH_BITS;
 
-  /** A read after a younger message counts as a tail read. */
+  /** A read after a cursor that is younger than this counts as a tail read. */
   private static final Duration TAIL = Duration.ofMinutes(10);
 
   private final InstantSource wall;

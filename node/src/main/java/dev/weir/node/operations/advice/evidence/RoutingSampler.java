@@ -18,8 +18,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Finds callers that send requests to other nodes than the channels' owners. It samples one request
- * in {@value #ONE_IN}, chosen by a hash of the request's times. Thread-safe.
+ * Finds callers that send requests to a Weir node that does not own the channel, and so must
+ * forward them. It samples one request in {@value #ONE_IN}, chosen by a hash of the request's
+ * times. Thread-safe.
  */
 public final class RoutingSampler implements AnswerListener {
 
@@ -29,10 +30,15 @@ public final class RoutingSampler implements AnswerListener {
   private static final int SAMPLE_BITS = 4;
   private static final int ONE_IN = 1 << SAMPLE_BITS;
 
-  /** A spread that is ending also sends reads past the owner, but only those of a few channels. */
+  /**
+   * Fewer channels prove nothing, because readers of a recently hot channel also bypass its owner.
+   */
   private static final int MIN_CHANNELS = 10;
 
-  /** A caller that ignores owners misses at least half, and one with a late table far fewer. */
+  /**
+   * The least percentage of forwarded requests. A caller that ignores owners causes at least 50,
+   * and one with an outdated range table far less.
+   */
   private static final int MIN_PERCENT = 25;
 
   private static final int CALLERS_NAMED = 3;

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Shows a finding once it has held for its rule's delay, and keeps it for the rule's linger time. A
- * finding's identity is its rule and subject. Not thread-safe.
+ * Keeps advice from flapping. Shows a finding once it has held for its rule's delay, and keeps it
+ * for the rule's linger time. A finding's identity is its rule and subject. Not thread-safe.
  */
 final class Debouncer {
 

@@ -16,7 +16,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The advice rules about whole regions. Of a stale region, only the override is evaluated. */
+/**
+ * The advice rules about whole regions. A region whose reports have stopped is stale. It gets
+ * advice only about that, and about an operator's override.
+ */
 final class RegionRules {
 
   /** Regions that start together need this long to find each other. */

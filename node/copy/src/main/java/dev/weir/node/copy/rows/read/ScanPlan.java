@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The slices that a scan has yet to read, in the table's order. A slice that fails is replaced by
- * smaller ones, or left out. It does no I/O.
+ * The slices that a scan has yet to read, in the table's order. A slice whose read fails, for
+ * example on too many tombstones, is replaced by smaller ones, or left out. It does no I/O.
  */
 final class ScanPlan {
   /**

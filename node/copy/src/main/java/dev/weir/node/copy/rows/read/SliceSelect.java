@@ -23,7 +23,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Selects a page of a slice, and tells the pacer how long that took. */
+/**
+ * Builds and runs the SELECT for one page of a {@link RowSlice}. It reports the latency to the
+ * {@link Pacer}, which slows the copy down under load.
+ */
 final class SliceSelect {
   /** Rows count as this large until a page shows their size. */
   private static final long UNSEEN_ROW_BYTES = 1 << 20;

@@ -11,7 +11,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Divides slices. The pieces are in the table's order, and hold each row exactly once. */
+/**
+ * Divides a token range or a partition that the database cannot read at once, for example because
+ * of its tombstones. The pieces are in the table's order, and hold each row exactly once.
+ */
 final class Slicer {
   private final List<Column> clustering;
   private final int partitionKeySize;

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Numbers the values of a clustering column in the database's order, to find values between two
- * others. Several values may share a position, but a greater value never has a lower one.
+ * others. {@link Slicer} cuts a partition at such values when a read of it fails. Several values
+ * may share a position, but a greater value never has a lower one.
  *
  * @param lowest the first position that {@code valueAt} takes
  * @param highest the last one

@@ -18,7 +18,7 @@ import java.util.List;
  */
 public record Column(int index, String name, DataType type, Role role, Kind kind, boolean timed) {
 
-  /** The column's position in the table. */
+  /** The column's role in the table. ASCENDING and DESCENDING are clustering columns. */
   public enum Role {
     PARTITION_KEY,
     ASCENDING,

@@ -18,9 +18,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Rechecks the rows of a range that a scan found different (suspects), because a write may have
- * been under way. A row differs if one of its cells differs at every read, and stays the same in
- * the target. A write under way has changed the target by then.
+ * Confirms the differences between a copy's source and target in one token range. It rereads the
+ * rows that a scan found different (suspects), because a write may have been under way. A row
+ * differs if one of its cells differs at every read, and stays the same in the target. A write
+ * under way has changed the target by then.
  *
  * <p>A target with rows of its own looks like many deletions. So the rows that only the target has
  * wait until the whole range is read. If there are too many, no repair deletes them.

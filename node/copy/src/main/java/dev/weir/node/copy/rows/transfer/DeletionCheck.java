@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Reads the source again before a repair deletes. A quorum can miss a write that one replica has
- * acknowledged, so the check reads all replicas. Thread-safe.
+ * Reads a copy's source again before rows or cells that it seems to lack are deleted from the
+ * target. A quorum can miss a write that one replica has acknowledged, so the check reads all
+ * replicas. Thread-safe.
  */
 final class DeletionCheck {
   /** After a failed read of all replicas, repairs that can do without one skip it this long. */

@@ -73,7 +73,10 @@ final class Repair {
     mend(List.of(first), marker);
   }
 
-  /** Renews the elements of a row that {@link #mend} has made equal in its values. */
+  /**
+   * Writes a row's collection elements again after {@link #mend}, because they may differ in TTLs
+   * that CQL cannot read.
+   */
   void renewElements(Look first) {
     if (!writer.renewals(first).isEmpty()) {
       boolean wasEqual = first.difference(0).isEmpty();

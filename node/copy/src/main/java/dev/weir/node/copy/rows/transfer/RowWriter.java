@@ -92,7 +92,8 @@ final class RowWriter {
    *
    * @param cells the row's; they get the times that the source does not return
    * @param inTarget reads the target's cells of the row, which only a long list needs
-   * @return false if the row's marker needs a rule; nothing is written then
+   * @return false if the row marker's TTL is unknown and {@code row-ttl} is not set; nothing is
+   *     written then
    */
   boolean copy(TableRow row, List<Cell> cells, Function<TableRow, List<Cell>> inTarget) {
     long oldest = oldestTime(cells, OLDEST_TIME);
@@ -130,7 +131,7 @@ final class RowWriter {
    *
    * @param known the row's marker, which {@link #mark} has written
    * @param isSecondRound whether a marker at the oldest time has been tried
-   * @throws IllegalStateException if the row's marker needs a rule
+   * @throws IllegalStateException if the row marker's TTL is unknown and {@code row-ttl} is not set
    */
   void mend(RowDifference difference, Optional<Marker> known, boolean isSecondRound) {
     TableRow row = difference.row();
@@ -194,7 +195,10 @@ final class RowWriter {
     return renewed;
   }
 
-  /** Renews what may expire earlier than the rule says. A list is written as a whole. */
+  /**
+   * Renews the elements that may expire earlier than {@code element-ttl} says. A list is written as
+   * a whole.
+   */
   private static List<Cell> renewalsByRule(Column column, TableRow target, long expiry) {
     List<Cell> elements = of(column, target.cells());
     long soon = expiry - RowDifference.EXPIRY_TOLERANCE_SECONDS;

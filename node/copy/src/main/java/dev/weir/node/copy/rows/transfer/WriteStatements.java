@@ -37,7 +37,7 @@ final class WriteStatements {
   /** The database refuses times in the statements of a counter table. */
   private final boolean takesTimes;
 
-  /** The position of each column's first marker among the assignments of its statement. */
+  /** The position of each column's first bind marker among the assignments of its statement. */
   private final int[] inInsert;
 
   private final int[] inUpdate;
