@@ -69,7 +69,8 @@ public final class Tls {
   }
 
   /**
-   * Returns a copy that presents a certificate. Reads no files yet.
+   * Returns a copy that presents a certificate. Reads no files yet. The copy drops a context given
+   * to {@link #of}, and then trusts the JDK's default authorities.
    *
    * @param certificates PEM file with the leaf certificate, then any intermediates
    * @param key PEM file with the unencrypted private key; restrict its permissions

@@ -31,8 +31,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * they all arrived before it started.
  *
  * <p>A statement that is slow on an idle database, such as a read across regions, gets its
- * successor after a quarter of that time. It does so only while its queries take no longer than on
- * the idle database.
+ * successor after a quarter of its idle latency. It does so only while its queries take less than
+ * 1.25 times that latency.
  *
  * <p>A query that waits in admission control has not started. It gets no successor, and serves all
  * reads that wait when it starts.
@@ -57,7 +57,9 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
   private static final long MIN_USUAL_NANOS = Duration.ofMillis(1).toNanos();
   private static final long FIRST_USUAL_NANOS = Duration.ofMillis(10).toNanos();
 
-  /** While queries run as fast as on an idle database, a read waits a quarter of that time. */
+  /**
+   * While queries run as fast as on an idle database, a read waits a quarter of its idle latency.
+   */
   private static final int CALM_PARTS = 4;
 
   private static final long MIN_CALM_NANOS = Duration.ofMillis(5).toNanos();

@@ -10,7 +10,8 @@ import java.util.Optional;
  * unreachable. The mark is an entry of the custom payload, because drivers log every warning.
  *
  * <p>An answer with warnings gets the mark as a warning instead. Java drivers with native-protocol
- * 1.5.1 cannot decode an answer that has both. Version 3 has neither.
+ * 1.5.1 cannot decode an answer that has both. CQL protocol version 3 has neither, so its answers
+ * stay unmarked.
  */
 public final class FallbackMark {
 

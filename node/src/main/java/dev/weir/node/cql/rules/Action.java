@@ -66,7 +66,10 @@ public sealed interface Action {
     }
   }
 
-  /** Tells how long their callers wait for an answer, in place of the driver's default. */
+  /**
+   * Declares the application's timeout, because CQL does not carry it. Without this rule, Weir
+   * assumes the driver's default.
+   */
   record Timeout(Duration time) implements Action {
     private static final Duration MOST = Duration.ofHours(1);
 

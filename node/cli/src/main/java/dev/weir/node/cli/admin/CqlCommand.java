@@ -38,8 +38,8 @@ public final class CqlCommand extends CommandGroup {
               + " to measure, only rules coalesce reads and WOULD SAVE is an estimate. THROTTLED"
               + " lists the partitions that were throttled in the last minute.",
       exitCodeList = {
-        " 0:done, whatever Weir saves",
-        " 1:failed, no member has an endpoint, or the reads of a member are missing",
+        " 0:done, even if coalescing saves no queries",
+        " 1:failed, no member has an endpoint, or a member did not report its reads",
         " 2:invalid command line",
         "69:no node answered",
       },

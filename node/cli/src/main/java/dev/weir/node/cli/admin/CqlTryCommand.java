@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
           + " last one. It also estimates the saving with a database 10 and 100 times slower.",
     },
     exitCodeList = {
-      " 0:done, whatever Weir saves",
+      " 0:done, even if coalescing saves no queries",
       " 1:failed",
       " 2:invalid command line",
       "69:the database did not accept the connection",

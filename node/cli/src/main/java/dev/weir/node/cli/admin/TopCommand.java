@@ -39,7 +39,7 @@ import picocli.CommandLine.Option;
     },
     exitCodeList = {
       " 0:done",
-      " 1:failed, or the reads of a member are missing",
+      " 1:failed, or a member did not report its reads",
       " 2:invalid command line",
       "69:no node answered",
     },
