@@ -109,8 +109,8 @@ final class RegionSelector {
    */
   OptionalInt choose(
       Optional<ChannelId> channel, boolean elsewhere, IntPredicate fits, long nowNanos) {
-    boolean homeFirst = !elsewhere && hasHome(channel, nowNanos);
-    if (homeFirst && fits.test(HOME)) {
+    boolean localFirst = !elsewhere && hasHome(channel, nowNanos);
+    if (localFirst && fits.test(HOME)) {
       return OptionalInt.of(HOME);
     }
     for (int region = HOME + 1; region < regions; region++) {
@@ -118,7 +118,7 @@ final class RegionSelector {
         return OptionalInt.of(region);
       }
     }
-    return !homeFirst && fits.test(HOME) ? OptionalInt.of(HOME) : OptionalInt.empty();
+    return !localFirst && fits.test(HOME) ? OptionalInt.of(HOME) : OptionalInt.empty();
   }
 
   private boolean hasHome(Optional<ChannelId> channel, long nowNanos) {

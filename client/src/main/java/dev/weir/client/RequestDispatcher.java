@@ -167,14 +167,14 @@ final class RequestDispatcher implements EventLoop.Recovery {
 
   /** Applies a range table of the local region, unless a newer one is known. */
   void updateTable(RangeTable table) {
-    loop.execute(() -> router.home().updateTable(table));
+    loop.execute(() -> router.local().updateTable(table));
   }
 
   /** Replaces the local region's contact points. */
   void updateContacts(List<NodeAddress> contacts) {
     loop.execute(() -> {
       replacedContacts = Optional.of(contacts);
-      router.home().pool().setContacts(contacts);
+      router.local().pool().setContacts(contacts);
     });
   }
 
@@ -313,8 +313,8 @@ final class RequestDispatcher implements EventLoop.Recovery {
     RequestRouter next = newRouter.get();
     router = next;
     previous.close();
-    replacedContacts.ifPresent(next.home().pool()::setContacts);
-    previous.home().table().ifPresent(next.home()::updateTable);
+    replacedContacts.ifPresent(next.local().pool()::setContacts);
+    previous.local().table().ifPresent(next.local()::updateTable);
     next.start();
     for (PendingRequest request : List.copyOf(all)) {
       resubmit(request, suspect.filter(request::equals).isPresent());

@@ -88,7 +88,7 @@ final class RequestRouter {
     states = currentStates();
   }
 
-  NodeRouter home() {
+  NodeRouter local() {
     return regions.get(RegionSelector.HOME);
   }
 
@@ -96,7 +96,7 @@ final class RequestRouter {
   void route(PendingRequest request) {
     Optional<NodeId> pinned = request.pinnedNode();
     Optional<Target> target =
-        pinned.isPresent() ? home().selectPinned(pinned.get()) : select(request, failFast);
+        pinned.isPresent() ? local().selectPinned(pinned.get()) : select(request, failFast);
     if (target.isPresent()) {
       target.get().send(request);
     } else if (pinned.isPresent()) {
@@ -118,8 +118,8 @@ final class RequestRouter {
             ? bestRegion(request, pool -> pool.firstUntried(request).isPresent())
                 .or(() -> bestRegion(request, ConnectionPool::isReachable))
                 .or(() -> bestRegion(request, pool -> pool.firstReady().isPresent()))
-                .orElse(home())
-            : home();
+                .orElse(local())
+            : local();
     return region.select(request).filter(target -> !healthyOnly || target.connection().isHealthy());
   }
 
@@ -192,13 +192,13 @@ final class RequestRouter {
 
   /** Requests that waited for an untried node return to a connected one if none is left to dial. */
   void onDialFailed() {
-    List<PendingRequest> stranded =
+    List<PendingRequest> unroutable =
         waiting.stream()
             .filter(
-                each -> isAnyReady() && !hasUntried(each) && !home().pool().connectToUntried(each))
+                each -> isAnyReady() && !hasUntried(each) && !local().pool().connectToUntried(each))
             .toList();
-    stranded.forEach(waiting::remove);
-    stranded.forEach(this::route);
+    unroutable.forEach(waiting::remove);
+    unroutable.forEach(this::route);
   }
 
   /** Gives waiting and stalled requests another chance after the connections have changed. */
@@ -253,7 +253,7 @@ final class RequestRouter {
   private void retryAtUntriedNode(PendingRequest request, WeirException cause) {
     if (request.tries() < maxTries && hasUntried(request)) {
       route(request);
-    } else if (request.tries() < maxTries && home().pool().connectToUntried(request)) {
+    } else if (request.tries() < maxTries && local().pool().connectToUntried(request)) {
       waiting.add(request);
     } else {
       dispatcher.fail(request, cause);
@@ -304,7 +304,7 @@ final class RequestRouter {
   }
 
   void onFrame(NodeRouter region, NodeAddress node, ResponseFrame frame) {
-    if (frame.away().isPresent() && region == home() && hasRemoteRegions()) {
+    if (frame.away().isPresent() && region == local() && hasRemoteRegions()) {
       selector.advise(frame.away().getAsInt(), timers.nowNanos());
       if (!refreshScheduled) {
         publishStates();
@@ -318,11 +318,11 @@ final class RequestRouter {
     if (closed) {
       return;
     }
-    Reachability home = home().pool().reachability();
-    selector.update(home, timers.nowNanos());
-    home().pool().rejection().ifPresent(dispatcher.connected()::completeExceptionally);
-    boolean remoteSuffices = headStartOver || home == Reachability.GONE;
-    if (home == Reachability.REACHED || (remoteSuffices && isRemoteReachable())) {
+    Reachability local = local().pool().reachability();
+    selector.update(local, timers.nowNanos());
+    local().pool().rejection().ifPresent(dispatcher.connected()::completeExceptionally);
+    boolean remoteSuffices = headStartOver || local == Reachability.GONE;
+    if (local == Reachability.REACHED || (remoteSuffices && isRemoteReachable())) {
       dispatcher.connected().complete(null);
     }
     publishStates();
@@ -332,7 +332,7 @@ final class RequestRouter {
     states = currentStates();
     boolean shifting =
         hasRemoteRegions()
-            && home().pool().isReachable()
+            && local().pool().isReachable()
             && selector.share(timers.nowNanos()) < RegionSelector.ALL;
     if (shifting && !refreshScheduled) {
       refreshScheduled = true;
@@ -344,7 +344,7 @@ final class RequestRouter {
     refreshScheduled = false;
     if (selector.isAdvised(timers.nowNanos())) {
       // An evacuated region gets no requests, so only a pong can renew its advice.
-      home().pool().firstHealthy().ifPresent(NodeConnection::ping);
+      local().pool().firstHealthy().ifPresent(NodeConnection::ping);
     }
     publishStates();
   }
@@ -356,11 +356,11 @@ final class RequestRouter {
     for (NodeRouter region : regions) {
       boolean reachable = region.pool().isReachable();
       int share = reachable ? unassigned : 0;
-      if (reachable && region == home() && isRemoteReachable()) {
+      if (reachable && region == local() && isRemoteReachable()) {
         share = selector.share(timers.nowNanos());
       }
       unassigned -= share;
-      current.add(new RegionState(region.region(), region == home(), reachable, share));
+      current.add(new RegionState(region.region(), region == local(), reachable, share));
     }
     return List.copyOf(current);
   }

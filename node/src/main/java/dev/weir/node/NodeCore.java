@@ -128,7 +128,7 @@ public final class NodeCore implements AutoCloseable {
                   clocks.guardIds(idGenerator),
                   clocks.guardLeases(leases),
                   pipeline.hotChannels()::spread,
-                  overrides::awayFraction,
+                  overrides::awayPercent,
                   observers),
               serverSecurity.authenticator(),
               clock,

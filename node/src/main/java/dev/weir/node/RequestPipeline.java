@@ -229,7 +229,7 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
     var clocks = new Clocks(ticker, platform.wall());
     var stage =
         new Failover(
-            targets, config.failover(), overrides::awayFraction, decision, budget, clocks, metrics);
+            targets, config.failover(), overrides::awayPercent, decision, budget, clocks, metrics);
     metrics.watch(stage);
     metrics.watch(budget);
     return stage;

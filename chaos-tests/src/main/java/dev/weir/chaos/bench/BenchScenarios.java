@@ -57,7 +57,7 @@ final class BenchScenarios {
     }
     Map<String, SideBySideScenario> all = new LinkedHashMap<>();
     for (String name : names.split(",", -1)) {
-      all.put(name, coalescing(name));
+      all.put(name, sideBySide(name));
     }
     return (context, options) -> runAll(all, context, options);
   }
@@ -84,7 +84,7 @@ final class BenchScenarios {
     return worst;
   }
 
-  private static SideBySideScenario coalescing(String name) {
+  private static SideBySideScenario sideBySide(String name) {
     if (named(name) instanceof SideBySideScenario scenario) {
       return scenario;
     }

@@ -219,8 +219,8 @@ final class CqlSetup implements AutoCloseable {
   }
 
   /** Limits the database to this fraction of one processor. */
-  CpuQuota limitDatabase(double coalescingMode) {
-    return region.cluster().faults().limitDatabase(region.plan(), coalescingMode);
+  CpuQuota limitDatabase(double fraction) {
+    return region.cluster().faults().limitDatabase(region.plan(), fraction);
   }
 
   Freeze freeze(long pid) {

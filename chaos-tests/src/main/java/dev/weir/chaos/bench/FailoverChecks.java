@@ -106,12 +106,13 @@ final class FailoverChecks {
     invalid.addAll(run.inconclusive());
     run.aborted().ifPresent(invalid::add);
     PhaseTimes times = run.times();
-    for (int home : List.of(EU, US)) {
+    for (int callersRegion : List.of(EU, US)) {
       // The fault may hit requests that are still in flight.
       Predicate<Operation> completed =
-          DrillRecording.callersOf(home).and(each -> each.span().endedNanos() - times.fault() < 0);
+          DrillRecording.callersOf(callersRegion)
+              .and(each -> each.span().endedNanos() - times.fault() < 0);
       var before = OperationStats.of(run.history(), times.baseline(), times.fault(), completed);
-      String text = "baseline of %s: %s".formatted(REGIONS.get(home), before);
+      String text = "baseline of %s: %s".formatted(REGIONS.get(callersRegion), before);
       require(before.failed() == 0 && before.awayFraction() < 0.01, "unhealthy " + text);
       note(text);
     }
@@ -231,13 +232,13 @@ final class FailoverChecks {
     PhaseTimes times = run.times();
     long baseline = times.fault() - times.baseline();
     boolean done = true;
-    for (int home : List.of(EU, US)) {
+    for (int callersRegion : List.of(EU, US)) {
       done &=
           compareP99(
-              cut + ": p99 in " + REGIONS.get(home),
-              run.before(home).p99Millis(),
-              run.stats(home, times.fault() + SECOND, times.heal()).p99Millis(),
-              run.stats(home, times.end() - baseline, times.end()).p99Millis(),
+              cut + ": p99 in " + REGIONS.get(callersRegion),
+              run.before(callersRegion).p99Millis(),
+              run.stats(callersRegion, times.fault() + SECOND, times.heal()).p99Millis(),
+              run.stats(callersRegion, times.end() - baseline, times.end()).p99Millis(),
               lastTry);
     }
     add(none(cut + ": failed", run.during(EU).failed() + run.during(US).failed()));

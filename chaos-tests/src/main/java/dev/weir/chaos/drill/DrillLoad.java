@@ -85,7 +85,7 @@ final class DrillLoad implements AutoCloseable {
     this.ticker = ticker;
     LoadSpec settings = spec.load();
     random = new SplittableRandom(settings.seed());
-    List<RegionalClient> localRegions = new ArrayList<>();
+    List<RegionalClient> regionalClients = new ArrayList<>();
     for (RegionEndpoints target : targets) {
       WeirClient client =
           Eventually.untilAvailable(
@@ -93,7 +93,7 @@ final class DrillLoad implements AutoCloseable {
       // Hot reads stand for many processes, so each must reach a node.
       client.setReadSharing(settings.hotReads() == 0);
       clients.add(client);
-      localRegions.add(new RegionalClient(target.number(), client));
+      regionalClients.add(new RegionalClient(target.number(), client));
     }
     SessionBehaviour behaviour =
         new SessionBehaviour(
@@ -106,7 +106,7 @@ final class DrillLoad implements AutoCloseable {
             .repeating(REPEATS);
     load =
         new SessionLoad(
-            localRegions,
+            regionalClients,
             new SessionLoadConfig(
                 settings.sessions(),
                 OPERATIONS,

@@ -35,8 +35,8 @@ record RunningDrill(long pid, String drill, String phase) {
   private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
   /** Returns the state directory below Weir's home. */
-  static Path directory(Path localRegion) {
-    return new WeirHome(localRegion).workDirectory("drill");
+  static Path directory(Path home) {
+    return new WeirHome(home).workDirectory("drill");
   }
 
   /** Returns the file whose existence stops the drill. */

@@ -179,12 +179,12 @@ public final class Simulation {
   }
 
   private SessionLoad load() {
-    List<RegionalClient> localRegions = new ArrayList<>();
+    List<RegionalClient> regionalClients = new ArrayList<>();
     for (SimClient client : cluster.clients()) {
-      localRegions.add(new RegionalClient(client.region(), client.client()));
+      regionalClients.add(new RegionalClient(client.region(), client.client()));
     }
     return new SessionLoad(
-        localRegions,
+        regionalClients,
         new SessionLoadConfig(
             plan.load().sessions(),
             plan.operations(),

@@ -95,7 +95,7 @@ final class LoadSession {
     this.latest = new LatestWrites(random);
     this.current =
         new CurrentSession(
-            number, localRegion, load.localRegions().get(localRegion).client().session());
+            number, localRegion, load.regionalClients().get(localRegion).client().session());
   }
 
   /** Starts the next operation, if any remain. Never blocks. */
@@ -109,7 +109,8 @@ final class LoadSession {
       return;
     }
     if (!overlappingRead.isPending() && random.nextDouble() < load.behaviour().switches()) {
-      resumeFrom(current.number(), random.nextInt(load.localRegions().size()), current.session());
+      resumeFrom(
+          current.number(), random.nextInt(load.regionalClients().size()), current.session());
     }
     RareBehaviour rare = load.behaviour().rare();
     if (random.nextDouble() < MOVES_ON) {
@@ -169,7 +170,7 @@ final class LoadSession {
         new CurrentSession(
             number,
             localRegion,
-            load.localRegions().get(localRegion).client().session(from.token()));
+            load.regionalClients().get(localRegion).client().session(from.token()));
   }
 
   private void append() {
@@ -382,11 +383,11 @@ final class LoadSession {
 
   private RequestOptions terms(ReadLevel level, Durability durability) {
     return new RequestOptions(
-        load.localRegions().get(current.localRegion()).region(), level, durability);
+        load.regionalClients().get(current.localRegion()).region(), level, durability);
   }
 
   private WeirClient client() {
-    return load.localRegions().get(current.localRegion()).client();
+    return load.regionalClients().get(current.localRegion()).client();
   }
 
   /**

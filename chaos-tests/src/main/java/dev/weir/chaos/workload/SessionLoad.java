@@ -36,7 +36,7 @@ public final class SessionLoad {
 
   private static final Duration AFTER_FAILURE = Duration.ofMillis(20);
 
-  private final List<RegionalClient> localRegions;
+  private final List<RegionalClient> regionalClients;
   private final SessionLoadConfig config;
   private final Ticker ticker;
   private final Pacing pacing;
@@ -61,24 +61,27 @@ public final class SessionLoad {
   /**
    * Creates a load that runs in real time.
    *
-   * @param localRegions assigned to the sessions round robin
+   * @param regionalClients assigned to the sessions round robin
    * @param executor runs the sessions, which never block
    */
   public SessionLoad(
-      List<RegionalClient> localRegions,
+      List<RegionalClient> regionalClients,
       SessionLoadConfig config,
       Ticker ticker,
       Executor executor) {
-    this(localRegions, config, ticker, Pacing.on(executor));
+    this(regionalClients, config, ticker, Pacing.on(executor));
   }
 
   public SessionLoad(
-      List<RegionalClient> localRegions, SessionLoadConfig config, Ticker ticker, Pacing pacing) {
-    this.localRegions = List.copyOf(localRegions);
+      List<RegionalClient> regionalClients,
+      SessionLoadConfig config,
+      Ticker ticker,
+      Pacing pacing) {
+    this.regionalClients = List.copyOf(regionalClients);
     this.config = config;
     this.ticker = ticker;
     this.pacing = pacing;
-    this.newestShown = new AtomicLongArray(localRegions.size());
+    this.newestShown = new AtomicLongArray(regionalClients.size());
     this.thinkTime = config.behaviour().thinkTime();
     this.thinksAfterFailure = thinkTime.compareTo(AFTER_FAILURE) > 0 ? thinkTime : AFTER_FAILURE;
     this.sessionsBegun = new AtomicInteger(config.sessions());
@@ -87,7 +90,7 @@ public final class SessionLoad {
     this.sessions =
         IntStream.range(0, config.sessions())
             .mapToObj(number ->
-                new LoadSession(number, number % localRegions.size(), this, random.split()))
+                new LoadSession(number, number % regionalClients.size(), this, random.split()))
             .toList();
   }
 
@@ -253,8 +256,8 @@ public final class SessionLoad {
     return config.behaviour();
   }
 
-  List<RegionalClient> localRegions() {
-    return localRegions;
+  List<RegionalClient> regionalClients() {
+    return regionalClients;
   }
 
   /** Returns an unused session number. */
@@ -272,7 +275,7 @@ public final class SessionLoad {
       return sessions.get(any);
     }
     int localRegion = asking.localRegion();
-    int place = any - any % localRegions.size() + localRegion;
+    int place = any - any % regionalClients.size() + localRegion;
     if (place >= sessions.size()) {
       place = localRegion;
     }

@@ -121,13 +121,13 @@ class OverridesTest {
       cluster.nodes().forEach(SimNode::start);
       runUntil(cluster::agrees);
       client = cluster.client(0).client();
-      List<RegionalClient> localRegions =
+      List<RegionalClient> regionalClients =
           List.of(new RegionalClient(0, client), new RegionalClient(1, cluster.client(1).client()));
       advance();
       LoadPlan plan = PlanGenerator.load(seed, Duration.ofMinutes(2), drawn.regions());
       load =
           new SessionLoad(
-              localRegions,
+              regionalClients,
               new SessionLoadConfig(
                   plan.sessions(), 1_000_000, 1, plan.channels(), seed, plan.behaviour()),
               events.ticker(),

@@ -52,14 +52,14 @@ public final class Failover implements RequestHandler, SharedStage {
   /**
    * Creates the stage.
    *
-   * @param awayFraction the percentage of message channels that an operator has evacuated to remote
+   * @param awayPercent the percentage of message channels that an operator has evacuated to remote
    *     regions; read for every request
    * @param budget pays for retries and hedges; every caller's request deposits into it
    */
   public Failover(
       FailoverTargets targets,
       FailoverSettings settings,
-      IntSupplier awayFraction,
+      IntSupplier awayPercent,
       RegionDecision decision,
       RetryBudget budget,
       Clocks clocks,
@@ -68,7 +68,7 @@ public final class Failover implements RequestHandler, SharedStage {
     this.timeline = new TransitionLog(clocks, events);
     this.context =
         new FailoverContext(
-            new GuardedLocalRegion(targets, settings, awayFraction, clocks, timeline),
+            new GuardedLocalRegion(targets, settings, awayPercent, clocks, timeline),
             targets.remotes().stream()
                 .map(remote -> new GuardedRemoteRegion(remote, settings, clocks.ticker(), timeline))
                 .toList(),

@@ -25,7 +25,7 @@ public final class FailoverMetrics implements FailoverEvents {
           .gauge("weir.failover.state")
           .label("region")
           .help("The region's circuit breaker: 0 closed, 1 returning, 2 half-open, 3 open.");
-  public static final Metric TRAFFIC_FRACTION =
+  public static final Metric TRAFFIC_PERCENT =
       METRICS
           .gauge("weir.failover.share.percent")
           .label("region")
@@ -99,7 +99,7 @@ public final class FailoverMetrics implements FailoverEvents {
       Region region = initial.region();
       Supplier<RegionStatus> status = () -> of(failover.status(), region);
       STATE.observe(registry, () -> number(status.get()), region.name());
-      TRAFFIC_FRACTION.observe(registry, () -> status.get().trafficPercent(), region.name());
+      TRAFFIC_PERCENT.observe(registry, () -> status.get().trafficPercent(), region.name());
       IN_FLIGHT.observe(registry, () -> status.get().inFlight(), region.name());
     }
     OPEN_CHANNELS.observe(registry, () -> (double) failover.status().openChannels());

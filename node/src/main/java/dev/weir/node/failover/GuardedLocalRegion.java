@@ -20,7 +20,7 @@ final class GuardedLocalRegion extends GuardedRegion {
 
   private final FailoverSettings settings;
   private final Ticker ticker;
-  private final IntSupplier awayFraction;
+  private final IntSupplier awayPercent;
 
   /** Without remote regions, an open breaker would only turn slow answers into errors. */
   private final boolean singleRegion;
@@ -41,14 +41,14 @@ final class GuardedLocalRegion extends GuardedRegion {
   GuardedLocalRegion(
       FailoverTargets targets,
       FailoverSettings settings,
-      IntSupplier awayFraction,
+      IntSupplier awayPercent,
       Clocks clocks,
       TransitionLog timeline) {
     super(targets.local(), settings.localInFlight());
     this.singleRegion = targets.remotes().isEmpty();
     this.settings = settings;
     this.ticker = clocks.ticker();
-    this.awayFraction = awayFraction;
+    this.awayPercent = awayPercent;
     this.breaker = new RegionBreaker(target.region(), settings, clocks, timeline);
     this.channels = new ChannelBreakers(settings.channels(), ticker);
     this.probe = new TimedProbe(targets.probe(), ticker);
@@ -62,17 +62,17 @@ final class GuardedLocalRegion extends GuardedRegion {
    * locally.
    */
   boolean serves(int place) {
-    return place < fraction();
+    return place < percent();
   }
 
   /** The percentage of channels that are neither evacuated nor failed over. */
-  private int fraction() {
-    return singleRegion ? ALL : admittedFraction();
+  private int percent() {
+    return singleRegion ? ALL : admittedPercent();
   }
 
-  private int admittedFraction() {
+  private int admittedPercent() {
     return Math.min(
-        bestRegion ? ALL : breaker.fraction(), ALL - Math.clamp(awayFraction.getAsInt(), 0, ALL));
+        bestRegion ? ALL : breaker.percent(), ALL - Math.clamp(awayPercent.getAsInt(), 0, ALL));
   }
 
   /** Whether the breaker is open and a remote region could do better. */
@@ -248,7 +248,7 @@ final class GuardedLocalRegion extends GuardedRegion {
         region(),
         true,
         breaker.state(),
-        admittedFraction(),
+        admittedPercent(),
         breaker.sinceMicros(),
         breaker.why(),
         inFlight(),

@@ -63,7 +63,7 @@ final class RegionBreaker {
   private long goodProbesInARow;
 
   private volatile BreakerState state = BreakerState.CLOSED;
-  private volatile int fraction = 100;
+  private volatile int percent = 100;
   private volatile long sinceMicros;
   private volatile String why = "";
 
@@ -140,8 +140,8 @@ final class RegionBreaker {
   }
 
   /** The percentage of channels that may go to the region. */
-  int fraction() {
-    return fraction;
+  int percent() {
+    return percent;
   }
 
   /** When the state was entered, in Unix microseconds; 0 for the initial state. */
@@ -238,8 +238,8 @@ final class RegionBreaker {
   }
 
   private void step(int next) {
-    if (next != fraction) {
-      fraction = next;
+    if (next != percent) {
+      percent = next;
       move(
           next == 100 ? BreakerState.CLOSED : BreakerState.RETURNING,
           next + " % of the channels are back");
@@ -252,11 +252,11 @@ final class RegionBreaker {
     }
     if (window.getState() == CircuitBreaker.State.CLOSED) {
       gradualReturn.begin(nowNanos);
-      fraction = gradualReturn.share(nowNanos);
+      percent = gradualReturn.share(nowNanos);
       move(
           BreakerState.RETURNING,
           "%d probes in a row were good, %d %% of the channels are back"
-              .formatted(GOOD_PROBES, fraction));
+              .formatted(GOOD_PROBES, percent));
     }
   }
 
@@ -271,7 +271,7 @@ final class RegionBreaker {
       window.transitionToOpenState();
     }
     gradualReturn.recordOutage(nowNanos);
-    fraction = 0;
+    percent = 0;
     move(
         BreakerState.OPEN,
         "%s; the hold-down is %d ms".formatted(reason, gradualReturn.holdDown().toMillis()));

@@ -126,7 +126,7 @@ public final class RegionOperations {
 
   private boolean setsOverride(Region region, RegionCommand command, Instant now) {
     return command instanceof RegionCommand.Repaired
-        ? overrides.known().of(region).filter(last -> last.awayFraction(now) > 0).isPresent()
+        ? overrides.known().of(region).filter(last -> last.awayPercent(now) > 0).isPresent()
         : !(command instanceof RegionCommand.Forget);
   }
 

@@ -78,7 +78,7 @@ record RegionViewMapper(Region local, OverrideSet overrides, Instant now) {
         !override.hasExpired(now) && !(override.action() instanceof RegionOverride.Serve),
         evacuation.map(RegionOverride.Evacuate::steps).orElse(List.of()),
         evacuation.map(some -> some.each().toMillis()).orElse(0L),
-        override.awayFraction(now),
+        override.awayPercent(now),
         override.setAt().toString(),
         override.expiresAt().map(Instant::toString),
         override.expiresAt().map(at -> Math.max(0, Duration.between(now, at).toMillis())),

@@ -163,7 +163,7 @@ final class HistoryReader {
   }
 
   private CompletionStage<IndexedScan> withInitial(
-      Source source, MessageTable.HomeRows read, Budget budget) {
+      Source source, MessageTable.InitialRows read, Budget budget) {
     BucketScan.Bounds bounds = source.down(Long.MAX_VALUE);
     Bucket initialBucket = initialBucketOf(source.layout);
     if (!newest.isNewest(initialBucket)) {

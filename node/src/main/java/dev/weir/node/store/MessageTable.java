@@ -49,7 +49,7 @@ final class MessageTable {
   private record Fetched(AsyncResultSet page, boolean manyTombstones) {}
 
   /** The head row of an initial bucket and its newest messages. */
-  record HomeRows(HeadRow head, Rows rows) {}
+  record InitialRows(HeadRow head, Rows rows) {}
 
   /** The statements of one direction. A read without id bounds costs the database less. */
   private record Selects(
@@ -187,7 +187,7 @@ final class MessageTable {
   }
 
   /** Reads a channel's head row and at least {@code limit} rows below it, if there are as many. */
-  CompletionStage<HomeRows> selectInitial(ChannelId channel, int limit, Call call) {
+  CompletionStage<InitialRows> selectInitial(ChannelId channel, int limit, Call call) {
     int withHead = limit + 1;
     BoundStatement statement =
         selectInitial
@@ -211,7 +211,7 @@ final class MessageTable {
               rows.add(stored);
             }
           }
-          return new HomeRows(head, new Rows(rows, complete, fetched.manyTombstones));
+          return new InitialRows(head, new Rows(rows, complete, fetched.manyTombstones));
         });
   }
 

@@ -172,7 +172,7 @@ final class FailoverFixture implements FailoverEvents, RegionDecision {
         new Failover(
             new FailoverTargets(eu, HOME, this::probe, List.copyOf(peers)),
             settings,
-            this::awayFraction,
+            this::awayPercent,
             this,
             budget,
             new Clocks(() -> nowNanos, () -> Instant.EPOCH.plusNanos(nowNanos)),
@@ -180,7 +180,7 @@ final class FailoverFixture implements FailoverEvents, RegionDecision {
   }
 
   /** Called before each request's first attempt. */
-  private int awayFraction() {
+  private int awayPercent() {
     Runnable now = meanwhile;
     meanwhile = () -> {};
     now.run();

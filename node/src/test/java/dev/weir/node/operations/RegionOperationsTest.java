@@ -71,11 +71,11 @@ class RegionOperationsTest {
     assertThat(ordered.kept()).isTrue();
     assertThat(ordered.order().awayShare()).isEqualTo(10);
     assertThat(ordered.order().expiresInMillis()).contains(7_200_000L);
-    assertThat(book.awayFraction()).isEqualTo(10);
+    assertThat(book.awayPercent()).isEqualTo(10);
     assertThat(table.kept().of(EU)).map(RegionOverride::number).contains(3);
 
     assertThat(desk.override("eu", new RegionCommand.Restore(), "me").order().inForce()).isFalse();
-    assertThat(book.awayFraction()).isZero();
+    assertThat(book.awayPercent()).isZero();
   }
 
   @Test

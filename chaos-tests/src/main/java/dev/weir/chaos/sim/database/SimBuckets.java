@@ -55,7 +55,7 @@ final class SimBuckets {
   private long nextProposalNanos;
 
   /** What one read of a channel's initial bucket returns. */
-  private record Home(Map<Change, Boolean> log, Page page) {}
+  private record InitialBucket(Map<Change, Boolean> log, Page page) {}
 
   SimBuckets(
       StorageFormat format,
@@ -99,7 +99,7 @@ final class SimBuckets {
             request.channel().value(),
             call,
             merged ->
-                new Home(
+                new InitialBucket(
                     SimChangeLog.entries(merged),
                     InMemoryPaging.page(request, merged.seenWith(unchanged))))
         .thenCompose(initialBucket ->

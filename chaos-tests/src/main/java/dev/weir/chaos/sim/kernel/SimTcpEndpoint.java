@@ -39,11 +39,11 @@ public final class SimTcpEndpoint {
     other = far;
     far.other = this;
     TcpPipe away = new TcpPipe(network, there, this, far);
-    TcpPipe localRegion = new TcpPipe(network, back, far, this);
+    TcpPipe returnPipe = new TcpPipe(network, back, far, this);
     out = away;
-    in = localRegion;
+    in = returnPipe;
     far.in = away;
-    far.out = localRegion;
+    far.out = returnPipe;
   }
 
   void connected() {

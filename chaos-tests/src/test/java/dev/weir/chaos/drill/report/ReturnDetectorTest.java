@@ -16,29 +16,29 @@ import org.junit.jupiter.api.Test;
 class ReturnDetectorTest {
 
   private final RecordedHistory history = new RecordedHistory();
-  private final ReturnDetector localRegion = new ReturnDetector(history, 0);
+  private final ReturnDetector detector = new ReturnDetector(history, 0);
 
   @Test
   void back_fromTheFirstSecondOn_thatIsAllLocal() {
     answers(0, 2_000, 0);
     answers(2_000, 3_000, 50);
     answers(3_000, 5_000, 100);
-    assertThat(localRegion.at(0, nanos(5_000))).hasValue(nanos(3_000));
+    assertThat(detector.at(0, nanos(5_000))).hasValue(nanos(3_000));
   }
 
   @Test
   void halfASecond_isNotBack() {
     answers(0, 2_000, 0);
     answers(2_000, 2_500, 100);
-    assertThat(localRegion.at(0, nanos(2_500))).isEmpty();
+    assertThat(detector.at(0, nanos(2_500))).isEmpty();
     answers(2_500, 3_500, 0);
-    assertThat(localRegion.at(0, nanos(3_500))).isEmpty();
+    assertThat(detector.at(0, nanos(3_500))).isEmpty();
   }
 
   @Test
   void silence_isNotBack() {
     answers(0, 1_000, 0);
-    assertThat(localRegion.at(nanos(1_000), nanos(5_000))).isEmpty();
+    assertThat(detector.at(nanos(1_000), nanos(5_000))).isEmpty();
   }
 
   @Test
@@ -47,14 +47,14 @@ class ReturnDetectorTest {
     answers(1_000, 2_000, 25);
     answers(2_000, 2_500, 50);
     answers(2_500, 4_000, 100);
-    assertThat(localRegion.steps(0, nanos(4_000))).isEqualTo(3);
+    assertThat(detector.steps(0, nanos(4_000))).isEqualTo(3);
   }
 
   @Test
   void allAtOnce_isNoStep() {
     answers(0, 1_000, 0);
     answers(1_000, 3_000, 100);
-    assertThat(localRegion.steps(0, nanos(3_000))).isZero();
+    assertThat(detector.steps(0, nanos(3_000))).isZero();
   }
 
   private void answers(long fromMillis, long toMillis, int percentOfHome) {

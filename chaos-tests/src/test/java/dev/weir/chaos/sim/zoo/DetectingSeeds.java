@@ -54,9 +54,9 @@ record DetectingSeeds(Map<String, Long> byBug) {
   }
 
   /** Writes the table to the test resources in the source tree. */
-  void write(Path localRegion) throws IOException {
+  void write(Path checkout) throws IOException {
     Path folder =
-        localRegion
+        checkout
             .resolve("chaos-tests/src/test/resources")
             .resolve(DetectingSeeds.class.getPackageName().replace('.', '/'));
     Files.writeString(folder.resolve(FILE), text());

@@ -87,10 +87,7 @@ public record EvacuationPreflight(
   private static Optional<String> problem(
       RemoteRegionStatus region, OverrideSet overrides, Instant now) {
     boolean away =
-        overrides
-            .of(region.region())
-            .filter(override -> override.awayFraction(now) > 0)
-            .isPresent();
+        overrides.of(region.region()).filter(override -> override.awayPercent(now) > 0).isPresent();
     boolean lost =
         overrides.of(region.region()).filter(override -> override.isLost(now)).isPresent();
     if (away || lost) {

@@ -16,7 +16,7 @@ public record Orders(boolean evacuated, boolean lost, boolean failoverRegionLost
   public static Orders of(
       OverrideSet overrides, Region localRegion, Region failoverRegion, Instant now) {
     return new Orders(
-        overrides.of(localRegion).filter(override -> override.awayFraction(now) > 0).isPresent(),
+        overrides.of(localRegion).filter(override -> override.awayPercent(now) > 0).isPresent(),
         overrides.of(localRegion).filter(override -> override.isLost(now)).isPresent(),
         overrides.of(failoverRegion).filter(override -> override.isLost(now)).isPresent());
   }

@@ -40,16 +40,16 @@ public interface RegionDecision {
    * Returns the decision of a node whose {@code LOCAL_*} statements always run in the local region.
    */
   static RegionDecision atLocal() {
-    ModeLease localRegion = new ModeLease(RoutingMode.HOME, LwtRegion.HOME, false);
+    ModeLease alwaysLocal = new ModeLease(RoutingMode.HOME, LwtRegion.HOME, false);
     return new RegionDecision() {
       @Override
       public ModeLease enter(boolean writes) {
-        return localRegion;
+        return alwaysLocal;
       }
 
       @Override
       public ModeLease current() {
-        return localRegion;
+        return alwaysLocal;
       }
 
       @Override

@@ -83,7 +83,7 @@ public record RegionOverride(
     }
 
     /** Returns the percentage sent elsewhere at this time after the start. */
-    int fraction(Duration since) {
+    int percent(Duration since) {
       if (since.isNegative()) {
         return steps.getFirst();
       }
@@ -120,12 +120,12 @@ public record RegionOverride(
   }
 
   /** Returns the percentage of the region's requests to send elsewhere; 0 after expiry. */
-  public int awayFraction(Instant now) {
+  public int awayPercent(Instant now) {
     if (hasExpired(now)) {
       return 0;
     }
     return switch (action) {
-      case Evacuate evacuate -> evacuate.fraction(Duration.between(setAt, now));
+      case Evacuate evacuate -> evacuate.percent(Duration.between(setAt, now));
       case Serve _, Lost _ -> 0;
     };
   }

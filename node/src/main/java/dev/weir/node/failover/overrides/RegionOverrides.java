@@ -72,11 +72,11 @@ public final class RegionOverrides implements AutoCloseable {
   }
 
   /** Returns the percentage of client requests that the local region must send elsewhere. */
-  public int awayFraction() {
+  public int awayPercent() {
     return known
         .get()
         .of(localRegion)
-        .map(override -> override.awayFraction(wall.instant()))
+        .map(override -> override.awayPercent(wall.instant()))
         .orElse(0);
   }
 

@@ -222,7 +222,7 @@ final class SnapshotBuilder {
     return Optional.of(
         new ActiveOverride(
             override.isLost(now),
-            override.awayFraction(now),
+            override.awayPercent(now),
             BoundedText.sentence(override.by()),
             override.expiresAt().map(Instant::toEpochMilli)));
   }

@@ -34,13 +34,13 @@ class RegionOverrideTest {
     "7200, 0",
     "90000, 0"
   })
-  void share_growsStepByStep_untilItExpires(long since, int fraction) {
-    assertThat(override.awayFraction(NOON.plusSeconds(since))).isEqualTo(fraction);
+  void share_growsStepByStep_untilItExpires(long since, int percent) {
+    assertThat(override.awayPercent(NOON.plusSeconds(since))).isEqualTo(percent);
   }
 
   @Test
   void zeroLengthSteps_jumpToTheLast() {
-    assertThat(evacuation(List.of(1, 60), Duration.ZERO).awayFraction(NOON)).isEqualTo(60);
+    assertThat(evacuation(List.of(1, 60), Duration.ZERO).awayPercent(NOON)).isEqualTo(60);
   }
 
   @Test
@@ -50,7 +50,7 @@ class RegionOverrideTest {
             EU, 3, new RegionOverride.Lost(), 1, NOON, Optional.of(NOON.plusSeconds(10)), "me");
     assertThat(lost.isLost(NOON)).isTrue();
     assertThat(lost.isLost(NOON.plusSeconds(10))).isFalse();
-    assertThat(lost.awayFraction(NOON)).isZero();
+    assertThat(lost.awayPercent(NOON)).isZero();
     assertThat(override.isLost(NOON)).isFalse();
   }
 

@@ -34,27 +34,27 @@ class RegionOverridesTest {
   @Test
   void override_isApplied_stored_andReadByOthers() {
     assertThat(book.applyAndWait(evacuation("eu", 1))).isTrue();
-    assertThat(book.awayFraction()).isEqualTo(1);
+    assertThat(book.awayPercent()).isEqualTo(1);
     now.set(NOON.plusSeconds(30));
-    assertThat(book.awayFraction()).isEqualTo(100);
+    assertThat(book.awayPercent()).isEqualTo(100);
     try (RegionOverrides other = open()) {
-      await().until(() -> other.awayFraction() == 100);
+      await().until(() -> other.awayPercent() == 100);
     }
     now.set(NOON.plusSeconds(3_600));
-    assertThat(book.awayFraction()).isZero();
+    assertThat(book.awayPercent()).isZero();
   }
 
   @Test
   void overrideOfAnotherRegion_shiftsNoLocalTraffic() {
     book.applyAndWait(evacuation("us", 1));
-    assertThat(book.awayFraction()).isZero();
+    assertThat(book.awayPercent()).isZero();
   }
 
   @Test
   void deadDatabase_delaysOnlyPersistence() {
     table.die(true);
     assertThat(book.applyAndWait(evacuation("eu", 1))).isFalse();
-    assertThat(book.awayFraction()).isEqualTo(1);
+    assertThat(book.awayPercent()).isEqualTo(1);
     table.die(false);
     await().until(() -> table.kept().of(EU).isPresent());
   }
@@ -62,10 +62,10 @@ class RegionOverridesTest {
   @Test
   void overrideFromOtherNodes_isAppliedAndStored() {
     book.merge(OverrideSet.of(List.of(evacuation("eu", 7))));
-    assertThat(book.awayFraction()).isEqualTo(1);
+    assertThat(book.awayPercent()).isEqualTo(1);
     await().until(() -> table.kept().of(EU).isPresent());
     book.merge(OverrideSet.of(List.of(OverrideSetTest.order("eu", 6, new RegionOverride.Serve()))));
-    assertThat(book.awayFraction()).isEqualTo(1);
+    assertThat(book.awayPercent()).isEqualTo(1);
   }
 
   @Test
