@@ -73,6 +73,9 @@ class ThreeRacksIT {
   private static final int VICTIM_HOST = 2;
   private static final String VICTIM = "db-" + VICTIM_HOST;
 
+  /** On a busy machine, heavy load can get a member ejected, which changes the routes. */
+  private static final int AFTER_ROUTING = Order.DEFAULT + 1;
+
   /** Long enough for the members to declare one another dead. */
   private static final Duration OUTAGE = Duration.ofSeconds(16);
 
@@ -198,7 +201,7 @@ class ThreeRacksIT {
 
   /** The coordinator evaluates now(), whose lower half names its process. */
   @Test
-  void statementsWithConditions_keepOneCoordinatorPerPartition() throws IOException {
+  void lightweightTransactions_keepOneCoordinatorPerPartition() throws IOException {
     int partitions = 12;
     int row = 0;
     for (NodeAddress endpoint : List.of(inRack, noRack)) {
@@ -232,6 +235,7 @@ class ThreeRacksIT {
   }
 
   @Test
+  @Order(AFTER_ROUTING)
   void thousandDrivers_useFewConnectionsToEachMember() throws IOException {
     try (var first = new ConnectionCensus(direct(0));
         var second = new ConnectionCensus(direct(1));
@@ -272,6 +276,7 @@ class ThreeRacksIT {
   /** The writers go past Weir. {@link RulesUnderLoadIT} shows that the checker finds a miss. */
   @ParameterizedTest
   @EnumSource
+  @Order(AFTER_ROUTING)
   void coalescedReads_missNoAcknowledgedWrite(Levels levels) {
     boolean isLarge = TestScale.isFull() && levels == Levels.LOCAL_QUORUM;
     int reads = isLarge ? 1_000_000 : 5_000;
