@@ -67,6 +67,9 @@ final class FailoverStatement<T> {
    */
   static final Duration PATIENCE = Duration.ofMillis(1_500);
 
+  /** Leaves a read's fallback half of the drivers' shortest timeout. */
+  private static final Duration EACH_QUORUM_PATIENCE = Duration.ofSeconds(1);
+
   private static final Set<ErrorCode> TIMEOUTS =
       Set.of(ErrorCode.DEADLINE_EXCEEDED, ErrorCode.OUTCOME_UNKNOWN);
 
@@ -190,7 +193,9 @@ final class FailoverStatement<T> {
     if (finished || attempt == null) {
       return finished ? WAIT : next();
     }
-    if (!attempt.isRevoked() && !shouldLeave(attempt.route)) {
+    if (shouldFallBack(attempt.route)) {
+      failed.add(attempt.route);
+    } else if (!attempt.isRevoked() && !shouldLeave(attempt.route)) {
       return WAIT;
     }
     boolean unsent = attempt.route.isLocal() && work.withdrawFromLocal();
@@ -201,6 +206,20 @@ final class FailoverStatement<T> {
     end(attempt);
     mayHaveRun |= !unsent;
     return next();
+  }
+
+  /**
+   * Whether a read has waited long enough for the replicas of a local database that is down. The
+   * remote coordinator takes seconds to notice that they are dead.
+   */
+  private boolean shouldFallBack(Route route) {
+    return route.eachQuorum()
+        && !route.isLocal()
+        && !work.isWrite()
+        && work.reach() != Reach.LWT
+        && shared.decision().allowsFallbacks()
+        && context.local().isDown()
+        && context.ticker().nanos() - waitingNanos >= EACH_QUORUM_PATIENCE.toNanos();
   }
 
   /** Whether a route waits for the failed local database, and a better one is open. */

@@ -19,8 +19,13 @@ final class OutageTimer {
   private final long delayNanos;
   private volatile boolean failing;
   private volatile boolean expired;
-  private boolean silent;
   private long failingNanos;
+
+  /**
+   * The part of {@link #failingNanos} since the latest timeout. A dying database may time out once.
+   */
+  private long refusingNanos;
+
   private long latestNanos;
 
   OutageTimer(FailoverSettings settings, long nowNanos) {
@@ -33,17 +38,18 @@ final class OutageTimer {
   synchronized void onPassed(long nowNanos) {
     failing = false;
     expired = false;
-    silent = false;
+    refusingNanos = 0;
     failingNanos = 0;
     latestNanos = nowNanos;
   }
 
   synchronized void onFailed(boolean timedOut, long nowNanos) {
     failing = true;
-    silent |= timedOut;
-    failingNanos += Math.min(nowNanos - latestNanos, maxStepNanos);
+    long stepNanos = Math.min(nowNanos - latestNanos, maxStepNanos);
+    failingNanos += stepNanos;
+    refusingNanos = timedOut ? 0 : refusingNanos + stepNanos;
     latestNanos = nowNanos;
-    if (failingNanos >= (silent ? delayNanos : delayNanos / ERRORS_SOONER)) {
+    if (failingNanos >= delayNanos || refusingNanos >= delayNanos / ERRORS_SOONER) {
       expired = true;
     }
   }

@@ -120,6 +120,17 @@ class FailoverStatementTest {
   }
 
   @Test
+  void probeThatTimesOutAsTheDatabaseDies_doesNotProlongTheDelay() {
+    node.stallLocalDatabase();
+    node.probeBehaviour = FailoverFixture.ProbeBehaviour.FAILING;
+    node.pass(800);
+    assertThat(node.leaves).isFalse();
+    node.pass(1_000);
+
+    assertThat(node.leaves).isTrue();
+  }
+
+  @Test
   void missingReplicasInAPartOfTheRing_failAtOnce() {
     FakeStatement write = start(Reach.ROUTING_MODE, Kind.INSERT);
     write.fail(ErrorCode.DRAINING);

@@ -53,6 +53,27 @@ class StatementFallbackTest {
     assertThat(refusedEverywhere(kind).routes).hasToString(routes);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {
+        "FAILING; READ; [us each-quorum, us]",
+        "FAILING; INSERT; [us each-quorum]",
+        "GOOD; READ; [eu each-quorum]"
+      })
+  void raisedRead_stopsWaitingForADatabaseThatIsDown(
+      FailoverFixture.ProbeBehaviour probes, Kind kind, String routes) {
+    begin(RoutingMode.BOTH);
+    node.probeBehaviour = probes;
+    node.pass(3_000);
+    FakeStatement statement = start(kind);
+    node.pass(900);
+    assertThat(statement.routes).hasSize(1);
+    node.pass(200);
+
+    assertThat(statement.routes).hasToString(routes);
+  }
+
   @Test
   void regionThatIsDeclaredLost_getsNoFallback() {
     begin(RoutingMode.BOTH);
