@@ -3,7 +3,8 @@ package dev.weir.node;
 import dev.weir.client.Ground;
 import dev.weir.messages.Deadline;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
-import dev.weir.node.store.PendingStore;
+import dev.weir.node.store.NodeStore;
+import dev.weir.node.store.driver.DatabaseTopology;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -21,19 +22,19 @@ final class ClockComparisonTask {
 
   private ClockComparisonTask() {}
 
-  static PeriodicTask start(NodeCore core, PendingStore store, Ground ground) {
+  static PeriodicTask start(NodeCore core, NodeStore store, Ground ground) {
     return PeriodicTask.start(
         "weir-clocks",
         Duration.ZERO,
         INTERVAL,
-        () -> core.compareClocks(databaseLead(store, ground)));
+        () -> core.compareClocks(store.topology().flatMap(known -> databaseLead(known, ground))));
   }
 
   /** Returns how far the database's clock is ahead of this node's; empty if it does not answer. */
-  private static Optional<Duration> databaseLead(PendingStore store, Ground ground) {
+  private static Optional<Duration> databaseLead(DatabaseTopology topology, Ground ground) {
     try {
       Instant database =
-          store
+          topology
               .clock(Deadline.in(INTERVAL, ground.ticker()))
               .toCompletableFuture()
               .get(2 * INTERVAL.toMillis(), TimeUnit.MILLISECONDS);

@@ -5,6 +5,7 @@ import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.node.config.NodeConfig;
 import dev.weir.node.cql.CqlEndpoint;
+import dev.weir.node.cql.coalesce.SlowdownEstimate;
 import dev.weir.node.cql.discovery.CqlMember;
 import dev.weir.node.cql.routing.DriverRing;
 import dev.weir.node.cql.routing.Ring;
@@ -21,9 +22,9 @@ import dev.weir.node.foundation.metrics.Metric;
 import dev.weir.node.foundation.requests.RetryBudget;
 import dev.weir.node.operations.DecisionOperations;
 import dev.weir.node.ownership.OwnershipStatus;
-import dev.weir.node.store.CqlStore;
-import dev.weir.node.store.PendingStore;
+import dev.weir.node.store.NodeStore;
 import dev.weir.node.store.driver.DatabaseNode;
+import dev.weir.node.store.driver.DatabaseTopology;
 import dev.weir.node.store.driver.StoreConnection;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;
@@ -55,27 +56,29 @@ public record CqlEndpointFactory(
   private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[0-9.]+|[0:]+:1");
 
   /** Returns an endpoint that is not listening yet; empty if none is configured. */
-  Optional<CqlEndpoint> create(PendingStore store, Optional<RegionBridge> bridge) {
+  Optional<CqlEndpoint> create(
+      NodeStore store, Optional<RegionBridge> bridge, Optional<SlowdownEstimate> slowdown) {
     if (config.cql().isEmpty()) {
       return Optional.empty();
     }
     StoreConnection connection = store.connection();
     String datacenter = connection.localDatacenter();
-    var ring = new DriverRing(() -> store.opened().map(CqlStore::session), datacenter);
+    var ring = new DriverRing(() -> store.topology().map(DatabaseTopology::session), datacenter);
     Database database =
         database(
             connection,
             datacenter,
-            () -> store.opened().map(CqlStore::nodes).orElse(List.of()),
+            () -> store.topology().map(DatabaseTopology::nodes).orElse(List.of()),
             core.budget(),
             ring,
             config.rack());
     return Optional.of(
         create(
             database,
-            connection.login().map(StoreConnection.Login::saslToken),
+            () -> connection.login().map(StoreConnection.Login::saslToken),
             () -> remote(bridge),
-            region -> endpointsOf(region, bridge)));
+            region -> endpointsOf(region, bridge),
+            slowdown));
   }
 
   /**
@@ -88,9 +91,10 @@ public record CqlEndpointFactory(
    */
   public CqlEndpoint create(
       Database database,
-      Optional<ByteBuffer> token,
+      Supplier<Optional<ByteBuffer>> token,
       Supplier<List<CqlMember>> remote,
-      Function<Region, List<Database.Node>> endpoints) {
+      Function<Region, List<Database.Node>> endpoints,
+      Optional<SlowdownEstimate> slowdown) {
     var region =
         new CqlEndpoint.RegionView(
             config.identity().node(),
@@ -104,7 +108,7 @@ public record CqlEndpointFactory(
                 endpoints,
                 token,
                 core.membership()::isCutOff));
-    var instruments = new CqlEndpoint.Instruments(registry, core.observers(), Optional.empty());
+    var instruments = new CqlEndpoint.Instruments(registry, core.observers(), slowdown);
     return new CqlEndpoint(
         config.cql().orElseThrow(),
         region,
@@ -156,7 +160,7 @@ public record CqlEndpointFactory(
     }
   }
 
-  static Database database(
+  private static Database database(
       StoreConnection connection,
       String datacenter,
       Supplier<List<DatabaseNode>> nodes,

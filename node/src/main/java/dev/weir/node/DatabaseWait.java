@@ -1,14 +1,27 @@
 package dev.weir.node;
 
+import dev.weir.client.Ground;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.node.config.NodeConfig;
+import dev.weir.node.failover.HealthProbe;
+import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.store.CqlStore;
+import dev.weir.node.store.NodeStore;
 import dev.weir.node.store.PendingStore;
+import dev.weir.node.store.ProxyStore;
+import dev.weir.node.store.StoreMetrics;
 import dev.weir.node.store.driver.ConnectErrors;
+import dev.weir.node.store.driver.CqlExecutor;
+import dev.weir.node.store.driver.CqlSessions;
+import dev.weir.node.store.driver.DatabaseTopology;
+import dev.weir.node.store.driver.DriverResources;
+import dev.weir.node.store.driver.StoreConnection;
 import dev.weir.topology.NodeAddress;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -19,16 +32,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens a node's store, and closes it. If the database is still down after {@code database.wait}, a
- * node with other regions starts without it, and a thread goes on trying.
+ * Opens a node's store, and closes it. A node that can serve without its store starts anyway, and a
+ * thread goes on trying. That holds for a node with other regions whose database is down, and for a
+ * CQL endpoint if only Weir's keyspace is unavailable.
  */
 final class DatabaseWait implements AutoCloseable {
 
@@ -43,10 +57,17 @@ final class DatabaseWait implements AutoCloseable {
   /** Bounds the delay of a stop signal. */
   private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
 
+  /**
+   * How long a CQL endpoint waits for the replicas of Weir's keyspace, which may be starting too.
+   */
+  private static final Duration REPLICA_WAIT = Duration.ofSeconds(10);
+
   private final NodeConfig config;
-  private final Supplier<CqlStore> opener;
+  private final Ground ground;
+  private final EventLoops loops;
+  private final MeterRegistry registry;
   private final Ticker ticker;
-  private final PendingStore store;
+  private final NodeStore store;
   private String logged = "";
 
   /** Guarded by this, as is {@code stopped}. */
@@ -54,26 +75,45 @@ final class DatabaseWait implements AutoCloseable {
 
   private boolean stopped;
 
-  DatabaseWait(NodeConfig config, Supplier<CqlStore> opener, Ticker ticker) {
+  DatabaseWait(NodeConfig config, Ground ground, EventLoops loops, MeterRegistry registry) {
     this.config = config;
-    this.opener = opener;
-    this.ticker = ticker;
-    this.store = new PendingStore(config.store().connection(), config.workerRegion());
+    this.ground = ground;
+    this.loops = loops;
+    this.registry = registry;
+    this.ticker = ground.ticker();
+    StoreConnection connection = config.store().connection();
+    this.store =
+        config.isProxy()
+            ? new ProxyStore(
+                connection,
+                config.cql().orElseThrow().failover().movesLocalLevels(),
+                HealthProbe.NOTHING,
+                ticker)
+            : new PendingStore(connection, config.workerRegion());
   }
 
-  PendingStore store() {
+  NodeStore store() {
     return store;
   }
 
   /** Retries transient errors for up to {@code database.wait}. Blocks. */
   void await(BooleanSupplier cancelled) {
     long deadlineNanos = ticker.nanos() + config.databaseWait().toNanos();
+    long replicaWaitEndNanos = ticker.nanos() + REPLICA_WAIT.toNanos();
     while (!cancelled.getAsBoolean()) {
       try {
         open();
         return;
       } catch (WeirException e) {
         boolean late = ticker.nanos() - deadlineNanos >= 0;
+        if (!ConnectErrors.lacksReplicas(e)) {
+          replicaWaitEndNanos = ticker.nanos() + REPLICA_WAIT.toNanos();
+        }
+        if ((late || ticker.nanos() - replicaWaitEndNanos >= 0)
+            && e.code() == ErrorCode.UNAVAILABLE
+            && tryServingCql(e)) {
+          return;
+        }
         if (late && !config.regions().isEmpty() && ConnectErrors.isOutage(e)) {
           log.warn(
               "starting without the database, to serve through another region: {}. {}",
@@ -81,7 +121,10 @@ final class DatabaseWait implements AutoCloseable {
               e.advice());
           return;
         }
-        if (late || !TRANSIENT_ERRORS.contains(e.code())) {
+        // A proxy's database runs already, so a refused login is a mistake.
+        if (late
+            || !TRANSIENT_ERRORS.contains(e.code())
+            || (config.isProxy() && !ConnectErrors.isOutage(e))) {
           throw e;
         }
         logOnce(e);
@@ -98,17 +141,24 @@ final class DatabaseWait implements AutoCloseable {
 
   /** Tries until the store opens. No action of {@link #whenOpen} runs once the result is closed. */
   AutoCloseable keepTrying() {
-    if (store.opened().isPresent()) {
+    if (store.isOpen()) {
       return this::stop;
     }
-    PeriodicTask tries = PeriodicTask.start("weir-database-wait", STEP, MAX_PAUSE, this::tryAgain);
-    whenOpen(_ -> {
-      log.info("the node has reached its database");
-      tries.close();
-    });
+    ScheduledExecutorService thread = PeriodicTask.newThread("weir-database-wait");
+    PeriodicTask.schedule(
+        thread,
+        STEP,
+        MAX_PAUSE,
+        () -> {
+          tryAgain();
+          if (store.isOpen()) {
+            log.info("the node has reached its database");
+            thread.shutdown();
+          }
+        });
     return () -> {
       stop();
-      tries.close();
+      thread.shutdownNow();
     };
   }
 
@@ -117,7 +167,7 @@ final class DatabaseWait implements AutoCloseable {
   }
 
   private void tryAgain() {
-    if (store.opened().isPresent() || allRefuse()) {
+    if (allRefuse()) {
       return;
     }
     try {
@@ -128,18 +178,79 @@ final class DatabaseWait implements AutoCloseable {
       store.setRefusal(
           Optional.of(e.getMessage()).filter(_ -> !TRANSIENT_ERRORS.contains(e.code())));
       logOnce(e);
+      if (e.code() != ErrorCode.DATABASE_UNREACHABLE) {
+        tryServingCql(e);
+      }
     }
   }
 
+  /**
+   * Returns whether the CQL endpoint knows the database, although the message store has failed to
+   * open.
+   */
+  private boolean tryServingCql(WeirException failure) {
+    if (config.isProxy() || config.cql().isEmpty()) {
+      return false;
+    }
+    try {
+      if (store.topology().isEmpty()) {
+        // Its gauges would hide those of the store's sessions.
+        connectWithoutKeyspace(new SimpleMeterRegistry());
+        log.warn("serving only CQL, until the message store opens: {}", failure.getMessage());
+      }
+      store.setRefusal(Optional.of(failure.getMessage()));
+      return true;
+    } catch (WeirException e) {
+      log.debug("cannot connect without the keyspace either", e);
+      return false;
+    }
+  }
+
+  private DriverResources resources(MeterRegistry metrics) {
+    return new DriverResources(loops.lent(), metrics, ground.random(), config.cql().isPresent());
+  }
+
   private void open() {
-    CqlStore opened = opener.get();
+    switch (store) {
+      case ProxyStore _ -> connectWithoutKeyspace(registry);
+      case PendingStore messages -> openMessages(messages);
+    }
+  }
+
+  private void connectWithoutKeyspace(MeterRegistry metrics) {
+    StoreConnection connection = config.store().connection();
+    var session =
+        new CqlExecutor(
+            CqlSessions.openWithoutKeyspace(connection, resources(metrics), config.isProxy()),
+            ticker,
+            connection.requestTimeout(),
+            config.store().durability());
+    try {
+      var topology = new DatabaseTopology(session);
+      CqlEndpointFactory.requireMurmur3(topology.partitioner(), "Weir cannot serve it");
+      synchronized (this) {
+        if (!stopped) {
+          store.connect(session, topology);
+        }
+      }
+    } finally {
+      if (store.topology().isEmpty()) {
+        session.close();
+      }
+    }
+  }
+
+  private void openMessages(PendingStore messages) {
+    CqlStore opened =
+        CqlStore.open(
+            config.store(), ground.wall(), ticker, new StoreMetrics(registry), resources(registry));
     try {
       if (config.cql().isPresent()) {
-        CqlEndpointFactory.requireMurmur3(opened.partitioner(), "remove cql.listen");
+        CqlEndpointFactory.requireMurmur3(opened.topology().partitioner(), "remove cql.listen");
       }
       synchronized (this) {
         if (!stopped) {
-          store.open(opened);
+          messages.open(opened);
           waiting.forEach(action -> runLogged(action, opened));
         }
       }
@@ -195,6 +306,6 @@ final class DatabaseWait implements AutoCloseable {
 
   @Override
   public void close() {
-    store.opened().ifPresent(CqlStore::close);
+    store.close();
   }
 }

@@ -10,6 +10,7 @@ import dev.weir.node.admin.RecentRequests;
 import dev.weir.node.config.NodeConfig;
 import dev.weir.node.config.NodePlatform;
 import dev.weir.node.cql.CqlEndpoint;
+import dev.weir.node.cql.coalesce.SlowdownEstimate;
 import dev.weir.node.failover.bridge.RegionBridge;
 import dev.weir.node.failover.decision.RegionLock;
 import dev.weir.node.foundation.StopList;
@@ -28,11 +29,8 @@ import dev.weir.node.ownership.SharedMap;
 import dev.weir.node.server.ProtocolServer;
 import dev.weir.node.server.ServerMetrics;
 import dev.weir.node.server.WarmUp;
-import dev.weir.node.store.CqlStore;
-import dev.weir.node.store.PendingStore;
+import dev.weir.node.store.NodeStore;
 import dev.weir.node.store.Store;
-import dev.weir.node.store.StoreMetrics;
-import dev.weir.node.store.driver.DriverResources;
 import dev.weir.topology.NodeAddress;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
@@ -63,6 +61,9 @@ import org.slf4j.LoggerFactory;
  * <p>{@link NodeCore} holds the logic. This class gives it real threads, sockets, a database and a
  * cluster.
  *
+ * <p>A proxy is a node without the message store. It skips the worker lease, the warm-up and the
+ * copy.
+ *
  * <p>{@link #start} and {@link #close} block; call them from one thread.
  */
 public final class Node implements AutoCloseable {
@@ -80,6 +81,7 @@ public final class Node implements AutoCloseable {
 
   private final NodeConfig config;
   private final Ground ground;
+  private final Optional<SlowdownEstimate> slowdown;
   private final PrometheusMeterRegistry registry;
   private final StopList started = new StopList();
 
@@ -88,9 +90,11 @@ public final class Node implements AutoCloseable {
   private volatile Optional<NodeAddress> cqlAddress = Optional.empty();
   private Optional<Serving> serving = Optional.empty();
 
-  private record Serving(NodeCore core, ProtocolServer server, NodeTelemetry telemetry) {}
+  private record Serving(
+      NodeCore core, ProtocolServer server, NodeTelemetry telemetry, NodeTelemetry.Parts parts) {}
 
-  private Node(NodeConfig config) {
+  private Node(NodeConfig config, Optional<SlowdownEstimate> slowdown) {
+    this.slowdown = slowdown;
     this.config = config;
     this.registry =
         ExportedMetrics.newRegistry(config.identity().node(), config.identity().region());
@@ -114,7 +118,7 @@ public final class Node implements AutoCloseable {
    * @throws CancellationException in that case; nothing is left running
    */
   public static Node startCancellable(NodeConfig config, BooleanSupplier cancelled) {
-    return start(config, () -> () -> {}, cancelled);
+    return new Node(config, Optional.empty()).startOrClose(() -> () -> {}, cancelled);
   }
 
   /**
@@ -123,17 +127,20 @@ public final class Node implements AutoCloseable {
    * @param database starts the database; blocks
    */
   public static Node start(NodeConfig config, Supplier<AutoCloseable> database) {
-    return start(config, database, () -> false);
+    return new Node(config, Optional.empty()).startOrClose(database, () -> false);
   }
 
-  private static Node start(
-      NodeConfig config, Supplier<AutoCloseable> database, BooleanSupplier cancelled) {
-    Node node = new Node(config);
+  /** Starts a node that also reports its reads to {@code slowdown}. */
+  static Node startTrial(NodeConfig config, SlowdownEstimate slowdown) {
+    return new Node(config, Optional.of(slowdown)).startOrClose(() -> () -> {}, () -> false);
+  }
+
+  private Node startOrClose(Supplier<AutoCloseable> database, BooleanSupplier cancelled) {
     try {
-      node.start(database, cancelled);
-      return node;
-    } catch (WeirException | CancellationException e) {
-      node.close();
+      start(database, cancelled);
+      return this;
+    } catch (RuntimeException e) {
+      close();
       throw e;
     }
   }
@@ -145,13 +152,13 @@ public final class Node implements AutoCloseable {
     admin.starting("waiting for the database");
     started.add(database.get());
     EventLoops loops = started.add(EventLoops.start("weir-server"));
-    var wait = started.add(new DatabaseWait(config, () -> openStore(loops), ground.ticker()));
+    var wait = started.add(new DatabaseWait(config, ground, loops, registry));
     wait.await(cancelled);
-    PendingStore store = wait.store();
+    NodeStore store = wait.store();
     admin.starting("joining the region's nodes");
     NodePlatform platform = platform(store);
     NodeCore core = started.add(NodeCore.start(config, platform));
-    started.add(() -> endLease(core));
+
     RequestDiagnostics diagnostics =
         started.add(new RequestDiagnostics(config, core.observers(), ground.wall(), registry));
     ProtocolServer server = startServer(admin, core, platform, store, loops);
@@ -161,11 +168,13 @@ public final class Node implements AutoCloseable {
     Optional<RegionBridge> bridge = bridge(core, store, checks);
     var factory =
         new CqlEndpointFactory(config, core, loops, registry, ground.ticker(), ground.wall());
-    Optional<CqlEndpoint> cql = factory.create(store, bridge);
-    admin.starting("warming up");
-    new WarmUp(core.handler(), loops, ground.ticker()).read(config.warmUp());
+    Optional<CqlEndpoint> cql = factory.create(store, bridge, slowdown);
+    if (!config.isProxy()) {
+      admin.starting("warming up");
+      new WarmUp(core.handler(), loops, ground.ticker()).read(config.warmUp());
+    }
     var copy = new NodeCopy(config, new NodeCopy.Parts(core, wait, bridge), cql, registry, ground);
-    cql.filter(_ -> bridge.isPresent() && store.opened().isEmpty())
+    cql.filter(_ -> bridge.isPresent() && store.topology().isEmpty())
         .ifPresent(this::awaitFailoverRegion);
     startRules(admin, cql, platform.map(), store, cancelled);
     cql.ifPresent(endpoint -> startCql(endpoint, copy, factory));
@@ -176,7 +185,7 @@ public final class Node implements AutoCloseable {
     var parts = new NodeTelemetry.Parts(store, checks, cql, diagnostics, advice, copy);
     var links = new Telemetry.Links(platform.map().peerChannel(), bridge);
     NodeTelemetry telemetry = started.add(new NodeTelemetry(config, core, parts, links, ground));
-    serving = Optional.of(new Serving(core, server, telemetry));
+    serving = Optional.of(new Serving(core, server, telemetry, parts));
     serveSnapshots(admin, telemetry::snapshot, advice, wait, core);
     // After every slow step, because a rolling restart continues once /readyz returns 200.
     admin.serve(
@@ -197,18 +206,22 @@ public final class Node implements AutoCloseable {
   }
 
   private ProtocolServer startServer(
-      AdminServer admin,
-      NodeCore core,
-      NodePlatform platform,
-      PendingStore store,
-      EventLoops loops) {
+      AdminServer admin, NodeCore core, NodePlatform platform, NodeStore store, EventLoops loops) {
     ProtocolServer server =
         started.add(new ProtocolServer(core.acceptor(), core.security().tls(), loops.lent()));
     ServerMetrics.registerNetty(registry, loops);
-    started.add(ExportedMetrics.registerSampled(platform, core.hotChannels()));
-    admin.starting("waiting for a worker number");
-    awaitLease(core, store.opened().isPresent() ? config.databaseWait() : FAILOVER_REGION_TIMEOUT);
-    address = server.start();
+    if (!config.isProxy()) {
+      started.add(() -> endLease(core));
+      started.add(ExportedMetrics.registerSampled(platform, core.hotChannels()));
+      admin.starting("waiting for a worker number");
+      if (store.isOpen() || !config.regions().isEmpty()) {
+        awaitLease(core, store.isOpen() ? config.databaseWait() : FAILOVER_REGION_TIMEOUT);
+      }
+    }
+    // A proxy needs this port only for the health probes of other nodes.
+    if (!config.isProxy() || config.hasPeers()) {
+      address = server.start();
+    }
     started.add(() -> server.drain(config.drainTimeout()));
     return server;
   }
@@ -234,7 +247,7 @@ public final class Node implements AutoCloseable {
     started.add(advice.serve(admin, all));
     started.add(
         new NodeConsole(config, address, wait.store(), ground).serve(admin, all, advice::current));
-    StorageOperations.refuse(admin, PendingStore::notOpen);
+    StorageOperations.refuse(admin, wait.store()::whyNoMessages);
     StopList storage = started.add(new StopList());
     wait.whenOpen(store ->
         storage
@@ -260,7 +273,7 @@ public final class Node implements AutoCloseable {
       AdminServer admin,
       Optional<CqlEndpoint> cql,
       SharedMap map,
-      PendingStore store,
+      NodeStore store,
       BooleanSupplier cancelled) {
     admin.starting("reading the statement rules");
     var rules =
@@ -309,7 +322,7 @@ public final class Node implements AutoCloseable {
   }
 
   private void logStart(String datacenter) {
-    if (!datacenter.equals(config.store().connection().localDatacenter())) {
+    if (!config.isProxy() && !datacenter.equals(config.store().connection().localDatacenter())) {
       log.info(
           "region {} uses the database's only data centre, '{}'; set database.local-datacenter"
               + " before you add another",
@@ -321,7 +334,7 @@ public final class Node implements AutoCloseable {
         "node {} of region {} serves clients at {}, operators at {}",
         config.identity().node(),
         config.identity().region(),
-        address,
+        config.isProxy() ? cqlAddress.orElseThrow() : address,
         adminAddress);
     if (config.insecure()) {
       log.warn(
@@ -331,7 +344,7 @@ public final class Node implements AutoCloseable {
   }
 
   /** Joins the region's cluster and returns the production platform. */
-  private NodePlatform platform(PendingStore store) {
+  private NodePlatform platform(NodeStore store) {
     return new NodePlatform(
         ground,
         PeriodicTask::newThread,
@@ -375,7 +388,7 @@ public final class Node implements AutoCloseable {
 
   /** Starts the bridge, over which regions exchange status reports, if one is configured. */
   private Optional<RegionBridge> bridge(
-      NodeCore core, PendingStore store, Supplier<List<ReadinessCheck>> checks) {
+      NodeCore core, NodeStore store, Supplier<List<ReadinessCheck>> checks) {
     if (config.bridge().isEmpty()) {
       return Optional.empty();
     }
@@ -402,20 +415,11 @@ public final class Node implements AutoCloseable {
     return Optional.of(bridge);
   }
 
-  private NodeStatusSampler monitor(NodeCore core, PendingStore store, Optional<CqlEndpoint> cql) {
+  private NodeStatusSampler monitor(NodeCore core, NodeStore store, Optional<CqlEndpoint> cql) {
     RecentRequests requests =
         new RecentRequests(core.requestMetrics(), cql.map(CqlViewMapper::saving), ground.ticker());
     return started.add(
         new NodeStatusSampler(store, () -> FailoverViewMapper.health(core.failover()), requests));
-  }
-
-  private CqlStore openStore(EventLoops loops) {
-    return CqlStore.open(
-        config.store(),
-        ground.wall(),
-        ground.ticker(),
-        new StoreMetrics(registry),
-        new DriverResources(loops.lent(), registry, ground.random(), config.cql().isPresent()));
   }
 
   /** Without its database, an endpoint can serve only once it has reached another region. */
@@ -441,6 +445,15 @@ public final class Node implements AutoCloseable {
   /** Returns the address that CQL drivers connect to; empty without {@code cql.listen}. */
   public Optional<NodeAddress> cqlAddress() {
     return cqlAddress;
+  }
+
+  /** Returns the database's data centre that the node uses. */
+  public String datacenter() {
+    return serving.orElseThrow().parts().store().connection().localDatacenter();
+  }
+
+  CqlEndpoint endpoint() {
+    return serving.orElseThrow().parts().cql().orElseThrow();
   }
 
   /** Returns the node's logic, which reports its state. */

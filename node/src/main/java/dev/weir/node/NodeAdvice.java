@@ -20,7 +20,8 @@ import dev.weir.node.operations.advice.evidence.RoutingSampler;
 import dev.weir.node.operations.advice.rules.Advisor;
 import dev.weir.node.operations.telemetry.DeploymentSnapshot;
 import dev.weir.node.store.CqlStore;
-import dev.weir.node.store.PendingStore;
+import dev.weir.node.store.NodeStore;
+import dev.weir.node.store.driver.DatabaseTopology;
 import dev.weir.topology.NodeAddress;
 import java.time.Duration;
 import java.util.List;
@@ -53,11 +54,7 @@ final class NodeAdvice {
 
   /** Starts to gather evidence. */
   NodeAdvice(
-      NodeConfig config,
-      NodeCore core,
-      PendingStore store,
-      Optional<CqlEndpoint> cql,
-      Ground ground) {
+      NodeConfig config, NodeCore core, NodeStore store, Optional<CqlEndpoint> cql, Ground ground) {
     this.config = config;
     this.core = core;
     this.ground = ground;
@@ -97,10 +94,15 @@ final class NodeAdvice {
     return new Reporter(config.identity().node(), config.identity().region(), admin);
   }
 
-  private Optional<Advice> database(PendingStore store) {
+  private Optional<Advice> database(NodeStore store) {
+    Optional<String> refusal = store.topology().flatMap(DatabaseTopology::refusal);
+    if (refusal.isPresent()) {
+      return refusal.map(error -> HealthFindings.loginRefused(reporter(), error));
+    }
     if (store.connectedNodes() == 0) {
       return Optional.of(
-          HealthFindings.withoutDatabase(reporter(), "no database node is connected"));
+          HealthFindings.withoutDatabase(
+              reporter(), store.fault().orElse("no database node is connected")));
     }
     RegionStatus local = core.failover().regions().getFirst();
     return local.state() == BreakerState.OPEN || local.state() == BreakerState.HALF_OPEN

@@ -12,7 +12,7 @@ import dev.weir.node.operations.advice.Advice;
 import dev.weir.node.operations.console.Console;
 import dev.weir.node.operations.console.HotChannelNames;
 import dev.weir.node.operations.telemetry.DeploymentSnapshot;
-import dev.weir.node.store.PendingStore;
+import dev.weir.node.store.NodeStore;
 import dev.weir.topology.NodeAddress;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  *
  * @param listening the client port's bound address
  */
-record NodeConsole(NodeConfig config, NodeAddress listening, PendingStore store, Ground ground) {
+record NodeConsole(NodeConfig config, NodeAddress listening, NodeStore store, Ground ground) {
 
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(1);
 

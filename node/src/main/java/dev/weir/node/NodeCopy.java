@@ -9,7 +9,6 @@ import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.failover.bridge.RegionBridge;
 import dev.weir.node.operations.telemetry.CopyEvent;
 import dev.weir.node.store.ActiveCopies;
-import dev.weir.node.store.PendingStore;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
 import java.util.Optional;
@@ -81,7 +80,7 @@ final class NodeCopy implements AutoCloseable {
     }
     return database.store().opened().isPresent() && service.isEmpty()
         ? NO_JAR
-        : PendingStore.notOpen().getMessage();
+        : database.store().whyNoMessages().getMessage();
   }
 
   List<CopyEvent> takeEvents() {

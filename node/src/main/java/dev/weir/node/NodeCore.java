@@ -40,6 +40,7 @@ import dev.weir.node.operations.DecisionOperations;
 import dev.weir.node.ownership.OwnershipStatus;
 import dev.weir.node.server.ConnectionAcceptor;
 import dev.weir.node.server.ServerServices;
+import dev.weir.node.store.ProxyStore;
 import dev.weir.node.store.driver.DatabaseTls;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeAddress;
@@ -86,7 +87,9 @@ public final class NodeCore implements AutoCloseable {
   private final RequestMetrics requestMetrics;
   private final ServerSecurity serverSecurity;
   private final ConnectionAcceptor acceptor;
-  private final ServerSideMessageIds idGenerator;
+
+  /** Empty on a proxy. */
+  private final Optional<ServerSideMessageIds> idGenerator;
 
   private NodeCore(NodeConfig config, NodePlatform platform) {
     this.config = config;
@@ -113,19 +116,15 @@ public final class NodeCore implements AutoCloseable {
       WorkerLeases numbers = numbers();
       WorkerLeaseService leases =
           new WorkerLeaseService(numbers, scheduler, platform.ticker(), platform.registry());
-      this.idGenerator =
-          new ServerSideMessageIds(
-              platform.ground(),
-              new OwnLeaseSource(numbers, regionClients, leases),
-              scheduler,
-              config.store().clockDrift());
+      var source = new OwnLeaseSource(numbers, regionClients, leases);
+      this.idGenerator = newIdGenerator(source, scheduler);
       this.acceptor =
           new ConnectionAcceptor(
               config.server(),
               config.identity(),
               new ServerServices(
                   pipeline,
-                  clocks.guardIds(idGenerator),
+                  clocks.guardIds(seen -> ids().apply(seen)),
                   clocks.guardLeases(leases),
                   pipeline.hotChannels()::spread,
                   overrides::awayPercent,
@@ -208,6 +207,19 @@ public final class NodeCore implements AutoCloseable {
     return security;
   }
 
+  private Optional<ServerSideMessageIds> newIdGenerator(
+      OwnLeaseSource source, ScheduledExecutorService scheduler) {
+    return config.isProxy()
+        ? Optional.empty()
+        : Optional.of(
+            new ServerSideMessageIds(
+                platform.ground(), source, scheduler, config.store().clockDrift()));
+  }
+
+  private ServerSideMessageIds ids() {
+    return idGenerator.orElseThrow(() -> ProxyStore.NO_MESSAGES);
+  }
+
   private WorkerLeases numbers() {
     return new WorkerLeases(
         platform.leases(),
@@ -266,12 +278,12 @@ public final class NodeCore implements AutoCloseable {
    * trying.
    */
   public CompletionStage<WorkerLease> leased() {
-    return idGenerator.firstLease();
+    return ids().firstLease();
   }
 
   /** Stops generating ids and releases the worker number. Call after the last request. */
   public CompletionStage<Void> endLease() {
-    return idGenerator.end();
+    return ids().end();
   }
 
   /**
@@ -316,7 +328,7 @@ public final class NodeCore implements AutoCloseable {
     database.ifPresent(leads::add);
     clocks.compare(leads);
     membership.setClockWrong(!clocks.check().ok());
-    idGenerator.clockCompared(clocks.check().ok());
+    idGenerator.ifPresent(ids -> ids.clockCompared(clocks.check().ok()));
   }
 
   /** Returns the readiness check of the clock. */
@@ -389,6 +401,10 @@ public final class NodeCore implements AutoCloseable {
 
   public HotChannelTracker hotChannels() {
     return pipeline.hotChannels();
+  }
+
+  boolean hasEndpoint() {
+    return config.cql().isPresent();
   }
 
   Membership membership() {

@@ -15,8 +15,8 @@ import dev.weir.node.failover.decision.RoutingMode;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.foundation.metrics.Metric;
 import dev.weir.node.operations.DecisionOperations;
-import dev.weir.node.store.CqlStore;
-import dev.weir.node.store.PendingStore;
+import dev.weir.node.store.NodeStore;
+import dev.weir.node.store.driver.DatabaseTopology;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 
@@ -29,12 +29,12 @@ final class NodeFailover {
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
   private final DecisionOperations decision;
-  private final PendingStore store;
+  private final NodeStore store;
   private final Ticker ticker;
   private volatile boolean probing;
   private volatile boolean reachesAllRegions;
 
-  NodeFailover(DecisionOperations decision, PendingStore store, Ticker ticker) {
+  NodeFailover(DecisionOperations decision, NodeStore store, Ticker ticker) {
     this.decision = decision;
     this.store = store;
     this.ticker = ticker;
@@ -47,7 +47,8 @@ final class NodeFailover {
     var dependencies =
         new CatchUp.Dependencies(
             journal,
-            new DriverReadRepair(() -> store.opened().map(CqlStore::session), journal.database()),
+            new DriverReadRepair(
+                () -> store.topology().map(DatabaseTopology::session), journal.database()),
             factory.config().failover().catchUpReads(),
             thread,
             ticker);

@@ -2,10 +2,12 @@ package dev.weir.node;
 
 import dev.weir.node.admin.ReadinessCheck;
 import dev.weir.node.failover.FailoverStatus;
+import dev.weir.node.operations.NodeStatusSampler;
 import dev.weir.node.ownership.OwnershipStatus;
 import dev.weir.node.server.ProtocolServer;
 import dev.weir.node.store.CqlStore;
-import dev.weir.node.store.PendingStore;
+import dev.weir.node.store.NodeStore;
+import dev.weir.node.store.driver.DatabaseTopology;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,10 +21,10 @@ final class NodeReadiness {
   private NodeReadiness() {}
 
   static List<ReadinessCheck> checks(
-      NodeCore core, PendingStore store, ProtocolServer server, Optional<NodeFailover> failover) {
+      NodeCore core, NodeStore store, ProtocolServer server, Optional<NodeFailover> failover) {
     Stream<ReadinessCheck> always =
         Stream.of(
-            databaseCheck(store, core.failover()),
+            endpointCheck(core, store).orElseGet(() -> databaseCheck(store, core.failover())),
             serverCheck(core, server.longestStall()),
             core.clock(),
             new ReadinessCheck("ranges", core.table().isPresent(), ranges(core.ownership())));
@@ -40,8 +42,28 @@ final class NodeReadiness {
     return new ReadinessCheck("server", true, core.acceptor().connections() + " connections");
   }
 
+  /**
+   * A CQL endpoint is ready while the database answers, whatever becomes of Weir's own keyspace or
+   * login.
+   */
+  private static Optional<ReadinessCheck> endpointCheck(NodeCore core, NodeStore store) {
+    long nodes =
+        store
+            .topology()
+            .filter(_ -> core.hasEndpoint())
+            .map(DatabaseTopology::answeringNodes)
+            .orElse(0L);
+    return NodeStatusSampler.ownProblem(store)
+        .filter(_ -> nodes > 0)
+        .map(problem ->
+            new ReadinessCheck(
+                "database",
+                true,
+                "%d nodes of the data centre serve CQL; %s".formatted(nodes, problem)));
+  }
+
   /** The node stays ready while a remote region can serve its requests. */
-  private static ReadinessCheck databaseCheck(PendingStore store, FailoverStatus failover) {
+  private static ReadinessCheck databaseCheck(NodeStore store, FailoverStatus failover) {
     Optional<String> missing = store.fault();
     if (missing.isPresent()) {
       // Failover cannot help, because all regions share the keyspace.

@@ -31,7 +31,7 @@ import dev.weir.node.operations.telemetry.StatementRates;
 import dev.weir.node.operations.telemetry.Telemetry;
 import dev.weir.node.ownership.OwnershipStatus;
 import dev.weir.node.ownership.route.TopChannels;
-import dev.weir.node.store.PendingStore;
+import dev.weir.node.store.NodeStore;
 import dev.weir.topology.NodeId;
 import java.time.Duration;
 import java.util.List;
@@ -50,7 +50,7 @@ final class NodeTelemetry implements AutoCloseable {
 
   /** The parts of a node outside its core. */
   record Parts(
-      PendingStore store,
+      NodeStore store,
       Supplier<List<ReadinessCheck>> checks,
       Optional<CqlEndpoint> cql,
       RequestDiagnostics diagnostics,
@@ -83,7 +83,7 @@ final class NodeTelemetry implements AutoCloseable {
     PeriodicTask.schedule(thread, Duration.ZERO, Telemetry.TICK, () -> tick(parts.store()));
   }
 
-  private void tick(PendingStore store) {
+  private void tick(NodeStore store) {
     telemetry.tick();
     store
         .opened()

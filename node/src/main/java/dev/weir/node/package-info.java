@@ -9,9 +9,9 @@
  * <p>Start at {@link dev.weir.node.RequestPipeline}, which lists the stages of a request. {@link
  * dev.weir.node.NodeCore} holds all of the node's logic, and {@link dev.weir.node.Node} runs it on
  * a real machine. The other classes here each connect one component to the node, as {@code
- * NodeFailover} and {@code CqlEndpointFactory} do. {@code CqlTrial} and {@code InMemoryNode}
- * assemble only a part of a node. The table copy is a module of its own, which the node loads as a
- * {@link dev.weir.node.CopyService}.
+ * NodeFailover} and {@code CqlEndpointFactory} do. {@code InMemoryNode} assembles only a part of a
+ * node. The table copy is a module of its own, which the node loads as a {@link
+ * dev.weir.node.CopyService}.
  *
  * <p>Only this package depends on all others. Code on the request path gets its clocks, randomness
  * and threads from a {@link dev.weir.node.config.NodePlatform}.

@@ -100,10 +100,14 @@ class ScyllaEndpointIT {
             "127.0.0.1:0",
             "database.contact-points",
             scylla.address().toString(),
+            "messages",
+            "false",
+            "admin.listen",
+            "127.0.0.1:0",
             "drain.timeout",
             "0s"));
     NodeConfig config = NodeConfig.read(Optional.empty(), Map.of(), settings);
-    return new CqlTrial(config, config.store().connection());
+    return new CqlTrial(config);
   }
 
   private static Socket socket(CqlTrial weir) throws IOException {

@@ -87,13 +87,13 @@ class StartWithoutDatabaseIT {
         await()
             .atMost(SOON)
             .until(() -> get(eu, "/readyz?verbose").body().contains("schema version 99"));
-        assertThat(get(eu, "/readyz").statusCode()).isEqualTo(503);
+        await().atMost(SOON).ignoreExceptions().until(() -> driver.execute(read).wasApplied());
+        assertThat(get(eu, "/readyz").statusCode()).isEqualTo(200);
         await()
             .atMost(SOON)
             .ignoreExceptions()
             .untilAsserted(
                 () -> everywhere(setup, "DELETE FROM schema_migrations WHERE version = 99"));
-        await().atMost(SOON).ignoreExceptions().until(() -> driver.execute(read).wasApplied());
         await()
             .atMost(SOON)
             .until(() -> eu.core().failover().regions().getFirst().state() == BreakerState.CLOSED);

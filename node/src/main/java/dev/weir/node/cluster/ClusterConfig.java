@@ -2,6 +2,7 @@ package dev.weir.node.cluster;
 
 import dev.weir.node.foundation.config.ConfigKey;
 import dev.weir.node.foundation.config.ConfigSection;
+import dev.weir.node.foundation.config.DnsNames;
 import dev.weir.node.foundation.config.Settings;
 import dev.weir.topology.NodeAddress;
 import java.nio.file.Files;
@@ -26,21 +27,33 @@ public record ClusterConfig(
   /** The offset from {@code listen} to the port for socket-based failure detection. */
   public static final int WATCH_OFFSET = 100;
 
+  /** Stands for the port of {@code cluster.listen} while {@code cluster.members} is parsed. */
+  private static final int OWN_PORT = 0;
+
   public static final ConfigSection KEYS = new ConfigSection("Cluster");
 
   private static final ConfigKey<DiscoveryMethod> DISCOVERY =
       KEYS.oneOf("cluster.discovery", DiscoveryMethod.NONE)
           .help(
-              "How the nodes of a region find each other: by cluster.members,"
-                  + " cluster.directory or cluster.dns-name. A single node uses none.");
+              "How the nodes of a region find each other: by cluster.members, cluster.directory or"
+                  + " cluster.dns-name. A single node uses none. With cluster.members, the default"
+                  + " is static.");
   public static final ConfigKey<NodeAddress> LISTEN =
       KEYS.address("cluster.listen", "127.0.0.1:7500", 65_535 - WATCH_OFFSET)
           .help(
               "The address for the region's cluster. The node also uses the port 100 above"
                   + " it. Beyond loopback it needs cluster.tls or server.tls.authorities.");
   private static final ConfigKey<List<NodeAddress>> MEMBERS =
-      KEYS.addresses("cluster.members", "", 0, 1_000)
-          .help("For static discovery: cluster.listen of some or all nodes of the region.");
+      KEYS.addresses(
+              "cluster.members",
+              "",
+              0,
+              1_000,
+              "HOST[:PORT]",
+              text -> DnsNames.withDefaultPort(text, OWN_PORT))
+          .help(
+              "For static discovery: cluster.listen of some or all nodes of the region. The default"
+                  + " port is this node's own.");
   private static final ConfigKey<String> DIRECTORY =
       KEYS.text("cluster.directory", "")
           .help("For directory discovery: a directory that all nodes of the region can write to.");
@@ -139,6 +152,9 @@ public record ClusterConfig(
   }
 
   private static Discovery readDiscovery(Settings settings) {
+    if (!settings.get(MEMBERS).isEmpty()) {
+      settings.setDefault(DISCOVERY, "static");
+    }
     DiscoveryMethod method = settings.get(DISCOVERY);
     return switch (method) {
       case NONE -> {
@@ -151,7 +167,11 @@ public record ClusterConfig(
         if (settings.get(MEMBERS).isEmpty()) {
           settings.reject(MEMBERS, "cluster.discovery static needs the nodes' addresses");
         }
-        yield new Discovery.Fixed(settings.get(MEMBERS));
+        int port = settings.get(LISTEN).port();
+        yield new Discovery.Fixed(
+            settings.get(MEMBERS).stream()
+                .map(each -> each.port() == OWN_PORT ? new NodeAddress(each.host(), port) : each)
+                .toList());
       }
       case DIRECTORY ->
           new Discovery.Directory(Path.of(required(settings, DIRECTORY, "a directory")));

@@ -38,16 +38,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * A node's complete, validated configuration. Each component declares its own keys; {@link
  * #SECTIONS} lists them all.
  *
+ * @param isProxy whether the node is only a CQL endpoint, without the message store
  * @param workerRegion the region's number in message ids
  * @param regions the remote regions, in failover order
  */
 public record NodeConfig(
     NodeIdentity identity,
+    boolean isProxy,
     int workerRegion,
     Optional<String> rack,
     ServerConfig server,
@@ -81,16 +84,35 @@ public record NodeConfig(
 
   private static final ConfigSection KEYS = new ConfigSection("Node");
 
-  private static final ConfigKey<NodeId> ID =
+  static final ConfigKey<NodeId> ID =
       KEYS.parsed(
               "id",
               "node-1",
               "lower-case letters, digits, dots and hyphens, at most 63",
               NodeId::new)
-          .help("The node's name. Must be unique across all regions.");
-  private static final ConfigKey<Region> REGION =
+          .help(
+              "The node's name. Must be unique across all regions. A proxy's default contains its"
+                  + " CQL address.");
+  static final ConfigKey<Region> REGION =
       KEYS.parsed("region", "eu", "lower-case letters, digits and hyphens, at most 32", Region::new)
-          .help("The node's region. Also the default of database.local-datacenter.");
+          .help(
+              "The node's region. Also the default of database.local-datacenter. A proxy's default"
+                  + " is local.");
+  static final ConfigKey<Boolean> MESSAGES =
+      KEYS.flag("messages", true)
+          .help(
+              "Whether the node has the message store. If false, it is a proxy: a CQL endpoint, by"
+                  + " default on port 9142, that creates nothing in the database. All nodes need"
+                  + " the same value.");
+  static final ConfigKey<Optional<String>> HOST =
+      KEYS.parsed(
+              "host",
+              "",
+              "a name or an IP address without a port, or nothing",
+              DerivedDefaults::parseHost)
+          .help(
+              "This machine's address. It replaces 127.0.0.1 in the defaults of all ports. A proxy"
+                  + " with peers or a secret takes it from cql.listen.");
   private static final ConfigKey<Optional<String>> RACK =
       KEYS.parsed("rack", "", "at most " + MAX_RACK + " characters", NodeConfig::parseRack)
           .help(
@@ -180,7 +202,17 @@ public record NodeConfig(
    */
   public static NodeConfig read(
       Optional<ConfigFile> file, Map<String, String> environment, Map<String, String> flags) {
+    return read(file, environment, flags, Optional::empty);
+  }
+
+  /** Reads the configuration, and asks {@code prompt} for a database password that has no file. */
+  public static NodeConfig read(
+      Optional<ConfigFile> file,
+      Map<String, String> environment,
+      Map<String, String> flags,
+      Supplier<Optional<String>> prompt) {
     Settings settings = Settings.of(keys(), file, environment, flags);
+    DerivedDefaults.addTo(settings);
     Region region = settings.get(REGION);
     int number = settings.get(REGION_NUMBER);
     ServerConfig server = ServerConfig.read(settings);
@@ -190,10 +222,11 @@ public record NodeConfig(
     var remotes = RemoteRegionConfig.read(settings, region, number, server.listen().port());
     boolean isOnlyRegion = number == 0 && remotes.isEmpty() && bridge.isEmpty();
     StoreSettings store =
-        StoreSettings.read(settings, StoreConnection.read(settings, region, isOnlyRegion));
+        StoreSettings.read(settings, StoreConnection.read(settings, region, isOnlyRegion, prompt));
     NodeConfig config =
         new NodeConfig(
             new NodeIdentity(settings.get(ID), region),
+            !settings.get(MESSAGES),
             number,
             settings.get(RACK),
             server,
@@ -222,15 +255,24 @@ public record NodeConfig(
             settings.get(LogSetup.LEVEL),
             settings.get(SlowRequests.THRESHOLD),
             TracingConfig.read(settings));
-    if (config.cql.filter(cql -> cql.failover().movesLocalLevels()).isPresent()
-        && (remotes.isEmpty() || bridge.isEmpty())) {
+    config.check(settings);
+    return config;
+  }
+
+  private void check(Settings settings) {
+    if (cql.filter(endpoint -> endpoint.failover().movesLocalLevels()).isPresent()
+        && (regions.isEmpty() || bridge.isEmpty())) {
       settings.reject(
           CqlConfig.FAILOVER,
           "auto or region needs regions.peers and bridge.members: set both, or use safe");
     }
-    new NetworkConfigCheck(settings, config).run();
+    new NetworkConfigCheck(settings, this).run();
     settings.check();
-    return config;
+  }
+
+  /** Whether the node works with other nodes, in any region. */
+  public boolean hasPeers() {
+    return cluster.isEnabled() || !regions.isEmpty() || bridge.isPresent();
   }
 
   private static List<String> parseHosts(String text) {

@@ -6,7 +6,8 @@ import dev.weir.node.admin.TrafficView;
 import dev.weir.node.failover.bridge.DatabaseHealth;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.store.CqlStore;
-import dev.weir.node.store.PendingStore;
+import dev.weir.node.store.NodeStore;
+import dev.weir.node.store.driver.DatabaseTopology;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -14,14 +15,14 @@ import java.util.function.Supplier;
 /** Provides the local database's health and the recent traffic for {@code weir status}. */
 public final class NodeStatusSampler implements AutoCloseable {
 
-  private final PendingStore store;
+  private final NodeStore store;
   private final Supplier<DatabaseHealth> breaker;
   private final RecentRequests requests;
   private final PeriodicTask sampler;
 
   /** Samples {@code requests} until {@link #close}. */
   public NodeStatusSampler(
-      PendingStore store, Supplier<DatabaseHealth> breaker, RecentRequests requests) {
+      NodeStore store, Supplier<DatabaseHealth> breaker, RecentRequests requests) {
     this.store = store;
     this.breaker = breaker;
     this.requests = requests;
@@ -40,10 +41,25 @@ public final class NodeStatusSampler implements AutoCloseable {
   }
 
   /** Describes why the store cannot use the local database, whatever the breaker says. */
-  public static Optional<String> problem(PendingStore store) {
-    return store.connectedNodes() == 0
+  public static Optional<String> problem(NodeStore store) {
+    return store.topology().map(DatabaseTopology::answeringNodes).orElse(0L) == 0
         ? Optional.of("no database node is connected")
-        : store.fault().or(() -> store.opened().flatMap(CqlStore::shortage));
+        : ownProblem(store);
+  }
+
+  /**
+   * Describes a problem of Weir's own login or keyspace, which the applications' statements may not
+   * have.
+   */
+  public static Optional<String> ownProblem(NodeStore store) {
+    return store
+        .fault()
+        .or(() ->
+            store
+                .topology()
+                .flatMap(DatabaseTopology::refusal)
+                .map(error -> "a database node refuses Weir's own session: " + error))
+        .or(() -> store.opened().flatMap(CqlStore::shortage));
   }
 
   public TrafficView traffic() {

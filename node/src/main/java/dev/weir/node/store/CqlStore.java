@@ -2,9 +2,6 @@ package dev.weir.node.store;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DriverException;
-import com.datastax.oss.driver.api.core.cql.PreparedStatement;
-import com.datastax.oss.driver.api.core.cql.Row;
-import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import dev.weir.messages.Acknowledged;
 import dev.weir.messages.Append;
 import dev.weir.messages.AppendAll;
@@ -39,9 +36,7 @@ import dev.weir.node.store.driver.ConnectErrors;
 import dev.weir.node.store.driver.CoordinatorLatency;
 import dev.weir.node.store.driver.CqlExecutor;
 import dev.weir.node.store.driver.CqlSessions;
-import dev.weir.node.store.driver.DatabaseNode;
-import dev.weir.node.store.driver.DriverErrors;
-import dev.weir.node.store.driver.DriverOptions;
+import dev.weir.node.store.driver.DatabaseTopology;
 import dev.weir.node.store.driver.DriverResources;
 import dev.weir.node.store.driver.LwtSupportCheck;
 import dev.weir.node.store.driver.Shards;
@@ -53,10 +48,8 @@ import dev.weir.node.store.layout.Bucket;
 import dev.weir.node.store.layout.StorageFormat;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.Region;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -80,7 +73,7 @@ public final class CqlStore implements Store, AutoCloseable {
   private final ImportProgressTable imports;
   private final ChannelNameTable names;
   private final DatabaseAvailability availability;
-  private final PreparedStatement selectClock;
+  private final DatabaseTopology topology;
 
   CqlStore(
       FormatMessages.Tables tables, CqlSession session, Ticker ticker, Optional<FormatRow> fixed) {
@@ -106,7 +99,7 @@ public final class CqlStore implements Store, AutoCloseable {
     this.imports = new ImportProgressTable(database, claims);
     this.names = new ChannelNameTable(database, writes, wall);
     this.availability = new DatabaseAvailability(database, settings.connection().keyspace());
-    this.selectClock = database.prepare("SELECT toTimestamp(now()) FROM system.local");
+    this.topology = new DatabaseTopology(database);
   }
 
   /**
@@ -305,15 +298,7 @@ public final class CqlStore implements Store, AutoCloseable {
 
   /** Opens the table of region overrides. Blocks. */
   public OverrideStore regionOverrides() {
-    return new RegionOverrideTable(database, ticker);
-  }
-
-  /** Reads the clock of a database node; successive calls reach different nodes. */
-  public CompletionStage<Instant> clock(Deadline deadline) {
-    return answer(() ->
-        database
-            .rows(selectClock.bind(), Call.by(deadline))
-            .thenApply(rows -> Objects.requireNonNull(rows.getFirst().getInstant(0))));
+    return new RegionOverrideTable(database, connection().keyspace(), ticker);
   }
 
   @Override
@@ -370,25 +355,14 @@ public final class CqlStore implements Store, AutoCloseable {
     return tables.settings.connection();
   }
 
+  /** Returns the database's nodes and schema, as this store's sessions know them. */
+  public DatabaseTopology topology() {
+    return topology;
+  }
+
   /** Returns a session in Weir's keyspace, for tables that the store does not own. */
   public CqlSession session() {
     return database.session();
-  }
-
-  /** Returns the class name of the database's partitioner. Blocks. */
-  public String partitioner() {
-    try {
-      var query = SimpleStatement.newInstance("SELECT partitioner FROM system.local");
-      Row local = session().execute(query.setTimeout(DriverOptions.START_TIMEOUT)).all().getFirst();
-      return String.valueOf(local.getString(0));
-    } catch (DriverException e) {
-      throw DriverErrors.ofRead(e);
-    }
-  }
-
-  /** Lists the database's nodes in all data centres. Does not block. */
-  public List<DatabaseNode> nodes() {
-    return DatabaseNode.listOf(database.metadata());
   }
 
   /** Returns the partitions whose reads scanned many tombstones since the last call. */

@@ -43,17 +43,22 @@ final class RegionOverrideTable implements OverrideStore {
   private final PreparedStatement insert;
 
   /** Blocks: prepares statements. */
-  RegionOverrideTable(CqlExecutor database, Ticker ticker) {
+  RegionOverrideTable(CqlExecutor database, String keyspace, Ticker ticker) {
     this.database = database;
     this.ticker = ticker;
+    String table = '"' + keyspace + "\".region_orders";
     select =
         database.prepare(
             "SELECT region, number, kind, steps, step_millis, revision, set_at, expires_at,"
-                + " given_by FROM region_orders WHERE deployment = "
+                + " given_by FROM "
+                + table
+                + " WHERE deployment = "
                 + DEPLOYMENT);
     insert =
         database.prepare(
-            "INSERT INTO region_orders (deployment, region, number, kind, steps, step_millis,"
+            "INSERT INTO "
+                + table
+                + " (deployment, region, number, kind, steps, step_millis,"
                 + " revision, set_at, expires_at, given_by)"
                 + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?) USING TIMESTAMP ?");
   }

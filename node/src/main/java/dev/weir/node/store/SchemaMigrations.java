@@ -187,11 +187,14 @@ final class SchemaMigrations {
   }
 
   private void run(String step) {
-    for (String statement : COMMENT.matcher(read(step)).replaceAll("").split(";", -1)) {
-      if (!statement.isBlank()) {
-        change(statement);
-      }
-    }
+    statementsOf(step).forEach(this::change);
+  }
+
+  /** Returns a step's statements, with a placeholder for each table's id. */
+  static List<String> statementsOf(String step) {
+    return Stream.of(COMMENT.matcher(read(step)).replaceAll("").split(";", -1))
+        .filter(statement -> !statement.isBlank())
+        .toList();
   }
 
   /**

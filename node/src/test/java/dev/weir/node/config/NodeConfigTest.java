@@ -53,7 +53,7 @@ class NodeConfigTest {
         .hasSameSizeAs(NodeConfig.FIRST_KEYS);
     assertThat(read(yaml, Map.of()))
         .isEqualTo(NodeConfig.read(Optional.empty(), Map.of(), Map.of()));
-    assertThat(yaml).contains("  # The keyspace that holds the messages.\n");
+    assertThat(yaml).contains("  # The database user. If empty, the node does not log in.\n");
   }
 
   @Test
@@ -226,7 +226,7 @@ class NodeConfigTest {
                 database:
                   request-timeout: 2s
                   contact-points: ""
-                  local-datacenter: "eu west"
+                  local-datacenter: "eu\\twest"
                   keyspace: "2chat"
                   create-replication: "eu=10"
                   username: weir
@@ -322,7 +322,7 @@ class NodeConfigTest {
 
   @Test
   void invalidKeyThatIsReadTwice_isReportedOnce() {
-    assertThat(problems("cluster: {discovery: static, members: nonsense}"))
+    assertThat(problems("cluster: {discovery: static, members: 'non:sense'}"))
         .isNotEmpty()
         .doesNotHaveDuplicates();
   }

@@ -98,7 +98,8 @@ class SickDatabaseIT {
     assertIgnoresStreamZero(StreamZeroGuard.sessionBuilder());
     var contacts = new ContactPointResolver(List.of(), InetAddress::getAllByName);
     try (var loops = EventLoops.start("store-test", 1);
-        var store = new DriverEventLoops(loops, contacts, 1, names -> names.iterator().next())) {
+        var store =
+            new DriverEventLoops(loops, contacts, 1, names -> names.all().iterator().next())) {
       assertIgnoresStreamZero(store.builder());
     }
   }

@@ -147,7 +147,7 @@ final class TestEndpoint implements AutoCloseable {
                 new OtherRegions.Contacts(
                     List.of(FAR),
                     _ -> List.copyOf(far),
-                    config.store().connection().login().map(StoreConnection.Login::saslToken),
+                    () -> config.store().connection().login().map(StoreConnection.Login::saslToken),
                     isolated::get)),
             new Database(
                 datacenter,

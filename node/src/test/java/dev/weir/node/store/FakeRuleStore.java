@@ -2,6 +2,8 @@ package dev.weir.node.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.WeirException;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -17,7 +19,7 @@ public final class FakeRuleStore implements RuleStore {
   @Override
   public synchronized Optional<Document> read(Optional<Document> known) {
     if (down) {
-      throw PendingStore.notOpen();
+      throw new WeirException(ErrorCode.UNAVAILABLE, "the database is down");
     }
     return document;
   }

@@ -26,9 +26,9 @@ final class StoreSettingsTest {
   @Test
   void namesThatBecomePartOfCql_areChecked() {
     List<NodeAddress> contacts = CONNECTION.contactPoints();
-    assertThatThrownBy(() -> CONNECTION.creating(Map.of("e'u", 1))).hasMessageContaining("e'u");
-    assertThatThrownBy(() -> StoreConnection.of(contacts, "e u", "weir"))
-        .hasMessageContaining("e u");
+    assertThatThrownBy(() -> CONNECTION.creating(Map.of("e\nu", 1))).hasMessageContaining("e\nu");
+    assertThatThrownBy(() -> StoreConnection.of(contacts, "e\tu", "weir"))
+        .hasMessageContaining("e\tu");
     assertThatThrownBy(() -> StoreConnection.of(contacts, "eu", "Weir"))
         .hasMessageContaining("Weir");
   }

@@ -99,7 +99,12 @@ final class SimEndpoint {
     var factory =
         new CqlEndpointFactory(node.config(), core, loops, metrics, host.ticker(), host.wall());
     CqlEndpoint endpoint =
-        factory.create(database, Optional.of(Wire.saslToken("weir")), List::of, _ -> remote);
+        factory.create(
+            database,
+            () -> Optional.of(Wire.saslToken("weir")),
+            List::of,
+            _ -> remote,
+            Optional.empty());
     ChannelHandler acceptor = endpoint.startUnbound(contact.address());
     network.listen(
         address,

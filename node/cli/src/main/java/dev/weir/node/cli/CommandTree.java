@@ -110,15 +110,24 @@ final class CommandTree {
         .subcommands()
         .forEach(
             (name, command) -> lines.merge(section(name), line(help, command), String::concat));
-    return Stream.of("Messages", "Operation", "Help")
+    return Stream.of("Your own tables", "Operation", "Chat messages", "Help")
         .map(section -> section + ":\n" + lines.getOrDefault(section, ""))
         .collect(Collectors.joining("\n"));
   }
 
   private static String section(String command) {
     return switch (command) {
-      case "history", "get", "append", "edit", "delete", "channels", "import", "export" ->
-          "Messages";
+      case "history",
+          "get",
+          "append",
+          "edit",
+          "delete",
+          "channels",
+          "import",
+          "export",
+          "storage" ->
+          "Chat messages";
+      case "proxy", "cql", "secret", "copy" -> "Your own tables";
       case "errors", "completion", "version", "help" -> "Help";
       default -> "Operation";
     };

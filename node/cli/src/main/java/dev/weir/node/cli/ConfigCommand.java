@@ -6,9 +6,11 @@ import dev.weir.node.cli.command.CommandGroup;
 import dev.weir.node.cli.command.ExitStatus;
 import dev.weir.node.config.ConfigWarnings;
 import dev.weir.node.config.NodeConfig;
+import dev.weir.node.cql.config.CqlConfig;
 import dev.weir.node.foundation.config.ConfigExample;
 import dev.weir.node.foundation.config.ConfigException;
 import dev.weir.node.foundation.config.ConfigFile;
+import dev.weir.topology.NodeAddress;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -79,14 +81,24 @@ final class ConfigCommand extends CommandGroup {
       context
           .output()
           .line(
-              "%s: %s: node %s of region %s would listen at %s"
+              "%s: %s: %s"
                   .formatted(
                       file,
                       warnings.isEmpty() ? "good" : "valid, with warnings",
-                      config.identity().node(),
-                      config.identity().region(),
-                      config.server().listen()));
+                      describe(config)));
       return ExitStatus.OK;
     }
+  }
+
+  private static String describe(NodeConfig config) {
+    Optional<NodeAddress> cql = config.cql().map(CqlConfig::listen);
+    return config.isProxy()
+        ? "%s would serve CQL at %s".formatted(config.identity().node(), cql.orElseThrow())
+        : "node %s of region %s would listen at %s%s"
+            .formatted(
+                config.identity().node(),
+                config.identity().region(),
+                config.server().listen(),
+                cql.map(address -> ", and serve CQL at " + address).orElse(""));
   }
 }

@@ -23,21 +23,15 @@ final class ConfigOptions {
       description = "Set a key, overriding the environment and the file. Repeatable.")
   private Map<String, String> settings = new LinkedHashMap<>();
 
-  @Option(
-      names = "--listen",
-      paramLabel = "HOST:PORT",
-      description = "Address for clients; short for --set listen=HOST:PORT.")
-  private @Nullable String listen;
-
   Optional<ConfigFile> file() {
     return Optional.ofNullable(file).map(ConfigFile::read);
   }
 
   Map<String, String> flags() {
-    Map<String, String> flags = new LinkedHashMap<>(settings);
-    if (listen != null) {
-      flags.put("listen", listen);
-    }
-    return flags;
+    return new LinkedHashMap<>(settings);
+  }
+
+  boolean hasFile() {
+    return file != null;
   }
 }

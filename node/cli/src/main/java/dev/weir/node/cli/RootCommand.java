@@ -11,10 +11,11 @@ import picocli.CommandLine.ScopeType;
     header = "Weir: a proxy that protects ScyllaDB and Cassandra from hot partitions.",
     description = "Run weir help COMMAND for a command's options and examples.",
     footer = {
-      "  weir demo                               run two regions on this machine",
-      "  weir import chat.ndjson.gz              import a chat history",
-      "  weir history '#ubuntu' --limit 20       read the latest messages of a channel",
-      "  weir history 42 --before 2h -o json     read older messages as JSON",
+      "  weir cql try db1.example.org         measure what Weir would save",
+      "  weir proxy db1.example.org           run a proxy for drivers, on port 9142",
+      "  weir cql statements                  list the statements by cost",
+      "  weir demo                            run two regions on this machine",
+      "  weir history '#ubuntu' --limit 20    read the latest messages of a channel",
     })
 final class RootCommand {
 

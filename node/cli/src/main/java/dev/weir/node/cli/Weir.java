@@ -102,6 +102,7 @@ public final class Weir {
                 new ChannelsCommand(),
                 new ImportCommand(),
                 new ExportCommand(),
+                new ProxyCommand(),
                 new NodeCommand(),
                 new StatusCommand(),
                 new AdviseCommand(),

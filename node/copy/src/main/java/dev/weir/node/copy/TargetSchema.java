@@ -31,7 +31,7 @@ final class TargetSchema {
     return "CREATE KEYSPACE %s\n    WITH replication = {'class': 'NetworkTopologyStrategy', '%s': %d}%s;"
         .formatted(
             CqlIdentifier.fromInternal(name).asCql(false),
-            datacenter,
+            datacenter.replace("'", "''"),
             Math.min(nodes, USUAL_REPLICAS),
             // With tablets, ScyllaDB refuses lightweight transactions before 2025.4, and counters
             // before 2026.1.

@@ -46,7 +46,9 @@ record TargetSpec(
     requireBoth(to, "username", "password-file");
     return new TargetSpec(
         to.list("contact-points", MAX_CONTACT_POINTS, StoreConnection::contactPoint),
-        to.required("local-datacenter", SpecFields.matching("[\\w.-]{1,64}", "a data centre")),
+        to.required(
+            "local-datacenter",
+            SpecFields.matching(StoreConnection.DATACENTER_NAME.pattern(), "a data centre")),
         to.optional("username", SpecFields.matching("\\P{Cntrl}{1,256}", "a user's name"))
             .map(name -> new User(name, to.required("password-file", FILE))),
         to.section("tls").map(TargetSpec::parseTls));

@@ -90,7 +90,8 @@ class ValuesIT {
         .containsExactly("scylla-0", "fd00::7");
     assertThat(database.localDatacenter()).isEqualTo("eu-west-1");
     assertThat(database.keyspace()).isEqualTo("chat");
-    assertThat(database.login()).hasValue(new StoreConnection.Login("007", FakeKubelet.PASSWORD));
+    assertThat(database.login().map(StoreConnection.Login::saslToken))
+        .hasValue(new StoreConnection.Login("007", FakeKubelet.PASSWORD).saslToken());
     assertThat(database.tls().orElseThrow().verifiesHosts()).isFalse();
   }
 

@@ -33,6 +33,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLEngine;
 
@@ -61,16 +62,16 @@ public final class OtherRegions implements AutoCloseable {
    *
    * @param names in failover order
    * @param endpoints each made by {@link PeerPools#node}. It is thread-safe and does not block
-   * @param token the SASL token of Weir's own login
+   * @param token reads the current SASL token of Weir's own login
    * @param isolated whether this node alone has lost the database
    */
   public record Contacts(
       List<Region> names,
       Function<Region, List<Database.Node>> endpoints,
-      Optional<ByteBuffer> token,
+      Supplier<Optional<ByteBuffer>> token,
       BooleanSupplier isolated) {
     public static final Contacts NONE =
-        new Contacts(List.of(), _ -> List.of(), Optional.empty(), () -> false);
+        new Contacts(List.of(), _ -> List.of(), Optional::empty, () -> false);
   }
 
   private final Contacts contacts;
@@ -83,6 +84,9 @@ public final class OtherRegions implements AutoCloseable {
 
   /** The pools of Weir's own login, which stay open. */
   private final Map<PeerPools, LoginPool> own = new ConcurrentHashMap<>();
+
+  /** The regions in which a statement of that login has failed since the last refresh. */
+  private final Set<PeerPools> passwordSuspect = ConcurrentHashMap.newKeySet();
 
   /** The replication by keyspace, read from another region while the local database is cut off. */
   private volatile Map<String, Map<String, String>> keyspaces = Map.of();
@@ -130,6 +134,7 @@ public final class OtherRegions implements AutoCloseable {
         endpoints.put(region, latest);
       }
     }
+    pools.values().stream().filter(passwordSuspect::remove).forEach(this::renewOwnPool);
     List<PeerPools> usable = failoverRegions();
     local.setReplaceable(!usable.isEmpty() && !isSilent(usable.getFirst()));
     if (usable.isEmpty() || !local.isCutOff()) {
@@ -248,7 +253,22 @@ public final class OtherRegions implements AutoCloseable {
   }
 
   LoginPool ownPool(PeerPools region) {
-    return own.computeIfAbsent(region, _ -> region.join(Login.of(Version.V4, contacts.token())));
+    return own.computeIfAbsent(region, _ -> region.join(ownLogin()));
+  }
+
+  private Login ownLogin() {
+    return Login.of(Version.V4, contacts.token().get());
+  }
+
+  /**
+   * Changes to the pool of the current password, which is the same pool unless the password file
+   * has changed.
+   */
+  private void renewOwnPool(PeerPools region) {
+    LoginPool old = own.put(region, region.join(ownLogin()));
+    if (old != null) {
+      region.started().leave(old);
+    }
   }
 
   /**
@@ -296,7 +316,13 @@ public final class OtherRegions implements AutoCloseable {
             frame, Statement.of(cql, "").kind(), "", Optional.empty(), false, () -> false);
     var answer = new CompletableFuture<Outcome<Frame>>();
     EventLoops.runOn(loop, () -> Forward.toRegion(ownPool(region), request, answer));
-    return answer.thenApply(OtherRegions::rowsOf);
+    return answer
+        .thenApply(OtherRegions::rowsOf)
+        .whenComplete((_, failure) -> {
+          if (failure != null) {
+            passwordSuspect.add(region);
+          }
+        });
   }
 
   private static List<List<ByteBuffer>> rowsOf(Outcome<Frame> outcome) {

@@ -21,4 +21,10 @@ public final class DnsNames {
     }
     return name.indexOf(':') < 0 ? new NodeAddress(name, ownPort) : NodeAddress.parse(name);
   }
+
+  /** Parses {@code HOST[:PORT]}, with an IPv6 address in brackets. */
+  public static NodeAddress withDefaultPort(String text, int port) {
+    boolean hasPort = text.contains(":") && !text.endsWith("]");
+    return NodeAddress.parse(hasPort ? text : text + ":" + port);
+  }
 }

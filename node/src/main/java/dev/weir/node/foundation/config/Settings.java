@@ -4,6 +4,7 @@ import dev.weir.messages.WeirException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,7 @@ public final class Settings {
   private final Set<ConfigProblem> problems;
 
   Settings(Map<String, Value> values, List<ConfigProblem> problems) {
-    this.values = values;
+    this.values = new HashMap<>(values);
     this.problems = new LinkedHashSet<>(problems);
   }
 
@@ -57,6 +58,21 @@ public final class Settings {
     } catch (IllegalArgumentException e) {
       reject(key, "use " + key.allowedWithUnit());
       return key.defaultValue();
+    }
+  }
+
+  /** Whether a source gives the key with this name a value that is not empty. */
+  public boolean isSet(String name) {
+    Value value = values.get(name);
+    return value != null && !value.text().isBlank();
+  }
+
+  /**
+   * Replaces a key's default by one that follows from other keys. Call it before the key is read.
+   */
+  public void setDefault(ConfigKey<?> key, String text) {
+    if (!isSet(key.name())) {
+      values.put(key.name(), new Value(text, "default", List.of()));
     }
   }
 

@@ -21,6 +21,8 @@ public enum Rule {
   DATABASE_UNAVAILABLE(CRITICAL, 2, 10),
   REGION_STALE(CRITICAL, 2, 10),
   REGION_SPLIT(CRITICAL, 5, 10),
+  /** A database node refuses the login or the keyspace of Weir's own session. */
+  OWN_LOGIN_REFUSED(WARNING, 2, 10),
   /** The failover region's database does not answer. */
   REFUGE_UNREACHABLE(WARNING, 15, 0),
   /** An absent node's row in {@code region_claims} can block a failover or the return. */
@@ -92,6 +94,7 @@ public enum Rule {
       case SLOW_DATABASE_NODE, OVERLOAD -> "a-database-is-slow";
       case TOMBSTONE_SCAN -> "reads-scan-tombstones";
       case HELD_PARTITION -> "a-partition-is-throttled";
+      case OWN_LOGIN_REFUSED -> "the-database-refuses-weirs-login";
       case HEAP_FULL -> "the-heap-is-full";
       case CLOCK_OFFSET -> "a-nodes-clock-is-wrong";
       case CERTIFICATE_EXPIRY -> "a-certificate-expires";

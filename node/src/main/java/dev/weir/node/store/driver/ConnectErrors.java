@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -65,7 +66,7 @@ public final class ConnectErrors {
           "the database refused to open or create keyspace '%s': %s"
               .formatted(connection.keyspace(), error.getMessage()),
           error instanceof UnauthorizedException
-              ? "Grant database.username that permission."
+              ? permissions()
               : "Check database.keyspace, and the data centres in database.create-replication.",
           error);
     }
@@ -96,6 +97,11 @@ public final class ConnectErrors {
         : first(causes, QueryExecutionException.class::isInstance).isPresent();
   }
 
+  /** Whether the database answers, but too few replicas of Weir's keyspace are up. */
+  public static boolean lacksReplicas(WeirException failure) {
+    return first(causesOf(failure), UnavailableException.class::isInstance).isPresent();
+  }
+
   /** Lists the database's data centres, of which none is the local one. */
   WeirException noSuchDatacenter(SortedSet<String> found) {
     String advice =
@@ -111,6 +117,18 @@ public final class ConnectErrors {
                 + (found.containsAll(connection.createReplication().keySet())
                     ? "."
                     : ", and correct database.create-replication."));
+  }
+
+  private String permissions() {
+    Map<String, Integer> replication =
+        connection.createReplication().isEmpty()
+            ? Map.of(connection.localDatacenter(), 3)
+            : connection.createReplication();
+    return "For your own tables alone, weir proxy needs no keyspace. Otherwise grant database.username its keyspace: %s; %s"
+        .formatted(
+            KeyspaceStatements.create(connection.keyspace(), replication),
+            String.join(
+                " ", KeyspaceStatements.grants(connection, "CREATE", "ALTER", "SELECT", "MODIFY")));
   }
 
   private String user() {

@@ -367,6 +367,10 @@ public final class CqlExecutor implements AutoCloseable {
     }
   }
 
+  CqlSessions sessions() {
+    return sessions;
+  }
+
   public CqlSession session() {
     return sessions.first();
   }

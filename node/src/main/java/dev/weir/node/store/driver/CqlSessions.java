@@ -35,13 +35,19 @@ public final class CqlSessions implements AutoCloseable {
   private final List<CqlSession> each = new ArrayList<>();
 
   private CqlSessions(
-      StoreConnection connection, DriverResources resources, ContactPointResolver.Hosts hosts) {
+      StoreConnection connection,
+      DriverResources resources,
+      ContactPointResolver.Hosts hosts,
+      boolean byContacts) {
     this.loops = resources.loops();
     var contacts = new ContactPointResolver(connection.contactPoints(), hosts);
     this.opener = new SessionOpener(connection, contacts, resources.registry());
     this.sockets =
         new DriverEventLoops(
-            loops, contacts, resources.random().nextLong(), opener::localDatacenter);
+            loops,
+            contacts,
+            resources.random().nextLong(),
+            found -> opener.localDatacenter(found, byContacts));
   }
 
   /**
@@ -55,9 +61,26 @@ public final class CqlSessions implements AutoCloseable {
   /** Opens the sessions with a custom host resolver. */
   public static CqlSessions open(
       StoreConnection connection, DriverResources resources, ContactPointResolver.Hosts hosts) {
-    CqlSessions sessions = new CqlSessions(connection, resources, hosts);
+    CqlSessions sessions = new CqlSessions(connection, resources, hosts, false);
     try {
       sessions.openAll(resources.followsAllKeyspaces());
+      return sessions;
+    } catch (RuntimeException e) {
+      sessions.close();
+      throw e;
+    }
+  }
+
+  /**
+   * Opens a single session that needs no keyspace. Blocks.
+   *
+   * @param byContacts whether to use the contact points' data centre, unless the settings name one
+   */
+  public static CqlSessions openWithoutKeyspace(
+      StoreConnection connection, DriverResources resources, boolean byContacts) {
+    var sessions = new CqlSessions(connection, resources, InetAddress::getAllByName, byContacts);
+    try {
+      sessions.each.add(sessions.opener.openWithoutKeyspace(sessions.sockets.builder()));
       return sessions;
     } catch (RuntimeException e) {
       sessions.close();
@@ -110,6 +133,10 @@ public final class CqlSessions implements AutoCloseable {
   public PreparedStatement prepare(String cql) {
     each.stream().skip(1).forEach(session -> session.prepare(cql));
     return first().prepare(cql);
+  }
+
+  Refusals refusals() {
+    return sockets.refusals();
   }
 
   CoordinatorLatencies latencies() {

@@ -15,6 +15,10 @@ public record DatabaseNode(
     UUID hostId, InetSocketAddress address, String datacenter, String rack, boolean up) {
   /** Lists the nodes of all data centres. */
   public static List<DatabaseNode> listOf(Metadata metadata) {
+    return listOf(metadata, new Refusals());
+  }
+
+  static List<DatabaseNode> listOf(Metadata metadata, Refusals refusals) {
     return metadata.getNodes().entrySet().stream()
         .map(entry ->
             new DatabaseNode(
@@ -22,7 +26,8 @@ public record DatabaseNode(
                 (InetSocketAddress) entry.getValue().getEndPoint().resolve(),
                 String.valueOf(entry.getValue().getDatacenter()),
                 String.valueOf(entry.getValue().getRack()),
-                entry.getValue().getState() == NodeState.UP))
+                entry.getValue().getState() == NodeState.UP
+                    || refusals.of(entry.getValue()).isPresent()))
         .toList();
   }
 }

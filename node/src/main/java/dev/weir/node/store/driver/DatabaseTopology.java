@@ -1,105 +1,84 @@
 package dev.weir.node.store.driver;
 
 import com.datastax.oss.driver.api.core.CqlSession;
-import com.datastax.oss.driver.api.core.CqlSessionBuilder;
 import com.datastax.oss.driver.api.core.DriverException;
-import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
-import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
+import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
-import dev.weir.messages.ErrorCode;
-import dev.weir.messages.WeirException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import dev.weir.messages.Call;
+import dev.weir.messages.Deadline;
+import java.time.Instant;
 import java.util.List;
-import java.util.Set;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
- * Follows the nodes and the schema of a database in which Weir has no keyspace. It needs only the
- * system tables that every login may read.
+ * What a node knows about its database apart from Weir's keyspace: the nodes, the schema and the
+ * time. It needs only the system tables that every login may read.
  */
-public final class DatabaseTopology implements AutoCloseable {
-  private static final String LOCAL = "SELECT data_center, partitioner FROM system.local";
+public final class DatabaseTopology {
+  private final CqlExecutor database;
+  private final PreparedStatement selectClock;
 
-  private final CqlSession session;
-  private final Row local;
-
-  private DatabaseTopology(CqlSession session) {
-    this.session = session;
+  /** Blocks. The caller closes {@code database}. */
+  public DatabaseTopology(CqlExecutor database) {
+    this.database = database;
     try {
-      this.local = session.execute(LOCAL).all().getFirst();
+      this.selectClock = database.prepare("SELECT toTimestamp(now()) FROM system.local");
     } catch (DriverException e) {
-      session.close();
-      throw e;
+      throw new ConnectErrors(connection()).of(e);
     }
-  }
-
-  /**
-   * Connects to the contact points' data centre, whichever {@code connection} names. Blocks.
-   *
-   * @throws WeirException see {@link ConnectErrors#of}
-   */
-  public static DatabaseTopology open(StoreConnection connection) {
-    var contacts = new ContactPointResolver(connection.contactPoints(), InetAddress::getAllByName);
-    Set<InetSocketAddress> addresses = contacts.find();
-    if (addresses.isEmpty()) {
-      throw new WeirException(
-              ErrorCode.DATABASE_UNREACHABLE,
-              "cannot resolve the host '%s'"
-                  .formatted(connection.contactPoints().getFirst().host()))
-          .withAdvice("Check the spelling, or use a database node's IP address.");
-    }
-    CqlSessionBuilder builder =
-        StreamZeroGuard.sessionBuilder()
-            .addContactPoints(addresses)
-            .withConfigLoader(configuration());
-    connection
-        .login()
-        .ifPresent(login -> builder.withAuthCredentials(login.username(), login.password()));
-    connection.tls().ifPresent(tls -> builder.withSslEngineFactory(tls.engines()));
-    try {
-      return new DatabaseTopology(builder.build());
-    } catch (DriverException e) {
-      throw new ConnectErrors(connection).of(e);
-    } catch (IllegalStateException e) {
-      throw new WeirException(
-              ErrorCode.CONFIG_INVALID, "cannot tell one data centre from " + addresses, e)
-          .withAdvice("Use the IP address of one database node.");
-    }
-  }
-
-  private static DriverConfigLoader configuration() {
-    return DriverOptions.forKeyspaces(DriverOptions.USER_KEYSPACES)
-        .withString(
-            DefaultDriverOption.LOAD_BALANCING_POLICY_CLASS, "DcInferringLoadBalancingPolicy")
-        .withString(DefaultDriverOption.REQUEST_CONSISTENCY, "ONE")
-        .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, DriverOptions.START_TIMEOUT)
-        .withBoolean(DefaultDriverOption.NETTY_DAEMON, true)
-        .withInt(DefaultDriverOption.NETTY_IO_SIZE, 1)
-        .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
-        .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0)
-        .build();
-  }
-
-  public String datacenter() {
-    return String.valueOf(local.getString("data_center"));
-  }
-
-  public String partitioner() {
-    return String.valueOf(local.getString("partitioner"));
   }
 
   /** Returns the session that follows the ring and the schema. */
   public CqlSession session() {
-    return session;
+    return database.session();
+  }
+
+  /** Returns the settings, with the data centre in use. */
+  public StoreConnection connection() {
+    return database.sessions().connection();
+  }
+
+  /** Returns the class name of the database's partitioner. Blocks. */
+  public String partitioner() {
+    try {
+      var query = SimpleStatement.newInstance("SELECT partitioner FROM system.local");
+      Row local = session().execute(query.setTimeout(DriverOptions.START_TIMEOUT)).all().getFirst();
+      return String.valueOf(local.getString(0));
+    } catch (DriverException e) {
+      throw DriverErrors.ofRead(e);
+    }
   }
 
   /** Lists the database's nodes in all data centres. Does not block. */
   public List<DatabaseNode> nodes() {
-    return DatabaseNode.listOf(session.getMetadata());
+    return DatabaseNode.listOf(database.metadata(), database.sessions().refusals());
   }
 
-  @Override
-  public void close() {
-    session.close();
+  /**
+   * Counts the connected nodes, and those that answer only to refuse Weir's own login or keyspace.
+   */
+  public long answeringNodes() {
+    return database.connectedNodes() + refusals().count();
+  }
+
+  /** Returns the error of a node that refuses Weir's own login or keyspace, if there is one. */
+  public Optional<String> refusal() {
+    return refusals().findFirst();
+  }
+
+  private Stream<String> refusals() {
+    return database.metadata().getNodes().values().stream()
+        .flatMap(node -> database.sessions().refusals().of(node).stream());
+  }
+
+  /** Reads the clock of a database node; successive calls reach different nodes. */
+  public CompletionStage<Instant> clock(Deadline deadline) {
+    return database
+        .rows(selectClock.bind(), Call.by(deadline))
+        .thenApply(rows -> Objects.requireNonNull(rows.getFirst().getInstant(0)));
   }
 }

@@ -28,9 +28,13 @@ public final class DriverEventLoops implements AutoCloseable {
 
   private static final Duration STOP_LIMIT = Duration.ofSeconds(2);
 
+  /** The names of all the database's data centres, and of those with a contact point. */
+  public record Datacenters(Set<String> all, Set<String> contacted) {}
+
   private final EventLoops loops;
   private final ContactPointResolver contacts;
-  private final Function<Set<String>, String> localDatacenter;
+  private final Refusals refusals = new Refusals();
+  private final Function<Datacenters, String> localDatacenter;
 
   /** Used only on the admin thread. */
   private final Random random;
@@ -49,11 +53,15 @@ public final class DriverEventLoops implements AutoCloseable {
       EventLoops loops,
       ContactPointResolver contacts,
       long seed,
-      Function<Set<String>, String> localDatacenter) {
+      Function<Datacenters, String> localDatacenter) {
     this.localDatacenter = localDatacenter;
     this.loops = loops;
     this.contacts = contacts;
     this.random = new Random(seed);
+  }
+
+  Refusals refusals() {
+    return refusals;
   }
 
   /** Whether the TLS handshake timed out, as it does while the database starts. */
@@ -74,7 +82,8 @@ public final class DriverEventLoops implements AutoCloseable {
   private CqlSessionBuilder builder(EventLoopGroup own) {
     Timer timer = new EventLoopTimer(() -> nearest(own));
     NettyOptions options =
-        new SessionNettyOptions(own, loops.transport(), adminLoop, timer, new ShardHeartbeats());
+        new SessionNettyOptions(
+            own, loops.transport(), adminLoop, timer, new ShardHeartbeats(), refusals);
     return new CqlSessionBuilder() {
       @Override
       protected DriverContext buildContext(

@@ -13,6 +13,7 @@ import com.datastax.oss.driver.internal.core.metadata.LoadBalancingPolicyWrapper
 import com.datastax.oss.driver.internal.core.metadata.MetadataManager;
 import com.datastax.oss.driver.internal.core.pool.ChannelPool;
 import com.datastax.oss.driver.internal.metrics.micrometer.MicrometerMetricUpdater;
+import dev.weir.node.store.driver.DriverEventLoops.Datacenters;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -20,9 +21,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Makes the driver fall back to freshly resolved contact points. By itself it remembers only
@@ -36,7 +38,7 @@ final class ReconnectingDriverContext extends DefaultDriverContext {
   private final NettyOptions sockets;
   private final ContactPointResolver contacts;
   private final Random random;
-  private final Function<Set<String>, String> localDatacenter;
+  private final Function<Datacenters, String> localDatacenter;
   private final JitteredReconnectionPolicy reconnections;
 
   ReconnectingDriverContext(
@@ -45,7 +47,7 @@ final class ReconnectingDriverContext extends DefaultDriverContext {
       NettyOptions sockets,
       ContactPointResolver contacts,
       Random random,
-      Function<Set<String>, String> localDatacenter) {
+      Function<Datacenters, String> localDatacenter) {
     super(configuration, arguments);
     this.sockets = sockets;
     this.contacts = contacts;
@@ -58,7 +60,11 @@ final class ReconnectingDriverContext extends DefaultDriverContext {
   @Override
   public String getLocalDatacenter(String profile) {
     return localDatacenter.apply(
-        KeyspaceReplication.dataCentres(getMetadataManager().getMetadata()));
+        new Datacenters(
+            KeyspaceReplication.dataCentres(getMetadataManager().getMetadata()),
+            getMetadataManager().getContactPoints().stream()
+                .flatMap(node -> Stream.ofNullable(node.getDatacenter()))
+                .collect(Collectors.toSet())));
   }
 
   @Override

@@ -24,7 +24,8 @@ record SessionNettyOptions(
     Transport transport,
     EventExecutorGroup adminLoop,
     Timer timer,
-    ShardHeartbeats heartbeats)
+    ShardHeartbeats heartbeats,
+    Refusals refusals)
     implements NettyOptions {
 
   /** Short, because connecting to an abandoned address hangs instead of failing. */
@@ -61,6 +62,7 @@ record SessionNettyOptions(
   public void afterChannelInitialized(Channel channel) {
     StreamZeroGuard.addTo(channel);
     heartbeats.addTo(channel);
+    refusals.addTo(channel);
   }
 
   @Override

@@ -4,9 +4,11 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.CqlSessionBuilder;
 import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.InvalidKeyspaceException;
+import com.datastax.oss.driver.api.core.auth.PlainTextAuthProviderBase;
 import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
 import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import com.datastax.oss.driver.api.core.metadata.EndPoint;
 import com.datastax.oss.driver.api.core.servererrors.QueryValidationException;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
@@ -16,9 +18,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * Opens driver sessions that detect a dead database within two seconds and never fail over to a
@@ -76,9 +76,28 @@ final class SessionOpener {
     }
   }
 
-  /** Picks the local data centre. The first session decides for all. */
-  String localDatacenter(Set<String> datacenters) {
-    StoreConnection settled = connection.among(datacenters);
+  /**
+   * Opens a session that follows the users' schema, and needs no keyspace or permission. Blocks.
+   */
+  CqlSession openWithoutKeyspace(CqlSessionBuilder sockets) {
+    try {
+      return builder(
+              sockets.withConfigLoader(configuration(DriverOptions.USER_KEYSPACES)), registry)
+          .build();
+    } catch (DriverException e) {
+      throw new ConnectErrors(connection).of(e);
+    }
+  }
+
+  /**
+   * Picks the local data centre. The first session decides for all.
+   *
+   * @param byContacts whether the contact points decide, unless the settings name a data centre
+   */
+  String localDatacenter(DriverEventLoops.Datacenters found, boolean byContacts) {
+    boolean infers =
+        byContacts && connection.takesOnlyDatacenter() && found.contacted().size() == 1;
+    StoreConnection settled = connection.among(infers ? found.contacted() : found.all());
     connection = settled;
     return settled.localDatacenter();
   }
@@ -112,17 +131,11 @@ final class SessionOpener {
               "keyspace '%s' does not exist".formatted(connection.keyspace()),
               missing)
           .withAdvice(
-              "Create it, or set database.create-replication: \"%s=1\" (3 replicas in production)."
+              "Create it, or set database.create-replication: \"%s=1\" (3 replicas in production). For your own tables alone, weir proxy needs no keyspace."
                   .formatted(connection.localDatacenter()));
     }
-    String replication =
-        new TreeMap<>(connection.createReplication())
-            .entrySet().stream()
-                .map(entry -> ", '%s': %d".formatted(entry.getKey(), entry.getValue()))
-                .collect(Collectors.joining());
     String create =
-        "CREATE KEYSPACE IF NOT EXISTS %s WITH replication = {'class': 'NetworkTopologyStrategy'%s}"
-            .formatted(connection.keyspace(), replication);
+        KeyspaceStatements.create(connection.keyspace(), connection.createReplication());
     try (CqlSession session = builder(sockets.get(), new SimpleMeterRegistry()).build()) {
       try {
         change(session, create + WITHOUT_TABLETS);
@@ -139,9 +152,7 @@ final class SessionOpener {
 
   private CqlSessionBuilder builder(CqlSessionBuilder sockets, MeterRegistry metrics) {
     CqlSessionBuilder builder = sockets.addContactPoints(addresses()).withMetricRegistry(metrics);
-    connection
-        .login()
-        .ifPresent(login -> builder.withAuthCredentials(login.username(), login.password()));
+    connection.login().ifPresent(login -> builder.withAuthProvider(new CurrentPassword(login)));
     connection.tls().ifPresent(tls -> builder.withSslEngineFactory(tls.engines()));
     return builder;
   }
@@ -181,5 +192,19 @@ final class SessionOpener {
             DefaultDriverOption.METRICS_NODE_ENABLED,
             List.of("pool.open-connections", "pool.in-flight"))
         .build();
+  }
+
+  private static final class CurrentPassword extends PlainTextAuthProviderBase {
+    private final StoreConnection.Login login;
+
+    CurrentPassword(StoreConnection.Login login) {
+      super("");
+      this.login = login;
+    }
+
+    @Override
+    protected Credentials getCredentials(EndPoint endPoint, String authenticator) {
+      return new Credentials(login.username().toCharArray(), login.currentPassword().toCharArray());
+    }
   }
 }

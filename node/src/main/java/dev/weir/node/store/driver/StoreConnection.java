@@ -3,20 +3,25 @@ package dev.weir.node.store.driver;
 import dev.weir.messages.WeirException;
 import dev.weir.node.foundation.config.ConfigKey;
 import dev.weir.node.foundation.config.ConfigSection;
+import dev.weir.node.foundation.config.DnsNames;
 import dev.weir.node.foundation.config.Settings;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.Region;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -41,11 +46,16 @@ public record StoreConnection(
   private static final int CQL_PORT = 9042;
   private static final int MAX_REPLICAS = 9;
   private static final Pattern KEYSPACE_NAME = Pattern.compile("[a-z][a-z0-9_]{0,47}");
-  private static final Pattern DATACENTER_NAME = Pattern.compile("[A-Za-z0-9_.-]{1,64}");
+
+  /**
+   * The database takes any text as a name. The length is bounded, because nodes report it to each
+   * other.
+   */
+  public static final Pattern DATACENTER_NAME = Pattern.compile("\\P{Cntrl}{1,255}");
 
   public static final ConfigSection KEYS = new ConfigSection("Database connection");
 
-  private static final ConfigKey<List<NodeAddress>> CONTACT_POINTS =
+  public static final ConfigKey<List<NodeAddress>> CONTACT_POINTS =
       KEYS.addresses(
               "database.contact-points",
               "127.0.0.1:" + CQL_PORT,
@@ -58,18 +68,19 @@ public record StoreConnection(
       KEYS.parsed(
               "database.local-datacenter",
               "",
-              "letters, digits, dots, hyphens and underscores, at most 64",
+              "at most 255 characters",
               text -> text.isEmpty() ? text : matching(DATACENTER_NAME, text))
           .help(
               "The database's data centre for this region. If empty, the one with the region's"
-                  + " name, or else the only one for a node without other regions.");
+                  + " name, or else the only one for a node without other regions. A proxy without"
+                  + " other regions uses that of its contact points.");
   private static final ConfigKey<String> KEYSPACE =
       KEYS.parsed(
               "database.keyspace",
               "weir",
               "lower-case letters, digits and underscores, a letter first, at most 48",
               text -> matching(KEYSPACE_NAME, text))
-          .help("The keyspace that holds the messages.");
+          .help("Weir's own keyspace. A proxy needs one only with cql.failover: auto or region.");
   public static final ConfigKey<Map<String, Integer>> CREATE_REPLICATION =
       KEYS.parsed(
               "database.create-replication",
@@ -95,7 +106,7 @@ public record StoreConnection(
           .help("The database user. If empty, the node does not log in.");
   public static final ConfigKey<Optional<Path>> PASSWORD_FILE =
       KEYS.path("database.password-file")
-          .help("A file with that user's password on its first line.");
+          .help("A file with that user's password on its first line. Read again for each login.");
   private static final ConfigKey<Duration> REQUEST_TIMEOUT =
       KEYS.duration("database.request-timeout", "1s", "50ms", "30s")
           .help("The timeout of one statement. A nearer request deadline shortens it.");
@@ -103,14 +114,33 @@ public record StoreConnection(
       KEYS.duration("database.wait", "60s", "0s", "1h")
           .help(
               "How long a starting node waits for the database. It then exits, or with"
-                  + " regions.peers serves through another region.");
+                  + " regions.peers serves through another region. If only its keyspace is"
+                  + " unavailable, it serves CQL.");
 
-  /** Database credentials. {@code toString} omits the password. */
-  public record Login(String username, String password) {
+  /**
+   * Database credentials. {@code toString} omits the password.
+   *
+   * @param file the source of {@code password}, which may hold a newer one
+   */
+  public record Login(String username, String password, Optional<Path> file) {
+    public Login(String username, String password) {
+      this(username, password, Optional.empty());
+    }
 
-    /** Returns the credentials as SASL PLAIN sends them. */
+    /** Reads the file again, unless it is a pipe or is just being replaced. Blocks. */
+    String currentPassword() {
+      try {
+        return file.filter(Files::isRegularFile).isEmpty()
+            ? password
+            : Files.readAllLines(file.orElseThrow()).getFirst();
+      } catch (IOException | NoSuchElementException _) {
+        return password;
+      }
+    }
+
+    /** Returns the current credentials as SASL PLAIN sends them. Blocks. */
     public ByteBuffer saslToken() {
-      return StandardCharsets.UTF_8.encode("\0" + username + "\0" + password);
+      return StandardCharsets.UTF_8.encode("\0" + username + "\0" + currentPassword());
     }
 
     @Override
@@ -132,10 +162,12 @@ public record StoreConnection(
    * Reads the {@link #KEYS} and those of {@link DatabaseTls}. Blocks while it reads files.
    *
    * @param isOnlyRegion false if the database's only data centre may belong to another region
+   * @param prompt asks for a password that has no file; gives nothing if nobody can be asked
    */
-  public static StoreConnection read(Settings settings, Region region, boolean isOnlyRegion) {
+  public static StoreConnection read(
+      Settings settings, Region region, boolean isOnlyRegion, Supplier<Optional<String>> prompt) {
     String datacenter = settings.get(LOCAL_DATACENTER);
-    String username = settings.get(USERNAME);
+
     return new StoreConnection(
         settings.get(CONTACT_POINTS),
         datacenter.isEmpty() ? region.name() : datacenter,
@@ -144,10 +176,20 @@ public record StoreConnection(
         settings.get(CREATE_REPLICATION),
         settings.get(FORMAT),
         settings.get(REQUEST_TIMEOUT),
-        username.isEmpty()
-            ? Optional.empty()
-            : settings.password(PASSWORD_FILE).map(password -> new Login(username, password)),
+        readLogin(settings, prompt),
         DatabaseTls.read(settings));
+  }
+
+  private static Optional<Login> readLogin(Settings settings, Supplier<Optional<String>> prompt) {
+    String username = settings.get(USERNAME);
+    if (username.isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<Path> file = settings.get(PASSWORD_FILE);
+    Optional<String> typed = file.isEmpty() ? prompt.get() : Optional.empty();
+    return typed
+        .or(() -> settings.password(PASSWORD_FILE))
+        .map(password -> new Login(username, password, file));
   }
 
   /**
@@ -156,8 +198,7 @@ public record StoreConnection(
    * @throws IllegalArgumentException unless the text is HOST[:PORT], with IPv6 in brackets
    */
   public static NodeAddress contactPoint(String text) {
-    boolean hasPort = text.contains(":") && !text.endsWith("]");
-    return NodeAddress.parse(hasPort ? text : text + ":" + CQL_PORT);
+    return DnsNames.withDefaultPort(text, CQL_PORT);
   }
 
   private static String matching(Pattern pattern, String name) {
@@ -169,11 +210,12 @@ public record StoreConnection(
 
   private static Map<String, Integer> parseReplication(String text) {
     Map<String, Integer> replication = new TreeMap<>();
-    for (String entry : ConfigSection.split(text, ",")) {
-      String[] pair = entry.split("=", 2);
-      int replicas = pair.length == 2 ? Integer.parseInt(pair[1].strip()) : 0;
+    // A comma ends an entry only after its number, because a name may contain one.
+    for (String entry : ConfigSection.split(text, "(?<=^|=[\\s\\d,]{1,16}),")) {
+      int sign = ConfigSection.within(entry.lastIndexOf('='), 1, entry.length());
+      int replicas = Integer.parseInt(entry.substring(sign + 1).strip());
       replication.put(
-          matching(DATACENTER_NAME, pair[0].strip()),
+          matching(DATACENTER_NAME, entry.substring(0, sign).strip()),
           ConfigSection.within(replicas, 1, MAX_REPLICAS));
     }
     return replication;
@@ -203,10 +245,8 @@ public record StoreConnection(
     var names = new TreeSet<>(datacenters);
     // Replicas in a further data centre show that the database is still incomplete.
     boolean takesOnly =
-        takesOnlyDatacenter
-            && names.size() == 1
-            && DATACENTER_NAME.matcher(names.first()).matches()
-            && names.containsAll(createReplication.keySet());
+        takesOnlyDatacenter && names.size() == 1 && names.containsAll(createReplication.keySet());
+
     String name = takesOnly ? names.first() : localDatacenter;
     if (!names.contains(name)) {
       throw new ConnectErrors(this).noSuchDatacenter(names);

@@ -22,6 +22,8 @@ import picocli.CommandLine.Mixin;
       "",
       "The report refreshes every second, or every 10 s without a terminal. Ctrl-C prints the"
           + " last one. It also estimates the saving with a database 10 and 100 times slower.",
+      "",
+      "weir cql statements and the console work beside it. For production, run weir proxy.",
     },
     exitCodeList = {
       " 0:done, even if coalescing saves no queries",
@@ -79,6 +81,9 @@ final class CqlTryCommand implements CliCommand {
                 trial.datacenter()));
     if (live) {
       output.line("Point your driver at %s. Ctrl-C stops.".formatted(trial.address()));
+      output.line(
+          "Statements: weir cql statements --admin %1$s, or http://%1$s/"
+              .formatted(trial.adminAddress()));
     }
     output.line("");
     printer.print(output);

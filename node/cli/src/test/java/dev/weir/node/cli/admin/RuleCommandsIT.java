@@ -89,7 +89,7 @@ class RuleCommandsIT {
     assertThat(weir.err()).contains("no table a.b");
 
     NodeConfig config = config(1, ENDPOINT);
-    try (var trial = new CqlTrial(config, config.store().connection())) {
+    try (var trial = new CqlTrial(config)) {
       readOften();
       RuleSavings savings = trial.report().reads().byRules();
       assertThat(savings.saved()).isPositive().isEqualTo(savings.reused());

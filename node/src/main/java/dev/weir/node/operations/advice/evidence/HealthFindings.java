@@ -28,6 +28,16 @@ public final class HealthFindings {
         reporter.command("weir status"));
   }
 
+  /** The finding of a node whose own session gets this error from a database node. */
+  public static Advice loginRefused(Reporter reporter, String error) {
+    return Rule.OWN_LOGIN_REFUSED.advice(
+        reporter.node().name(),
+        "The database refuses the login or keyspace of %s. CQL drivers are still served. Correct database.password-file; the node reloads it."
+            .formatted(reporter.node()),
+        "The database says: " + error,
+        reporter.command("weir status"));
+  }
+
   /** Returns advice for each step of a CQL failover that needs an operator. */
   public static Stream<Advice> decision(Reporter reporter, DecisionView view) {
     return view.next().stream()

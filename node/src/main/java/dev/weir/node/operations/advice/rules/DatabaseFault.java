@@ -28,12 +28,16 @@ final class DatabaseFault {
             .filter(node -> node.region().equals(region.region()) && node.details().isPresent())
             .map(NodeState::node)
             .collect(toSet());
-    long cutOff =
-        snapshot.findings().stream()
-            .filter(finding -> finding.rule().equals(Rule.NODE_WITHOUT_DATABASE.toString()))
-            .map(Advice::subject)
-            .filter(reporting::contains)
-            .count();
-    return !(reporting.size() == 2 && cutOff == 1);
+    // A database that refuses a login is running.
+    return count(snapshot, Rule.OWN_LOGIN_REFUSED, reporting) == 0
+        && !(reporting.size() == 2 && count(snapshot, Rule.NODE_WITHOUT_DATABASE, reporting) == 1);
+  }
+
+  private static long count(DeploymentSnapshot snapshot, Rule rule, Set<String> nodes) {
+    return snapshot.findings().stream()
+        .filter(finding -> finding.rule().equals(rule.toString()))
+        .map(Advice::subject)
+        .filter(nodes::contains)
+        .count();
   }
 }
