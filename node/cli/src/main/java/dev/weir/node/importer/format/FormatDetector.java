@@ -31,7 +31,7 @@ final class FormatDetector {
 
   private FormatDetector() {}
 
-  static Format of(TextFile file, ReadOptions options) throws UnknownFormatException {
+  static Format of(TextFile file, LogName name, ReadOptions options) throws UnknownFormatException {
     String head = file.head();
     refusePacked(file);
     if (head.isBlank()) {
@@ -54,6 +54,11 @@ final class FormatDetector {
     if (options.columns().isEmpty()
         && lines.stream().anyMatch(IrcLogReader.WEECHAT_LINE.asMatchPredicate())) {
       return Format.WEECHAT;
+    }
+    if (options.columns().isEmpty()
+        && name.daily().isPresent()
+        && lines.stream().anyMatch(IrcLogReader.IRSSI_START.asPredicate())) {
+      return Format.IRSSI;
     }
     if (BINARIES.containsKey(file.magic()) || head.indexOf(0) >= 0) {
       throw new UnknownFormatException(BINARIES.getOrDefault(file.magic(), "binary data"));

@@ -100,7 +100,7 @@ public final class ImportSource implements MessageSource {
   public void read(Sink sink) throws IOException {
     try {
       if (stream != null) {
-        readStream(stream, "", sink);
+        readStream(stream, LogName.OF_STREAM, sink);
       } else {
         readPath(Path.of(name), sink);
       }
@@ -133,15 +133,8 @@ public final class ImportSource implements MessageSource {
       }
     } else {
       size = Files.isRegularFile(path) ? OptionalLong.of(Files.size(path)) : size;
-      readStream(Files.newInputStream(path), title(path), sink);
+      readStream(Files.newInputStream(path), LogName.of(path), sink);
     }
-  }
-
-  /** The file's name, or its folder's if the file is named after a date. */
-  private static String title(Path file) {
-    Path folder = file.toAbsolutePath().normalize().getParent();
-    return SourceFolder.name(
-        folder != null && SourceFolder.name(file).matches("[\\d_-]+\\..*") ? folder : file);
   }
 
   private static boolean isZip(Path file) throws IOException {
@@ -150,17 +143,19 @@ public final class ImportSource implements MessageSource {
     }
   }
 
-  private void readStream(InputStream bytes, String fileName, Sink sink) throws IOException {
+  private void readStream(InputStream bytes, LogName fileName, Sink sink) throws IOException {
     try (bytes;
         TextFile file = new TextFile("", new MeteredInput(bytes), options.charset())) {
       readFile(file, fileName, new DraftConverter(options, sink));
     }
   }
 
-  private void readFile(TextFile file, String fileName, DraftConverter converter)
+  private void readFile(TextFile file, LogName fileName, DraftConverter converter)
       throws IOException {
     Format format =
-        options.format().isPresent() ? options.format().get() : FormatDetector.of(file, options);
+        options.format().isPresent()
+            ? options.format().get()
+            : FormatDetector.of(file, fileName, options);
     recordFormat(format);
     if (options.format().isEmpty()
         && (format == Format.CQLSH_CSV || format == Format.ESCAPED_CSV)) {
@@ -177,8 +172,8 @@ public final class ImportSource implements MessageSource {
       case MATRIX -> new ChatJsonReader(converter, new MatrixDialect()).read(file);
       case TELEGRAM -> new ChatJsonReader(converter, new TelegramDialect()).read(file);
       case MATTERMOST -> new MattermostReader(converter).read(file);
-      case IRSSI -> new IrcLogReader(converter, file, fileName).readIrssi();
-      case WEECHAT -> new IrcLogReader(converter, file, fileName).readWeeChat();
+      case IRSSI -> IrcLogReader.readIrssi(converter, file, fileName);
+      case WEECHAT -> IrcLogReader.readWeeChat(converter, file, fileName);
       case SLACK, DISCORD_PACKAGE ->
           throw new UnknownFormatException(
               "a single file", "format " + format + " is a folder or a zip");
@@ -212,7 +207,7 @@ public final class ImportSource implements MessageSource {
       new DiscordPackageReader(converter).read(folder, root);
     } else {
       for (Path path : readableFiles(root, sink.warnings())) {
-        folder.read(path, file -> readFile(file, title(path), converter));
+        folder.read(path, file -> readFile(file, LogName.of(path), converter));
       }
     }
   }

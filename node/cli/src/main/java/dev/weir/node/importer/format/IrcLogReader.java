@@ -15,6 +15,7 @@ final class IrcLogReader {
   static final Pattern IRSSI_DAY =
       Pattern.compile(
           "--- (?:Log opened|Day changed) \\S+ +(\\S+) +(\\d\\d?) (?:[\\d:]+ )?(\\d{4})\\s*");
+  static final Pattern IRSSI_START = Pattern.compile("^\\[?\\d\\d:\\d\\d(:\\d\\d)?]? *[<*-]");
   static final Pattern WEECHAT_LINE =
       Pattern.compile("(?s)(\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d[.\\dZ]*)\t([^\t]*)\t(.*)");
 
@@ -49,13 +50,16 @@ final class IrcLogReader {
   private final DraftConverter converter;
   private final TextFile file;
   private final String channel;
-  private String day = "";
+  private String day;
+  private boolean isDayAssumed;
 
-  /** The channel is the one in the file's name, else the first one joined, else the file's name. */
-  IrcLogReader(DraftConverter converter, TextFile file, String fileName) {
+  /** The channel is the one in the title, else the first one joined, else the title. */
+  private IrcLogReader(DraftConverter converter, TextFile file, String title, String assumedDay) {
     this.converter = converter;
     this.file = file;
-    String stem = SUFFIXES.matcher(fileName).replaceFirst("");
+    this.day = assumedDay;
+    this.isDayAssumed = !assumedDay.isEmpty();
+    String stem = SUFFIXES.matcher(title).replaceFirst("");
     Matcher joined = JOINED.matcher(file.head());
     if (stem.contains("#")) {
       channel = stem.substring(stem.indexOf('#'));
@@ -64,13 +68,21 @@ final class IrcLogReader {
     }
   }
 
-  void readIrssi() throws IOException {
-    converter.readLines(file, TextFile.MAX_RECORD_CHARS, this::irssi);
+  static void readIrssi(DraftConverter converter, TextFile file, LogName name) throws IOException {
+    // A log with dates of its own may span many days, and be named after the day of its rotation.
+    IrcLogReader reader =
+        name.daily()
+            .filter(_ -> file.head().lines().noneMatch(IRSSI_DAY.asMatchPredicate()))
+            .map(daily -> new IrcLogReader(converter, file, daily.title(), daily.day()))
+            .orElseGet(() -> new IrcLogReader(converter, file, name.title(), ""));
+    converter.readLines(file, TextFile.MAX_RECORD_CHARS, reader::irssi);
   }
 
-  void readWeeChat() throws IOException {
-    converter.readLines(file, TextFile.MAX_RECORD_CHARS, this::weeChat);
-    addHeldNotices();
+  static void readWeeChat(DraftConverter converter, TextFile file, LogName name)
+      throws IOException {
+    IrcLogReader reader = new IrcLogReader(converter, file, name.title(), "");
+    converter.readLines(file, TextFile.MAX_RECORD_CHARS, reader::weeChat);
+    reader.addHeldNotices();
   }
 
   private void addHeldNotices() {
@@ -84,6 +96,7 @@ final class IrcLogReader {
     if (line.startsWith("--- Log opened") || line.startsWith("--- Day changed")) {
       Matcher date = IRSSI_DAY.matcher(line);
       day = date.matches() ? date.group(2) + " " + date.group(1) + " " + date.group(3) : "";
+      isDayAssumed = false;
       return;
     }
     if (line.startsWith("--- Log closed")) {
@@ -95,10 +108,11 @@ final class IrcLogReader {
     }
     if (day.isEmpty()) {
       throw new InvalidRecordException(
-          "no line such as \"--- Day changed Wed Nov 15 2023\" gives the date");
+          "no line such as \"--- Day changed Wed Nov 15 2023\" gives the date; the log of a single"
+              + " day can have a name such as 2023-11-15.log instead");
     }
     String text = timed.group(2);
-    if (text.startsWith("-!-")) {
+    if (text.startsWith("-!-") || text.startsWith("*** ")) {
       converter.warnings().lose(EVENTS);
     } else {
       add(location, day + " " + timed.group(1), text);
@@ -145,6 +159,9 @@ final class IrcLogReader {
     }
     if (converter.options().channel().isEmpty() && !channel.isEmpty()) {
       converter.warnings().assume("the log is of channel " + channel + "; --channel names another");
+    }
+    if (isDayAssumed) {
+      converter.warnings().assume("a log without dates is of the day in its file's name");
     }
     draft.channel = channel;
     draft.at = at;

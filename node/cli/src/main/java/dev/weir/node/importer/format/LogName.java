@@ -1,0 +1,76 @@
+package dev.weir.node.importer.format;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * What the path of an IRC log says about its channel and its day.
+ *
+ * @param title the file's name, or its folder's if the file is named after a date
+ * @param daily present if the file's name holds exactly one date
+ */
+record LogName(String title, Optional<Daily> daily) {
+
+  /**
+   * The name of one day's log, split at its date.
+   *
+   * @param day as {@link TimestampParser} reads it, which also decides between day and month
+   * @param title the file's name without the date, or the folder's if only an extension is left
+   */
+  record Daily(String day, String title) {}
+
+  static final LogName OF_STREAM = new LogName("", Optional.empty());
+
+  private static final String YEAR = "((?:19|20)\\d\\d)";
+  private static final String MONTH_NAME = "(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)";
+
+  /** A date may begin in the folders, as in 2019/03/28.log, but it ends in the file's name. */
+  private static final List<Pattern> DATES =
+      Stream.of(
+              YEAR + "[-_./](\\d\\d?)[-_./](\\d\\d?)",
+              YEAR + "([01]\\d)([0-3]\\d)",
+              "(\\d\\d?)[-_.]?" + MONTH_NAME + "[-_.]?" + YEAR,
+              "(\\d\\d?)[-_.](\\d\\d?)[-_.]" + YEAR)
+          .map(date -> Pattern.compile("(?i)(?<!\\d)" + date + "(?!\\d|.*/)"))
+          .toList();
+
+  static LogName of(Path file) {
+    Path path = file.toAbsolutePath().normalize();
+    Path folder = path.getParent();
+    Path titled =
+        folder != null && SourceFolder.name(file).matches("[\\d_-]+\\..*") ? folder : file;
+    return new LogName(SourceFolder.name(titled), daily(path.toString()));
+  }
+
+  private static Optional<Daily> daily(String path) {
+    // The file's own date comes first: 2019/04.03.2019.log also holds 2019/04.03.
+    return Stream.of(path.lastIndexOf('/') + 1, 0)
+        .flatMap(from -> DATES.stream().map(date -> matches(date, path, from)))
+        .filter(dates -> !dates.isEmpty())
+        .findFirst()
+        .filter(dates -> dates.size() == 1)
+        .map(dates -> split(path, dates.getFirst()));
+  }
+
+  private static List<MatchResult> matches(Pattern date, String path, int from) {
+    return date.matcher(path).region(from, path.length()).results().toList();
+  }
+
+  private static Daily split(String path, MatchResult date) {
+    // The parser takes dots as a sign that the day comes first.
+    String separator = date.group().contains(".") ? "." : "-";
+    String day = String.join(separator, date.group(1), date.group(2), date.group(3));
+    // Folders for years and months name no channel.
+    String before = path.substring(0, date.start()).replaceFirst("(/[\\d_-]+)+/$", "/");
+    String after = path.substring(date.end());
+    String rest =
+        before.endsWith("/") && after.matches("(?s)[-_ #].*|\\.#.*")
+            ? after.replaceFirst("^[-_. ]+", "")
+            : before.replaceFirst("[-_. /]+$", "") + after;
+    return new Daily(day, rest.substring(rest.lastIndexOf('/') + 1));
+  }
+}
