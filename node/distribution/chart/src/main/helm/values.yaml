@@ -13,6 +13,9 @@ image:
 
 replicas: 3
 
+# Runs only the CQL endpoint, as weir proxy does. It needs no keyspace, unless config.cql.failover is auto or region.
+proxy: false
+
 # NAME, the name of all objects. If empty, RELEASE-REGION.
 # Pod names are node ids, so NAME must differ between regions.
 fullnameOverride: ""
@@ -56,6 +59,11 @@ tls:
   # Use it for Weir alone, because each of its certificates has all permissions.
   issuerRef: {}
 
+# A Secret with the file of weir secret create. It replaces tls, and protects all ports but the CQL endpoint.
+secretFile:
+  secretName: ""
+  key: weir.secret
+
 auth:
   # A Secret with issuers.pem, the public keys for access tokens. If empty, callers need a certificate.
   secretName: ""
@@ -66,9 +74,13 @@ auth:
 insecure: false
 
 cql:
-  # Serves CQL drivers on port 9142.
+  # Serves CQL drivers on port 9142. A proxy always does.
   enabled: false
+  # Serves drivers without TLS, for a private network or a mesh. The other ports stay protected.
+  plaintext: false
   tls:
+    # A Secret with the endpoint's own tls.crt and tls.key. If empty, the endpoint presents those of tls.
+    certificateSecretName: ""
     # A Secret with ca.crt, the authority of the drivers' certificates. No other port accepts them.
     secretName: ""
   zones:
@@ -98,6 +110,7 @@ serviceMonitor:
   enabled: false
   labels: {}
   # Further fields of the endpoint. With TLS, it needs authorization, or tlsConfig with cert and keySecret.
+  # With secretFile, tlsConfig.ca must hold that file's certificate.
   endpoint: {}
 # Weir's alerts. They cover all regions, so enable them once per Prometheus.
 prometheusRule:

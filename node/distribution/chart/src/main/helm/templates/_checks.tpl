@@ -19,8 +19,20 @@
   {{- if and .Values.auth.revocations (not .Values.auth.secretName) }}
     {{- fail "auth.revocations needs auth.secretName" }}
   {{- end }}
-  {{- if and .Values.insecure (or .Values.tls.secretName .Values.tls.issuerRef .Values.auth.secretName (.Values.cql.tls).secretName) }}
+  {{- $secretFile := include "weir.secretFile" . }}
+  {{- $tls := or .Values.tls.secretName .Values.tls.issuerRef }}
+  {{- $cqlTls := or (.Values.cql.tls).certificateSecretName (.Values.cql.tls).secretName }}
+  {{- if and .Values.insecure (or $tls $secretFile $cqlTls .Values.auth.secretName) }}
     {{- fail "insecure turns tls and auth off: remove either insecure or their values" }}
+  {{- end }}
+  {{- if and $secretFile $tls }}
+    {{- fail "secretFile replaces tls: remove one" }}
+  {{- end }}
+  {{- if and .Values.cql.plaintext $cqlTls }}
+    {{- fail "cql.plaintext turns cql.tls off: remove one" }}
+  {{- end }}
+  {{- if and $secretFile (include "weir.hasCql" .) (not (or .Values.cql.plaintext (.Values.cql.tls).certificateSecretName)) }}
+    {{- fail "secretFile does not cover the CQL endpoint: set cql.tls.certificateSecretName, or cql.plaintext in a private network" }}
   {{- end }}
   {{- if eq ((.Values.cql.tls).secretName | default "") (include "weir.tlsSecret" .) }}
     {{- fail "cql.tls.secretName names the nodes' Secret: give drivers an authority of their own" }}
@@ -37,6 +49,9 @@
   {{- with .Values.serviceMonitor }}
     {{- if and .enabled (not (or $.Values.insecure (.endpoint).authorization ((.endpoint).tlsConfig).cert)) }}
       {{- fail "the nodes would refuse Prometheus: set serviceMonitor.endpoint.authorization, or its tlsConfig.cert" }}
+    {{- end }}
+    {{- if and .enabled $secretFile (not (.endpoint).tlsConfig) }}
+      {{- fail "Prometheus would not trust the nodes: put the output of openssl x509 -in weir.secret into a Secret, and name it in serviceMonitor.endpoint.tlsConfig.ca" }}
     {{- end }}
   {{- end }}
   {{- if and (.Values.networkPolicy).enabled .Values.remoteRegions (not (.Values.networkPolicy).regions) }}

@@ -3,6 +3,16 @@
 {{ mustMergeOverwrite (deepCopy .Values.config) (include "weir.derivedKeys" . | fromYaml) | toYaml }}
 {{- end }}
 
+{{/* Empty unless the nodes serve CQL drivers. */}}
+{{- define "weir.hasCql" -}}
+{{ if or .Values.proxy .Values.cql.enabled }}true{{ end }}
+{{- end }}
+
+{{/* The path of the file of weir secret create, if the release has one. --reuse-values may omit the key. */}}
+{{- define "weir.secretFile" -}}
+{{ if (.Values.secretFile).secretName }}/etc/weir/secret/{{ .Values.secretFile.key | default "weir.secret" }}{{ end }}
+{{- end }}
+
 {{- define "weir.derivedKeys" -}}
 region: {{ .Values.region.name | quote }}
 ids:
@@ -16,12 +26,24 @@ cluster:
   discovery: dns
   dns-name: {{ include "weir.service" . }}
 
-{{- if .Values.cql.enabled }}
+{{- if .Values.proxy }}
+messages: false
+{{- end }}
+
+{{- if include "weir.hasCql" . }}
 cql:
   listen: 0.0.0.0:9142
-  {{- if (.Values.cql.tls).secretName }}
+  {{- if .Values.cql.plaintext }}
+  plaintext: true
+  {{- else if or (.Values.cql.tls).certificateSecretName (.Values.cql.tls).secretName }}
   tls:
+    {{- if .Values.cql.tls.certificateSecretName }}
+    certificate: /etc/weir/cql-certificate/tls.crt
+    key: /etc/weir/cql-certificate/tls.key
+    {{- end }}
+    {{- if .Values.cql.tls.secretName }}
     authorities: /etc/weir/cql-tls/ca.crt
+    {{- end }}
   {{- end }}
 {{- end }}
 
@@ -32,6 +54,8 @@ copy:
 
 {{- if .Values.insecure }}
 insecure: true
+{{- else if include "weir.secretFile" . }}
+secret-file: {{ include "weir.secretFile" . }}
 {{- else }}
 server:
   tls:
@@ -87,15 +111,24 @@ database:
 
 {{/* The Secrets behind those files, by directory. If keys are listed, only those reach the pod. */}}
 {{- define "weir.secrets" -}}
-{{- if not .Values.insecure }}
+{{- if include "weir.secretFile" . }}
+secret:
+  name: {{ quote .Values.secretFile.secretName }}
+  keys: [{{ include "weir.secretFile" . | base | quote }}]
+{{- else if not .Values.insecure }}
 tls:
   name: {{ include "weir.tlsSecret" . | quote }}
   keys: [tls.crt, tls.key, ca.crt]
 {{- end }}
-{{- if and .Values.cql.enabled (.Values.cql.tls).secretName }}
+{{- if and (include "weir.hasCql" .) (.Values.cql.tls).secretName }}
 cql-tls:
   name: {{ quote .Values.cql.tls.secretName }}
   keys: [ca.crt]
+{{- end }}
+{{- if and (include "weir.hasCql" .) (.Values.cql.tls).certificateSecretName }}
+cql-certificate:
+  name: {{ quote .Values.cql.tls.certificateSecretName }}
+  keys: [tls.crt, tls.key]
 {{- end }}
 {{- with (.Values.copy).secretName }}
 copy:
@@ -120,7 +153,7 @@ database-tls:
 
 {{/* cql.zones, if the pods take their racks from their zones. */}}
 {{- define "weir.zones" -}}
-{{- if and .Values.cql.enabled (.Values.cql.zones).enabled (not .Values.config.rack) }}
+{{- if and (include "weir.hasCql" .) (.Values.cql.zones).enabled (not .Values.config.rack) }}
 {{- toYaml .Values.cql.zones }}
 {{- end }}
 {{- end }}

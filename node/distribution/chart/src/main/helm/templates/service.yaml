@@ -12,7 +12,7 @@ spec:
   ports:
     - {name: client, port: 7400}
     - {name: admin, port: 7480}
-    {{- if .Values.cql.enabled }}
+    {{- if include "weir.hasCql" . }}
     - {name: cql, port: 9142}
     {{- end }}
 ---
@@ -26,7 +26,9 @@ spec:
   selector:
     {{- include "weir.selector" . | nindent 4 }}
   ports:
+    {{- if not .Values.proxy }}
     - {name: client, port: 7400}
-    {{- if .Values.cql.enabled }}
+    {{- end }}
+    {{- if include "weir.hasCql" . }}
     - {name: cql, port: 9142}
     {{- end }}

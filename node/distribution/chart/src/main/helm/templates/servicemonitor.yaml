@@ -21,9 +21,14 @@ interval: 15s
 {{- if not .Values.insecure }}
 scheme: https
 tlsConfig:
+  {{- if include "weir.secretFile" . }}
+  # The name in every secret file's certificate. The file is no ca here, because it holds the private key.
+  serverName: weir.invalid
+  {{- else }}
   serverName: {{ include "weir.service" . }}
   ca:
     secret: {name: {{ include "weir.tlsSecret" . | quote }}, key: ca.crt}
+  {{- end }}
 {{- end }}
 # The alerts rely on job and home_region, and on an instance that outlasts the pod's IP address.
 relabelings:

@@ -28,7 +28,7 @@ spec:
         {{- end }}
     spec:
       # The CQL endpoint and the client port drain in turn. Leaving the region gets 20 s.
-      terminationGracePeriodSeconds: {{ mul .Values.drainSeconds (ternary 2 1 .Values.cql.enabled) | add 20 }}
+      terminationGracePeriodSeconds: {{ mul .Values.drainSeconds (include "weir.hasCql" . | empty | ternary 1 2) | add 20 }}
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext:
@@ -98,7 +98,7 @@ spec:
             {{- if .Values.remoteRegions }}
             - {name: WEIR_BRIDGE_LISTEN, value: "[$(POD_IP)]:7900"}
             {{- end }}
-            {{- if .Values.cql.enabled }}
+            {{- if include "weir.hasCql" . }}
             # Drivers need an IP address, and DNS may still have that of the previous pod.
             - {name: WEIR_CQL_ADVERTISE, value: "[$(POD_IP)]:9142"}
             {{- end }}
@@ -114,9 +114,13 @@ spec:
             # For commands in the pod, such as weir status.
             - {name: WEIR_CONTACT, value: "{{ $host }}:7400"}
             - {name: WEIR_ADMIN, value: "{{ $host }}:7480"}
+            {{- with include "weir.secretFile" . }}
+            - {name: WEIR_SECRET_FILE, value: {{ . }}}
+            {{- else }}
             - {name: WEIR_TLS_CA, value: /etc/weir/tls/ca.crt}
             - {name: WEIR_TLS_CERTIFICATE, value: /etc/weir/tls/tls.crt}
             - {name: WEIR_TLS_KEY, value: /etc/weir/tls/tls.key}
+            {{- end }}
             {{- end }}
             {{- with .Values.extraEnv }}
             {{- toYaml . | nindent 12 }}
@@ -132,7 +136,7 @@ spec:
             - {name: relay, containerPort: 8900}
             - {name: relay-watch, containerPort: 9000}
             {{- end }}
-            {{- if .Values.cql.enabled }}
+            {{- if include "weir.hasCql" . }}
             - {name: cql, containerPort: 9142}
             {{- end }}
           startupProbe:

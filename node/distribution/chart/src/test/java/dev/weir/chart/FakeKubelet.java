@@ -50,15 +50,30 @@ final class FakeKubelet {
     TestCertificateAuthority.issuer(issuers, "Ed25519");
     Path revoked = Files.writeString(directory.resolve("revoked"), "stolen\n");
     Path password = Files.writeString(directory.resolve("password"), PASSWORD);
+    Path secret =
+        Files.writeString(
+            directory.resolve("secret"),
+            Files.readString(leaf.key())
+                + Files.readString(leaf.certificate())
+                + Files.readString(issuers));
     secrets =
         Map.of(
-            "certificates", tls,
-            "messages-tls", tls,
-            "weir-eu-tls", tls,
-            "weir-no-tls", tls,
-            "weir-auth", Map.of("issuers.pem", issuers, "revoked.txt", revoked),
-            "weir-database", Map.of("password", password),
-            "scylla-users", Map.of("weir", password));
+            "certificates",
+            tls,
+            "messages-tls",
+            tls,
+            "weir-eu-tls",
+            tls,
+            "weir-no-tls",
+            tls,
+            "weir-auth",
+            Map.of("issuers.pem", issuers, "revoked.txt", revoked),
+            "weir-secret",
+            Map.of("weir.secret", secret),
+            "weir-database",
+            Map.of("password", password),
+            "scylla-users",
+            Map.of("weir", password));
   }
 
   NodeConfig load(Release release) throws IOException {
@@ -75,7 +90,9 @@ final class FakeKubelet {
     assertThat(release.container().getArgs()).hasSize(3).startsWith("node", "--config");
     String yaml = Files.readString(Path.of(root + release.container().getArgs().getLast()));
     ConfigFile file = new ConfigFile("node.yaml", yaml.replace("/etc/", root + "/etc/"));
-    return NodeConfig.read(Optional.of(file), environment(release, podIp), Map.of());
+    Map<String, String> environment = environment(release, podIp);
+    environment.replaceAll((_, value) -> value.replace("/etc/", root + "/etc/"));
+    return NodeConfig.read(Optional.of(file), environment, Map.of());
   }
 
   private void mount(Release release, String name, Path target) throws IOException {

@@ -31,9 +31,9 @@ class KubernetesGuideIT {
     assertThat(guide)
         .contains("ClientConfig.of(\"%s:7400\")".formatted(certificate.getDnsNames().getLast()));
     for (String block : blocks.subList(1, blocks.size())) {
-      NodeConfig config =
-          kubelet.load(
-              Release.of(values, Files.writeString(directory.resolve("more.yaml"), block)));
+      Path more = Files.writeString(directory.resolve("more.yaml"), block);
+      boolean isWholeFile = block.startsWith("image:");
+      NodeConfig config = kubelet.load(isWholeFile ? Release.of(more) : Release.of(values, more));
       assertThat(config.isProtected()).isTrue();
     }
   }

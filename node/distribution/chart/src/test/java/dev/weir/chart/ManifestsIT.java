@@ -27,7 +27,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** With each set of values, the objects agree with each other and with the node's configuration. */
 @ParameterizedClass
 @ValueSource(
-    strings = {"minimal", "insecure", "tokens", "database", "cql", "regions", "tuned", "extras"})
+    strings = {
+      "minimal",
+      "insecure",
+      "tokens",
+      "database",
+      "cql",
+      "proxy",
+      "regions",
+      "tuned",
+      "extras"
+    })
 class ManifestsIT {
 
   private static Release release;

@@ -15,6 +15,7 @@ import dev.weir.node.store.driver.StoreConnection;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.Region;
 import io.fabric8.certmanager.api.model.v1.Certificate;
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
@@ -41,6 +42,7 @@ class ValuesIT {
       Pattern.compile(
           """
           id | region | ids.region | insecure | drain.timeout | .*listen | .*advertise
+          | messages | host | secret-file | cql.plaintext
           | (server|cluster|cql).tls.* | auth.(keys|revoked)
           | cluster.(discovery|members|directory|dns-name) | bridge.members | regions.peers
           | database.(contact-points|local-datacenter|keyspace|create-replication)
@@ -101,6 +103,47 @@ class ValuesIT {
     assertThat(cql.advertise()).hasValue(new NodeAddress(FakeKubelet.POD_IP, cql.listen().port()));
     assertThat(cql.coalescing()).isEqualTo(CoalescingMode.OFF);
     assertThat(cql.tables()).containsOnly("chat.messages", "chat.users");
+  }
+
+  @Test
+  void proxy_offersOnlyCql_andItsCommandsUseTheSecret() {
+    Release release = Release.of("proxy");
+
+    assertThat(release.get(ConfigMap.class).getData().get("node.yaml"))
+        .contains("messages: false", "plaintext: true", "secret-file: /etc/weir/secret/weir.secret")
+        .doesNotContain("tls");
+    assertThat(release.json("Service").findValuesAsString("port")).containsExactly("9142");
+    assertThat(FakeKubelet.environment(release, FakeKubelet.POD_IP))
+        .containsEntry("WEIR_SECRET_FILE", "/etc/weir/secret/weir.secret")
+        .doesNotContainKey("WEIR_TLS_CA");
+  }
+
+  @Test
+  void prometheus_needsTheSecretsCertificate_andNeverGetsItsKey() throws IOException {
+    String values =
+        """
+        secretFile: {secretName: weir-secret}
+        serviceMonitor:
+          enabled: true
+          endpoint:
+            authorization: {credentials: {name: monitor, key: token}}
+        """;
+    String trust = "    tlsConfig: {ca: {secret: {name: monitor, key: ca.crt}}}";
+
+    assertThatThrownBy(() -> minimalWith(values)).hasMessageContaining("tlsConfig.ca");
+    assertThat(minimalWith(values + trust).json("ServiceMonitor").toString())
+        .contains("weir.invalid")
+        .doesNotContain("weir-secret", "weir-eu-tls");
+  }
+
+  @Test
+  void cqlEndpoint_getsItsOwnCertificate() throws IOException {
+    Release release =
+        minimalWith("{proxy: true, cql: {tls: {certificateSecretName: certificates}}}");
+
+    assertThat(release.get(ConfigMap.class).getData().get("node.yaml"))
+        .contains("cql-certificate/tls.crt", "cql-certificate/tls.key");
+    assertThat(kubelet.load(release).cql()).isPresent();
   }
 
   @Test
@@ -237,6 +280,10 @@ class ValuesIT {
           database: {tls: {clientCertificate: true}}        | needs database.tls.secretName
           cql: {tls: {secretName: weir-eu-tls}}             | an authority of their own
           cql: {zones: {racks: {a: $b}}}                    | racks
+          {proxy: true, secretFile: {secretName: a}}        | does not cover the CQL endpoint
+          {secretFile: {secretName: a}, insecure: true}     | insecure turns tls and auth off
+          {secretFile: &a {secretName: a}, tls: *a}         | secretFile replaces tls
+          cql: {plaintext: true, tls: {secretName: a}}      | turns cql.tls off
           auth: {revocations: true}                         | needs auth.secretName
           {insecure: true, auth: {secretName: weir-auth}}   | insecure turns tls and auth off
           remoteRegions: [{name: us, number: 0, domain: a}] | us/0
