@@ -148,6 +148,15 @@ class LauncherTest {
   }
 
   @Test
+  void proxy_getsTheOptionsAndJarsOfANode() throws Exception {
+    Map<String, String> heap = Map.of("WEIR_HEAP", "2g");
+    List<String> node = run(heap, "node");
+    assertThat(run(heap, "proxy"))
+        .containsExactlyElementsOf(
+            node.stream().map(word -> word.equals("node") ? "proxy" : word).toList());
+  }
+
+  @Test
   void node_loadsNoTools() throws Exception {
     assertThat(run(Map.of(), "node")).noneMatch(word -> word.contains("weir-chaos-tests"));
   }

@@ -3,6 +3,7 @@ package dev.weir.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.datastax.oss.driver.api.core.CqlSession;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,6 +51,50 @@ class ArchiveIT {
         new InstalledNode(weir.with("node", "--config", home.resolve("conf/node.yaml")))) {
       node.assertServes(weir);
       assertThat(node.proc("cmdline")).as("the java on the PATH").startsWith("java\0");
+      node.assertStopsCleanly();
+    }
+  }
+
+  @Test
+  void exampleOfAProxy_passesTheCheck_withEitherChoiceForDrivers() throws IOException {
+    Command here = Command.of("env", "-C", directory);
+    Command weirHere = here.with(weir.words().toArray());
+    weirHere.with("secret", "create", "weir.secret").run();
+    here.with("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=weir")
+        .with("-keyout", "cql.key", "-out", "cql.pem")
+        .run();
+    Files.writeString(directory.resolve("password"), "secret");
+    String tls = Files.readString(home.resolve("share/proxy.yaml")).replace("10.0.", "127.0.");
+
+    for (String yaml :
+        List.of(tls, tls.replace("tls:", "# tls:").replace("# plaintext:", "plaintext:"))) {
+      weirHere
+          .with("config", "check", Files.writeString(directory.resolve("node.yaml"), yaml))
+          .run();
+    }
+  }
+
+  /** The node finds the copy's jar at run time, so no compiler notices if the archive lacks it. */
+  @Test
+  void node_plansACopy() throws Exception {
+    try (CqlSession session = SharedDatabase.connect(SharedDatabase.HOST + ":9042")) {
+      session.execute(
+          "CREATE KEYSPACE chat WITH replication = {'class': 'NetworkTopologyStrategy', 'eu': 1}");
+      session.execute(
+          "CREATE TABLE chat.messages (channel_id bigint, message_id bigint, author_id bigint,"
+              + " content text, PRIMARY KEY (channel_id, message_id))");
+    }
+    Path file =
+        Files.writeString(
+            directory.resolve("into.yaml"), "tables: [chat.messages]\ninto: {edited: none}\n");
+    // Other tests leave messages in the keyspace.
+    Command plan = weir.with("copy", "plan", file, "--into", "weir", "--overwrite");
+
+    try (var node =
+        new InstalledNode(weir.with("node", "--set", "cql.listen=" + InstalledNode.CQL))) {
+      node.assertServesCql();
+      assertThat(plan.with("--admin", InstalledNode.HOST + ":7480").run())
+          .contains("chat.messages", "The plan is saved");
       node.assertStopsCleanly();
     }
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -21,7 +22,7 @@ class ImageIT {
   @TempDir private Path directory;
 
   @Test
-  void node_servesAndStops() throws Exception {
+  void nodeAndProxy_serveAndStop() throws Exception {
     Command.of("tar", "-xf", BuiltFiles.IMAGE, "-C", directory).run();
     JsonNode manifest =
         JSON.readTree(blob(JSON.readTree(directory.resolve("index.json")).at("/manifests/0")));
@@ -43,6 +44,11 @@ class ImageIT {
       assertThat(List.of(node.status("Uid"), node.status("Gid"))).containsOnly(10001L);
       assertThat(node.proc("mounts")).containsPattern("(?m)^\\S+ / \\S+ ro,");
       node.assertStopsCleanly();
+    }
+    Command command = weir.with("proxy", SharedDatabase.HOST, "--sysexits");
+    try (var proxy = new InstalledNode(command, Map.of("WEIR_HOST", InstalledNode.HOST))) {
+      proxy.assertServesCql();
+      proxy.assertStopsCleanly();
     }
   }
 

@@ -3,6 +3,7 @@ package dev.weir.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.datastax.oss.driver.api.core.CqlSession;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
@@ -19,7 +20,8 @@ import java.util.UUID;
  */
 final class InstalledNode implements AutoCloseable {
   static final Duration PATIENCE = Duration.ofMinutes(5);
-  private static final String HOST = "127.0.41.2";
+  static final String HOST = "127.0.41.2";
+  static final String CQL = HOST + ":9142";
   private static final Map<String, String> SETTINGS =
       Map.of(
           "WEIR_LISTEN", HOST + ":7400",
@@ -33,9 +35,13 @@ final class InstalledNode implements AutoCloseable {
   private final Process process;
 
   InstalledNode(Command command) throws IOException {
+    this(command, SETTINGS);
+  }
+
+  InstalledNode(Command command, Map<String, String> settings) throws IOException {
     log = Files.createTempFile(BuiltFiles.TARGET, "node", ".log");
     ProcessBuilder builder = command.builder().redirectOutput(log.toFile());
-    builder.environment().putAll(SETTINGS);
+    builder.environment().putAll(settings);
     process = builder.start();
   }
 
@@ -43,7 +49,7 @@ final class InstalledNode implements AutoCloseable {
     await()
         .atMost(PATIENCE)
         .failFast(() -> assertThat(process.isAlive()).as(Files.readString(log)).isTrue())
-        .until(() -> Files.readString(log).contains("ready: node") && readiness() == 200);
+        .until(() -> Files.readString(log).contains("ready: ") && readiness() == 200);
   }
 
   private static int readiness() throws IOException {
@@ -72,6 +78,20 @@ final class InstalledNode implements AutoCloseable {
           append.run();
           assertThat(weir.with("history", 42).with(options).run()).contains("café " + id);
         });
+    assertRunsAsAServer();
+  }
+
+  /** Reads through the CQL endpoint, which must listen at {@link #CQL}. */
+  void assertServesCql() throws IOException {
+    awaitReady();
+    try (CqlSession session = SharedDatabase.connect(CQL)) {
+      assertThat(session.execute("SELECT keyspace_name FROM system_schema.keyspaces").all())
+          .isNotEmpty();
+    }
+    assertRunsAsAServer();
+  }
+
+  private void assertRunsAsAServer() throws IOException {
     assertThat(proc("maps")).contains("libnetty_transport_native_epoll");
     assertThat(proc("cmdline")).contains("-XX:+ExitOnOutOfMemoryError").doesNotContain("tools/*");
   }
