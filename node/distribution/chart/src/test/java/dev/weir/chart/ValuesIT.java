@@ -43,7 +43,7 @@ class ValuesIT {
           """
           id | region | ids.region | insecure | drain.timeout | .*listen | .*advertise
           | messages | host | secret-file | cql.plaintext
-          | (server|cluster|cql).tls.* | auth.(keys|revoked)
+          | (server|cluster).tls.* | cql.tls.(authorities|certificate|key) | auth.(keys|revoked)
           | cluster.(discovery|members|directory|dns-name) | bridge.members | regions.peers
           | database.(contact-points|local-datacenter|keyspace|create-replication)
           | database.(username|password-file|tls.(authorities|certificate|key))
