@@ -8,8 +8,7 @@ host: 10.0.0.1
 secret-file: weir.secret
 
 cluster:
-  discovery: static
-  members: [10.0.0.1:7500, 10.0.0.2:7500]
+  members: [10.0.0.1, 10.0.0.2]
 
 cql:
   tls: {certificate: cql.pem, key: cql.key}
