@@ -276,10 +276,17 @@ public final class Node implements AutoCloseable {
       NodeStore store,
       BooleanSupplier cancelled) {
     admin.starting("reading the statement rules");
+    String self = config.identity().node().name();
+    if (config.isProxy()) {
+      started
+          .add(new RuleOperations(self, config.rules(), cql, map.rules(), ground.wall()))
+          .serve(admin);
+      return;
+    }
     var rules =
         started.add(
             new RuleOperations(
-                config.identity().node().name(),
+                self,
                 config.rules(),
                 cql,
                 map.rules(),

@@ -30,7 +30,8 @@ record NodeConsole(NodeConfig config, NodeAddress listening, NodeStore store, Gr
   Console serve(
       AdminServer admin, Supplier<DeploymentSnapshot> snapshot, Supplier<List<Advice>> advice) {
     NodeAddress contact = config.advertise().orElse(listening);
-    var sources = new Console.Sources(config.banner(), contact, snapshot, advice, names());
+    var sources =
+        new Console.Sources(config.banner(), contact, snapshot, advice, names(), config.isProxy());
     return new Console(admin, sources, ground.wall());
   }
 

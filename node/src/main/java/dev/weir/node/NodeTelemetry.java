@@ -185,7 +185,9 @@ final class NodeTelemetry implements AutoCloseable {
           .cql()
           .map(endpoint ->
               CqlActivity.of(
-                  endpoint.statements(StatementRates.MAX_LISTED), endpoint.rules().report()));
+                  endpoint.statements(StatementRates.MAX_LISTED),
+                  endpoint.statementTotals(StatementRates.MAX_LISTED),
+                  endpoint.rules().report()));
     }
 
     @Override

@@ -103,7 +103,14 @@ class ConsoleRulesIT {
   private static void assertBlockComesAndGoes(ConsoleTab tab, List<String> block)
       throws IOException {
     run(block, "--reason", MARKUP + "\nx");
-    tab.awaitText("#statements tr:has-text('total >')", "block", "✖");
+    tab.awaitText("#statements tr:has-text('total >')", "block");
+    tab.awaitText("#statements", "refused/s");
+    tab.awaitText("#totals", "refused by rules/s");
+    assertThat(tab.text("#slow")).doesNotContain("a rule refused");
+    tab.page().click("#statements-totals");
+    tab.awaitText("#statements tr:has-text('total >')", "sales-report");
+    tab.screenshots("totals");
+    tab.page().click("#statements-totals");
     tab.awaitText("#rules", MARKUP + "\\nx");
     tab.page().locator("#rules .open").first().click();
     run(tab.copyArguments(".related li:has([data-action=block])"));

@@ -92,7 +92,8 @@ final class SimulatedDeployment implements AutoCloseable {
             new NodeAddress("::1", 7400),
             this::snapshot,
             () -> advice,
-            names);
+            names,
+            false);
     console = new Console(admin, sources, InstantSource.system());
     admin.serve(noOtherRoutes(), authenticator);
   }
@@ -162,7 +163,8 @@ final class SimulatedDeployment implements AutoCloseable {
         statements.stream().filter(each -> each.databaseMicros() > 0).toList(),
         list(region == 0 ? CqlActivity.MAX_RULES : 0, this::rule),
         0,
-        NODES / 3);
+        NODES / 3,
+        Optional.empty());
   }
 
   private StatementRates statement(int number, long micros, boolean hasRules) {
@@ -188,7 +190,8 @@ final class SimulatedDeployment implements AutoCloseable {
         0,
         callers,
         reuses ? List.of("r0") : List.of(),
-        reuses ? 250 : 0);
+        reuses ? 250 : 0,
+        Optional.empty());
   }
 
   private RuleState rule(int number) {
@@ -199,6 +202,7 @@ final class SimulatedDeployment implements AutoCloseable {
         "",
         reuses ? "(5)" : "",
         reuses ? "" : text,
+        Optional.empty(),
         reuses ? "max-age" : "block",
         reuses ? "250ms" : "",
         false,
@@ -223,7 +227,14 @@ final class SimulatedDeployment implements AutoCloseable {
   private static Rates rates(long seed, long failed) {
     long reads = 9_000 + (long) (2_000 * Math.sin(seed / 40.0)) + seed * 7_919 % 400;
     return new Rates(
-        reads + 50, reads, reads / 7, failed, failed / 2, Optional.of(50L), Optional.empty());
+        reads + 50,
+        reads,
+        reads / 7,
+        failed,
+        failed / 2,
+        Optional.of(50L),
+        Optional.empty(),
+        Optional.empty());
   }
 
   private static HistoryPoint point(long second) {
@@ -321,6 +332,7 @@ final class SimulatedDeployment implements AutoCloseable {
             second * SECOND,
             "history",
             Optional.of(CHANNEL),
+            Optional.empty(),
             Optional.empty(),
             text,
             412_000,

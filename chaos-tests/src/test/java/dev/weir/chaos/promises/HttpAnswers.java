@@ -34,6 +34,7 @@ final class HttpAnswers implements AutoCloseable {
       GET /held
       GET /cql
       GET /cql/statements
+      GET /cql/statements/totals
       POST /cql/rules/add
       POST /cql/rules/add {"caller":"bot","limit":3,"for":"1m","dry_run":false,"reason":"r","by":"b"}
       GET /cql/rules

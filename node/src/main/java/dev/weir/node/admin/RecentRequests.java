@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -25,6 +26,8 @@ public final class RecentRequests {
   public static final Duration INTERVAL = Duration.ofSeconds(2);
 
   private static final int SAMPLES = 5;
+  private static final Set<String> NO_ERRORS =
+      Set.of(RequestMetrics.OK, RequestMetrics.REFUSED_BY_RULE);
 
   /** Totals since the node started. */
   private record Totals(
@@ -34,7 +37,11 @@ public final class RecentRequests {
       long cqlReads,
       long cqlWrites,
       RuleSavings byRules,
-      long cqlSaved) {}
+      long cqlSaved) {
+    long refusedByRules() {
+      return outcomes.getOrDefault(RequestMetrics.REFUSED_BY_RULE, 0L);
+    }
+  }
 
   /**
    * What a CQL endpoint saves.
@@ -74,7 +81,7 @@ public final class RecentRequests {
     for (Map.Entry<String, Long> outcome : now.outcomes().entrySet()) {
       long count = outcome.getValue() - then.outcomes().getOrDefault(outcome.getKey(), 0L);
       requests += count;
-      if (count > 0 && !outcome.getKey().equals(RequestMetrics.OK)) {
+      if (count > 0 && !NO_ERRORS.contains(outcome.getKey())) {
         errors.add(new TrafficView.Errors(outcome.getKey().toUpperCase(Locale.ROOT), count));
       }
     }
@@ -98,7 +105,8 @@ public final class RecentRequests {
         now.cqlWrites() - then.cqlWrites(),
         saved,
         measuring,
-        now.byRules().since(then.byRules()));
+        now.byRules().since(then.byRules()),
+        Optional.of(now.refusedByRules() - then.refusedByRules()));
   }
 
   private Totals read() {

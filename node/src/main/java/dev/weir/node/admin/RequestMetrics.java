@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -26,6 +27,9 @@ public final class RequestMetrics implements AnswerListener {
 
   private static final String OUTCOME = "outcome";
   static final String OK = "ok";
+
+  /** The key of a rule's refusals in {@link #outcomes}. The metric has their error code instead. */
+  static final String REFUSED_BY_RULE = "refused_by_rule";
 
   public static final MetricGroup METRICS = new MetricGroup("Requests");
 
@@ -61,7 +65,9 @@ public final class RequestMetrics implements AnswerListener {
     if (answered instanceof NativeRequest own) {
       add(own.request().getClass(), own.nanos(), own.failure());
     } else {
-      cql(answered.operation()).add(answered.nanos(), answered.failure());
+      String outcome = outcome(answered.failure());
+      cql(answered.operation())
+          .add(answered.isRefusedByRule() ? REFUSED_BY_RULE : outcome, outcome, answered.nanos());
       cqlLatency.add(answered.nanos());
     }
   }
@@ -77,7 +83,8 @@ public final class RequestMetrics implements AnswerListener {
    * @param failure null on success
    */
   public void add(Class<?> request, long nanos, @Nullable Throwable failure) {
-    operations.computeIfAbsent(request, newOperation).add(nanos, failure);
+    String outcome = outcome(failure);
+    operations.computeIfAbsent(request, newOperation).add(outcome, outcome, nanos);
     latency.add(nanos);
   }
 
@@ -88,7 +95,9 @@ public final class RequestMetrics implements AnswerListener {
 
   /** Returns the answers so far to one type of CQL request, including errors. */
   long answers(CqlOperation type) {
-    return cql(type.label()).timers.values().stream().mapToLong(Timer::count).sum();
+    return cql(type.label()).byOutcome.values().stream()
+        .mapToLong(each -> each.count().sum())
+        .sum();
   }
 
   /** Returns all latencies so far. The timers' buckets are too wide for a percentile. */
@@ -101,28 +110,37 @@ public final class RequestMetrics implements AnswerListener {
     Map<String, Long> counts = new TreeMap<>();
     for (Operation operation :
         Stream.concat(operations.values().stream(), cqlOperations.values().stream()).toList()) {
-      operation.timers.forEach((outcome, timer) -> counts.merge(outcome, timer.count(), Long::sum));
+      operation.byOutcome.forEach(
+          (outcome, answers) -> counts.merge(outcome, answers.count().sum(), Long::sum));
     }
     return counts;
   }
+
+  /**
+   * The answers with one outcome. They have their own count, because two outcomes may share a
+   * timer.
+   */
+  private record Answers(Timer timer, LongAdder count) {}
 
   /** The timers of one request type, one per outcome. */
   private final class Operation {
 
     private final String name;
-    private final Map<String, Timer> timers = new ConcurrentHashMap<>();
-    private final Function<String, Timer> registering = this::register;
+    private final Map<String, Answers> byOutcome = new ConcurrentHashMap<>();
 
     Operation(String name) {
       this.name = name;
     }
 
-    void add(long nanos, @Nullable Throwable failure) {
-      timers.computeIfAbsent(outcome(failure), registering).record(Duration.ofNanos(nanos));
-    }
-
-    private Timer register(String outcome) {
-      return REQUESTS.timer(registry, name, outcome);
+    void add(String outcome, String label, long nanos) {
+      Answers answers = byOutcome.get(outcome);
+      if (answers == null) {
+        answers =
+            byOutcome.computeIfAbsent(
+                outcome, _ -> new Answers(REQUESTS.timer(registry, name, label), new LongAdder()));
+      }
+      answers.timer().record(Duration.ofNanos(nanos));
+      answers.count().increment();
     }
   }
 

@@ -20,8 +20,15 @@ public record TrafficView(
    * The CQL endpoint's answers.
    *
    * @param saved the reads that needed no query of their own; an estimate if {@code measuring}
+   * @param refusedByRules empty from an older node, which counts these statements as errors
    */
-  public record Cql(long reads, long writes, long saved, boolean measuring, RuleSavings byRules) {
+  public record Cql(
+      long reads,
+      long writes,
+      long saved,
+      boolean measuring,
+      RuleSavings byRules,
+      Optional<Long> refusedByRules) {
 
     /** An older node sends no {@code byRules}. */
     public Cql {
@@ -30,7 +37,7 @@ public record TrafficView(
 
     /** The answers of an endpoint without rules. */
     public Cql(long reads, long writes, long saved, boolean measuring) {
-      this(reads, writes, saved, measuring, RuleSavings.NONE);
+      this(reads, writes, saved, measuring, RuleSavings.NONE, Optional.of(0L));
     }
   }
 

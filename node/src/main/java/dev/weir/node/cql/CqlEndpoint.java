@@ -14,6 +14,7 @@ import dev.weir.node.cql.discovery.OtherDataCenters;
 import dev.weir.node.cql.frontend.BufferBudget;
 import dev.weir.node.cql.frontend.ConnectionTimers;
 import dev.weir.node.cql.frontend.DriverAccess;
+import dev.weir.node.cql.frontend.FailedLogins;
 import dev.weir.node.cql.mirror.Mirror;
 import dev.weir.node.cql.rules.CoalescingMode;
 import dev.weir.node.cql.rules.Rules;
@@ -60,6 +61,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Listens for CQL drivers, and tells them when Weir nodes come and go.
@@ -67,6 +70,7 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #start}, {@link #drain} and {@link #close} block, and only one thread may call them.
  */
 public final class CqlEndpoint implements AutoCloseable {
+  private static final Logger audit = LoggerFactory.getLogger("dev.weir.audit");
   private static final int BACKLOG = 4_096;
   private static final int REPORTED_PARTITIONS = 100;
   private static final Duration REFRESH = Duration.ofMillis(100);
@@ -166,10 +170,11 @@ public final class CqlEndpoint implements AutoCloseable {
             new Mirror(prepared, loops, ticker),
             new CoalescingStep(config, metrics, instruments.slowdown(), ticker),
             new HotPartitions(database.ring()),
-            new StatementStatistics(ticker),
+            new StatementStatistics(this::running, ticker, wall),
             new Rules(database.ring(), wall, ticker),
             buffers,
             metrics,
+            new FailedLogins(audit::info, ticker),
             instruments.observers(),
             ticker,
             wall);
@@ -308,6 +313,7 @@ public final class CqlEndpoint implements AutoCloseable {
     context.rules().tick(rank, serving);
     context.statistics().tick();
     context.coalescing().tick();
+    context.failedLogins().tick();
   }
 
   /**
@@ -343,6 +349,20 @@ public final class CqlEndpoint implements AutoCloseable {
    */
   public StatementReport statements(int limit) {
     return context.statistics().report(limit);
+  }
+
+  /** Like {@link #statements}, since the endpoint's start. */
+  public StatementReport statementTotals(int limit) {
+    return context.statistics().totals(limit);
+  }
+
+  private List<StatementStatistics.Running> running() {
+    return connections.stream().flatMap(connection -> connection.running().stream()).toList();
+  }
+
+  /** Whether the endpoint has reached its database, so that an unknown table does not exist. */
+  public boolean knowsSchema() {
+    return !context.database().nodes().get().isEmpty();
   }
 
   /** Whether every read gets its own query, so that {@link #saved} is an estimate. */
@@ -426,6 +446,7 @@ public final class CqlEndpoint implements AutoCloseable {
     context.pools().close();
     context.peers().close();
     context.regions().close();
+    context.failedLogins().endInterval();
     handshakes.close();
   }
 

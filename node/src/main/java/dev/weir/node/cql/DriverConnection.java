@@ -10,6 +10,7 @@ import dev.weir.node.cql.frontend.ConnectionTimers;
 import dev.weir.node.cql.frontend.DriverEvents;
 import dev.weir.node.cql.frontend.DriverRequest;
 import dev.weir.node.cql.frontend.DriverSession;
+import dev.weir.node.cql.frontend.RunningRequests;
 import dev.weir.node.cql.protocol.DecodedRequest;
 import dev.weir.node.cql.protocol.DriverCodec;
 import dev.weir.node.cql.protocol.ErrorFrames;
@@ -21,6 +22,7 @@ import dev.weir.node.cql.protocol.MalformedFrameException;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.statistics.CqlFailures;
 import dev.weir.node.cql.statistics.CqlMetrics.Refusal;
+import dev.weir.node.cql.statistics.StatementStatistics;
 import dev.weir.node.cql.steps.EndpointContext;
 import dev.weir.node.cql.upstream.Upstream;
 import io.netty.buffer.ByteBuf;
@@ -32,6 +34,7 @@ import io.netty.handler.ssl.NotSslRecordException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
@@ -93,6 +96,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   private final Upstream upstream;
   private final StatementRouter router;
   private final RequestQueue requests;
+  private final RunningRequests running = new RunningRequests();
   private final UnknownOutcomes unknownOutcomes;
   private final Runnable stopTicks;
 
@@ -149,6 +153,11 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
 
   Channel channel() {
     return channel;
+  }
+
+  /** Any thread may call. */
+  List<StatementStatistics.Running> running() {
+    return running.sample();
   }
 
   @Override
@@ -275,6 +284,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     if (peer != null) {
       peer.onRequest(arrived);
     }
+    running.add(arrived);
     requests.add(arrived);
   }
 
@@ -312,6 +322,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     if (peer != null) {
       peer.onAnswer(answered);
     }
+    running.remove(answered);
     Frame request = answered.frame();
     requestBytes -= request.body().length;
     context.buffers().release(request.body().length);
@@ -457,6 +468,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
       return;
     }
     upstream.tick();
+    running.takeSample(context.ticker().nanos());
     if (peer != null) {
       peer.tick();
     }

@@ -308,8 +308,7 @@ final class StatementRouter {
   }
 
   private Step matchRules(Supplier<ForwardFrames.Caller> caller) {
-    return (request, next, respond) ->
-        rules.matchRules(request, caller.get().name(), next, respond);
+    return (request, next, respond) -> rules.matchRules(request, caller.get(), next, respond);
   }
 
   private void coalesceRead(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {

@@ -11,6 +11,9 @@ import dev.weir.node.admin.RecentRequests;
 import dev.weir.node.admin.RequestMetrics;
 import dev.weir.node.admin.TrafficView;
 import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.rules.Action;
+import dev.weir.node.cql.rules.Target;
+import dev.weir.node.cql.statistics.StatementCounts;
 import dev.weir.node.foundation.requests.SlowRequest;
 import dev.weir.node.foundation.requests.SlowRequests;
 import dev.weir.node.operations.CqlViewMapper;
@@ -118,6 +121,59 @@ class CqlObservedIT {
     assertThat(slow.recent())
         .extracting(SlowRequest::explanation)
         .containsExactly(waited, waited, "database 15.0 ms");
+  }
+
+  @Test
+  void longStatement_isListedWhileItRuns_andLoggedWithItsId() throws IOException {
+    weir.relay.hold();
+    driver.send(1, READ);
+    driver.sync();
+    driver.send(2, READ);
+    driver.sync();
+    weir.pass(Duration.ofMillis(1_500));
+    TestEndpoint.eventually(() -> !weir.endpoint.statements(1).statements().isEmpty());
+
+    assertThat(top().text()).isEqualTo("SELECT v FROM observed.t WHERE k = ?");
+    assertThat(top().usage().running()).isEqualTo(2);
+    assertThat(top().usage().runningMillis()).isEqualTo(1_500);
+    weir.relay.release();
+    driver.receive(2);
+    TestEndpoint.eventually(() -> top().usage().running() == 0);
+    assertThat(slow.recent().getFirst().statementId()).contains(top().id());
+  }
+
+  @Test
+  void statementThatTimesOutInTheNode_keepsItsText() throws IOException {
+    weir.relay.intercept((request, _) -> RawDriver.text(request).contains("observed.t"));
+    driver.send(1, READ);
+    driver.sync();
+    weir.pass(Duration.ofSeconds(11));
+
+    assertThat(driver.receive().errorText()).contains("cql.request-timeout");
+    TestEndpoint.eventually(() -> top().usage().running() == 0);
+    assertThat(top().text()).isEqualTo("SELECT v FROM observed.t WHERE k = ?");
+  }
+
+  @Test
+  void rulesRefusal_isNoFailure() throws IOException {
+    var recent =
+        new RecentRequests(
+            metrics, Optional.of(CqlViewMapper.saving(weir.endpoint)), weir.nanos::get);
+    weir.endpoint
+        .rules()
+        .set(List.of(CqlRulesIT.rule(new Target("", "", "", "127.0.0.0/8"), new Action.Block())));
+    driver.call(READ);
+
+    assertThat(heard).containsExactly("cql_read forbidden");
+    assertThat(slow.recent()).isEmpty();
+    assertThat(recent.view().errors()).isEmpty();
+    assertThat(recent.view().cql().orElseThrow().refusedByRules()).contains(1L);
+    assertThat(top().errors()).isZero();
+    assertThat(top().usage().refused()).isOne();
+  }
+
+  private StatementCounts top() {
+    return weir.endpoint.statements(1).statements().getFirst();
   }
 
   @Test

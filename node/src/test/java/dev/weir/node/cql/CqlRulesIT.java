@@ -16,6 +16,7 @@ import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.rules.Action;
+import dev.weir.node.cql.rules.CallerNames;
 import dev.weir.node.cql.rules.CoalescingMode;
 import dev.weir.node.cql.rules.Rule;
 import dev.weir.node.cql.rules.RuleLimiter;
@@ -235,7 +236,7 @@ class CqlRulesIT {
     RuleLimiter limiter =
         weir.endpoint
             .rules()
-            .matchRules(fingerprint, List.of(), List.of(), false)
+            .matchRules(fingerprint, List.of(), new CallerNames("", ""), false)
             .limits()
             .getFirst()
             .limiter();

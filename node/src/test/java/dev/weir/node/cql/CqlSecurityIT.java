@@ -5,6 +5,10 @@ import static dev.weir.node.cql.RawDriver.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.request.AuthResponse;
@@ -35,6 +39,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** TLS on both sides, and a database with passwords and permissions. */
 @Tag("drivers")
@@ -119,6 +124,39 @@ class CqlSecurityIT {
       link.cut();
       assertThat(RawDriver.rows(admin.call(roles))).isNotEmpty();
     }
+  }
+
+  @Test
+  void login_isListed_andARuleCanNameIt() throws IOException {
+    try (var weir = secured(Map.of())) {
+      weir.endpoint
+          .rules()
+          .set(List.of(CqlRulesIT.rule(new Target("", "", "", "", "guest"), new Action.Block())));
+
+      assertThat(as(weir, "guest").call(READ).errorText()).contains("blocked by rule");
+      assertThat(cell(as(weir, "cassandra").call(READ))).isEqualTo("secret");
+      assertThat(weir.latest.callerName()).isEqualTo("127.0.0.1 as cassandra");
+      assertThat(weir.endpoint.statements(1).statements().getFirst().callers())
+          .containsOnlyKeys("127.0.0.1 as guest", "127.0.0.1 as cassandra");
+    }
+  }
+
+  @Test
+  void failedLogin_reachesTheAuditLog() throws IOException {
+    Logger audit = (Logger) LoggerFactory.getLogger("dev.weir.audit");
+    var lines = new ListAppender<ILoggingEvent>();
+    lines.start();
+    audit.addAppender(lines);
+    audit.setLevel(Level.INFO);
+    try (var weir = secured(Map.of())) {
+      login(open(weir, false), "guest", "wrong");
+    } finally {
+      audit.detachAppender(lines);
+    }
+
+    assertThat(lines.list)
+        .map(ILoggingEvent::getFormattedMessage)
+        .contains("CQL login failed from 127.0.0.1 for user 'guest'");
   }
 
   @Test

@@ -9,8 +9,10 @@ import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.rules.MatchedRules;
 import dev.weir.node.cql.statements.CqlRequest;
+import dev.weir.node.cql.statements.Fingerprint;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.cql.statements.StatementProgress;
+import dev.weir.node.cql.statistics.CqlFailures;
 import dev.weir.node.cql.statistics.Source;
 import dev.weir.node.cql.statistics.StatementStatistics;
 import dev.weir.node.foundation.requests.AnsweredRequest;
@@ -57,6 +59,10 @@ public final class DriverRequest extends StatementProgress implements AnsweredRe
   private @Nullable WeirException failure;
   private MatchedRules matchedRules = MatchedRules.NONE;
   private Source source = Source.OWN_QUERY;
+
+  // The links of RunningRequests.
+  @Nullable DriverRequest older;
+  @Nullable DriverRequest newer;
 
   public DriverRequest(
       DecodedRequest decoded,
@@ -126,11 +132,22 @@ public final class DriverRequest extends StatementProgress implements AnsweredRe
 
   /** Counts it under its statement. Call this after {@link #end}. */
   public void count(Frame answer, StatementStatistics statistics) {
-    if (inspected != null && operation != CqlOperation.OTHER && !redirected && !fromNode()) {
+    if (inspected != null && isCall()) {
       statistics.countCall(
           inspected,
           new StatementStatistics.Outcome(answer, nanos(), source, session.caller(), matchedRules));
     }
+  }
+
+  /** Whether the list of statements counts it at this node. */
+  private boolean isCall() {
+    return operation != CqlOperation.OTHER && !redirected && !fromNode();
+  }
+
+  Optional<StatementStatistics.Running> asRunning() {
+    return inspected != null && isCall()
+        ? Optional.of(new StatementStatistics.Running(inspected, session.caller(), arrivedNanos()))
+        : Optional.empty();
   }
 
   public Frame frame() {
@@ -240,6 +257,18 @@ public final class DriverRequest extends StatementProgress implements AnsweredRe
   @Override
   public Optional<String> statement() {
     return Optional.ofNullable(inspected).flatMap(CqlRequest::summary);
+  }
+
+  @Override
+  public Optional<String> statementId() {
+    return Optional.ofNullable(inspected)
+        .filter(CqlRequest::isOnData)
+        .map(request -> Fingerprint.format(request.statement().fingerprint().id()));
+  }
+
+  @Override
+  public boolean isRefusedByRule() {
+    return CqlFailures.RULED_OUT.equals(failure);
   }
 
   @Override

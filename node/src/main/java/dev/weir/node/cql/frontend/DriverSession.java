@@ -12,6 +12,7 @@ import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MalformedFrameException;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.routing.Sharding;
+import dev.weir.node.cql.rules.CallerNames;
 import dev.weir.node.cql.upstream.Login;
 import dev.weir.node.foundation.requests.CallerIdentity;
 import java.util.List;
@@ -38,6 +39,7 @@ public final class DriverSession {
 
   private ForwardFrames.Caller caller;
   private CallerIdentity identity;
+  private String label;
   private DriverKind driver = DriverKind.OTHER;
 
   private boolean ready;
@@ -45,7 +47,8 @@ public final class DriverSession {
 
   public DriverSession(int connection, String host) {
     this.host = host;
-    this.caller = new ForwardFrames.Caller(connection, host, false, false);
+    this.caller = new ForwardFrames.Caller(connection, host, "", false, false);
+    this.label = host;
     this.identity = new CallerIdentity("", "", host);
   }
 
@@ -109,7 +112,7 @@ public final class DriverSession {
 
   /** The driver's name in the report. */
   public String caller() {
-    return caller.name();
+    return label;
   }
 
   /** The driver's name in logs and spans. */
@@ -183,7 +186,8 @@ public final class DriverSession {
         name.isEmpty()
             ? host
             : "%s (%s)".formatted(host, name.substring(0, Math.min(name.length(), MAX_NAME)));
-    caller = new ForwardFrames.Caller(caller.connection(), described, false, regional);
+    caller = new ForwardFrames.Caller(caller.connection(), described, "", false, regional);
+    label = described;
     return MessageCodec.encode(request.version(), new Startup(options));
   }
 
@@ -196,6 +200,17 @@ public final class DriverSession {
     } else if (!ready && answer.opcode() != Opcode.ERROR) {
       loginSteps++;
       ready = answer.opcode() == Opcode.READY || answer.opcode() == Opcode.AUTH_SUCCESS;
+      if (answer.opcode() == Opcode.AUTH_SUCCESS) {
+        onLogin(Login.userOf(request));
+      }
     }
+  }
+
+  private void onLogin(String user) {
+    identity = new CallerIdentity(identity.name(), user, host);
+    caller =
+        new ForwardFrames.Caller(
+            caller.connection(), caller.name(), user, false, caller.regional());
+    label = CallerNames.label(caller.name(), user);
   }
 }

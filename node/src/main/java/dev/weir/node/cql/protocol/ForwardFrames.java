@@ -43,18 +43,22 @@ public final class ForwardFrames {
   private static final int THROTTLED = 0x40;
 
   /**
-   * A driver's connection, with its name in the report.
+   * A driver's connection.
    *
+   * @param name {@code ADDRESS} or {@code ADDRESS (APPLICATION)}
+   * @param login the user that the database has accepted; may be empty. No frame carries it,
+   *     because a forwarding connection has its driver's login
    * @param throttled whether it is at another node that throttles the request's partition
    * @param regional whether it is in another region, so that its statements stay in this one
    */
-  public record Caller(int connection, String name, boolean throttled, boolean regional) {
+  public record Caller(
+      int connection, String name, String login, boolean throttled, boolean regional) {
 
     /** Another region's node, for its own statements. A driver's name starts with its address. */
-    public static final Caller NODE = new Caller(0, "weir", false, true);
+    public static final Caller NODE = new Caller(0, "weir", "", false, true);
 
     public Caller withThrottled(boolean present) {
-      return present == throttled ? this : new Caller(connection, name, present, regional);
+      return present == throttled ? this : new Caller(connection, name, login, present, regional);
     }
   }
 
@@ -120,7 +124,11 @@ public final class ForwardFrames {
     boolean throttled = value.hasMore() && value.readByte() != 0;
     var caller =
         new Caller(
-            connection, name.substring(0, Math.min(name.length(), MAX_NAME)), throttled, regional);
+            connection,
+            name.substring(0, Math.min(name.length(), MAX_NAME)),
+            link.login(),
+            throttled,
+            regional);
     return new Unwrapped(
         request.withoutPayloadEntry(0, Short.BYTES, reader.position()), caller, left);
   }

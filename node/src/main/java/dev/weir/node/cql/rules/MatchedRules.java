@@ -30,8 +30,8 @@ public record MatchedRules(
     Basis basis) {
 
   /** The version of the rules, and the caller, at the time of the match. */
-  public record Basis(long version, List<String> callerNames) {
-    private static final Basis NONE = new Basis(0, List.of());
+  public record Basis(long version, CallerNames callerNames) {
+    private static final Basis NONE = new Basis(0, new CallerNames("", ""));
   }
 
   public static final MatchedRules NONE =

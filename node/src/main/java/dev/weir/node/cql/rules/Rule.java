@@ -39,7 +39,9 @@ public record Rule(
             target.caller(),
             action.kind(),
             Boolean.toString(dryRun));
-    return "r" + Fingerprint.format(Fingerprint.idOf(identity));
+    // Stored rules are filed by id, so an absent login adds nothing.
+    String login = target.login().isEmpty() ? "" : "\0" + target.login();
+    return "r" + Fingerprint.format(Fingerprint.idOf(identity + login));
   }
 
   public boolean hasEnded(Instant now) {

@@ -28,12 +28,18 @@ final class RuleIndex {
    *
    * @param alone the result for a request that fits no other rule
    */
-  record Entry(ActiveRule active, Target target, Optional<String> problem, MatchedRules alone) {}
+  record Entry(
+      ActiveRule active,
+      Target target,
+      Optional<Subnet> subnet,
+      Optional<String> problem,
+      MatchedRules alone) {}
 
   private final Map<Long, List<Entry>> byStatement = new HashMap<>();
   private final Map<Long, List<Entry>> byToken = new HashMap<>();
   private final Map<String, List<Entry>> byCaller = new HashMap<>();
   private final Map<String, List<Entry>> byTable = new HashMap<>();
+  private final List<Entry> bySubnet = new ArrayList<>();
   private final Set<String> tablesWithPartitions = new HashSet<>();
   private final List<Entry> entries = new ArrayList<>();
 
@@ -49,13 +55,23 @@ final class RuleIndex {
       if (!target.table().isEmpty()) {
         schema.computeIfAbsent(target.table(), table -> Partitions.describeKey(table, ring));
       }
-      var entry = new Entry(each, target, target.problem(ring), MatchedRules.of(Stream.of(each)));
+      var entry =
+          new Entry(
+              each,
+              target,
+              Subnet.parse(target.caller()),
+              target.problem(ring),
+              MatchedRules.of(Stream.of(each)));
       entries.add(entry);
       if (!target.partition().isEmpty()) {
         tablesWithPartitions.add(target.table());
         target.token(ring).ifPresent(token -> file(byToken, token, entry));
       } else if (!target.statement().isEmpty()) {
         file(byStatement, HexFormat.fromHexDigitsToLong(target.statement()), entry);
+      } else if (!target.login().isEmpty()) {
+        file(byCaller, target.login(), entry);
+      } else if (entry.subnet().isPresent()) {
+        bySubnet.add(entry);
       } else if (!target.caller().isEmpty()) {
         file(byCaller, target.caller(), entry);
       } else {
@@ -88,7 +104,7 @@ final class RuleIndex {
   }
 
   /** Returns the rules that fit, each once. Indexed loops, because each request passes here. */
-  List<Entry> find(Fingerprint fingerprint, List<Partition> partitions, List<String> callerNames) {
+  List<Entry> find(Fingerprint fingerprint, List<Partition> partitions, CallerNames callerNames) {
     List<Entry> found = new ArrayList<>(0);
     collect(byStatement.get(fingerprint.id()), fingerprint, callerNames, found);
     for (int i = 0; i < fingerprint.parts().size(); i++) {
@@ -97,9 +113,10 @@ final class RuleIndex {
     for (int i = 0; i < fingerprint.tables().size(); i++) {
       collect(byTable.get(fingerprint.tables().get(i)), fingerprint, callerNames, found);
     }
-    for (int i = 0; i < callerNames.size(); i++) {
-      collect(byCaller.get(callerNames.get(i)), fingerprint, callerNames, found);
+    for (int i = 0; i < callerNames.all().size(); i++) {
+      collect(byCaller.get(callerNames.all().get(i)), fingerprint, callerNames, found);
     }
+    collect(bySubnet, fingerprint, callerNames, found);
     for (int i = 0; i < partitions.size(); i++) {
       Partition partition = partitions.get(i);
       List<Entry> filed = byToken.get(partition.token());
@@ -118,21 +135,22 @@ final class RuleIndex {
   private static void collect(
       @Nullable List<Entry> filed,
       Fingerprint fingerprint,
-      List<String> callerNames,
+      CallerNames callerNames,
       List<Entry> found) {
     for (int i = 0; filed != null && i < filed.size(); i++) {
-      if (fits(filed.get(i).target(), fingerprint, callerNames) && !found.contains(filed.get(i))) {
+      if (fits(filed.get(i), fingerprint, callerNames) && !found.contains(filed.get(i))) {
         found.add(filed.get(i));
       }
     }
   }
 
   /** A target's table is never a system table. */
-  private static boolean fits(Target target, Fingerprint fingerprint, List<String> callerNames) {
+  private static boolean fits(Entry entry, Fingerprint fingerprint, CallerNames callerNames) {
+    Target target = entry.target();
     return (target.table().isEmpty()
             ? !fingerprint.isOnSystemTables()
             : fingerprint.tables().contains(target.table()))
-        && (target.caller().isEmpty() || callerNames.contains(target.caller()))
+        && callerNames.fits(target, entry.subnet())
         && (target.statement().isEmpty()
             || fingerprint.has(HexFormat.fromHexDigitsToLong(target.statement())));
   }

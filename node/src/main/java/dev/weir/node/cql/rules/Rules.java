@@ -120,7 +120,7 @@ public final class Rules {
   public MatchedRules matchRules(
       Fingerprint fingerprint,
       List<Partition> partitions,
-      List<String> callerNames,
+      CallerNames callerNames,
       boolean counted) {
     RuleIndex current = index;
     List<RuleIndex.Entry> found = current.find(fingerprint, partitions, callerNames);

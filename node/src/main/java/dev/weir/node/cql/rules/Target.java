@@ -7,6 +7,7 @@ import dev.weir.node.cql.statements.CqlTokenizer;
 import dev.weir.node.cql.statements.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -18,24 +19,28 @@ import java.util.stream.Stream;
  * @param table {@code keyspace.table} as reports show it, without quotes
  * @param statement the id of a {@link dev.weir.node.cql.statements.Fingerprint}
  * @param partition the key as reports show it, such as {@code ('shop', 42)}
- * @param caller a driver's address, its application's name, or both as reports show them
+ * @param caller one of a driver's {@link CallerNames}, or a {@link Subnet}
+ * @param login the user that the database has accepted
  */
-public record Target(String table, String statement, String partition, String caller) {
+public record Target(
+    String table, String statement, String partition, String caller, String login) {
 
   private static final int MAX_LENGTH = 512;
   private static final Pattern GAP = Pattern.compile("'|\\w\\s+\\w");
 
   public Target {
+    // An older node sends no login.
+    login = Objects.requireNonNullElse(login, "");
     require(
-        !(table + statement + partition + caller).isEmpty(),
-        "a rule needs a table, a statement, a partition or a caller");
+        !(table + statement + partition + caller + login).isEmpty(),
+        "a rule needs a table, a statement, a partition, a caller or a login");
     if (!partition.isEmpty() && partition.length() <= MAX_LENGTH) {
       partition = "(" + String.join(", ", literalsOf(partition)) + ")";
     }
     require(
-        Stream.of(table, statement, partition, caller)
+        Stream.of(table, statement, partition, caller, login)
             .allMatch(each -> each.length() <= MAX_LENGTH),
-        "a rule's table, partition and caller have at most %d characters each"
+        "a rule's table, partition, caller and login have at most %d characters each"
             .formatted(MAX_LENGTH));
     require(table.matches("(\\w+\\.\\w+)?"), "'%s' is not KEYSPACE.TABLE".formatted(table));
     require(
@@ -46,6 +51,17 @@ public record Target(String table, String statement, String partition, String ca
         statement.matches("([0-9a-f]{12})?"),
         "'%s' is not a statement's id; weir cql statements lists them".formatted(statement));
     require(partition.isEmpty() || !table.isEmpty(), "a partition also needs its table");
+    var _ = Subnet.parse(caller);
+  }
+
+  /** A target for every login. */
+  public Target(String table, String statement, String partition, String caller) {
+    this(table, statement, partition, caller, "");
+  }
+
+  /** Whether the caller with this name in a report fits. */
+  public boolean fitsCaller(String label) {
+    return CallerNames.ofLabel(label).fits(this, Subnet.parse(caller));
   }
 
   private static void require(boolean condition, String problem) {

@@ -145,6 +145,21 @@ public record CqlRequest(
         verb.toUpperCase(Locale.ROOT) + (TABLE.matcher(table).matches() ? " " + table : ""));
   }
 
+  /**
+   * Returns the part of its fingerprint's text that a report may show before the database has
+   * parsed the statement. A write is cut before its first string, because free text often has stray
+   * quotes.
+   */
+  public String excerpt() {
+    String text = statement.text();
+    if (text.isEmpty()) {
+      return summary().map(words -> words + "…").orElse("");
+    }
+    String start = text.substring(0, Math.min(text.length(), Statement.NAMED_TEXT));
+    String shown = kind() == RequestKind.READ ? start : start.split("['$]", 2)[0];
+    return Fingerprint.excerpt(shown, keyspace, shown.length() == text.length());
+  }
+
   /** Returns the same request, asking for the column definitions in the answer. */
   public CqlRequest withMetadata() {
     return withFrame(parameters.map(own -> own.withMetadata().frame()).orElse(frame));

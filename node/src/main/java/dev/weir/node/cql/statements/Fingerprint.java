@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A statement without its values, comments and spacing. Statistics and rules identify a statement
@@ -25,6 +26,8 @@ public record Fingerprint(
   static final int MAX_TEXT = 1_000;
 
   private static final int ID_DIGITS = 12;
+  private static final String BATCH = "BATCH ";
+  private static final String SEPARATOR = "; ";
   private static final long FNV_BASIS = 0xcbf29ce484222325L;
   private static final long FNV_PRIME = 0x100000001b3L;
 
@@ -41,7 +44,7 @@ public record Fingerprint(
             .toList();
     return new Fingerprint(
         idOf(parts.stream().map(part -> format(part.id)).collect(Collectors.joining())),
-        parts.stream().map(Fingerprint::text).collect(Collectors.joining("; ", "BATCH ", "")),
+        parts.stream().map(Fingerprint::text).collect(Collectors.joining(SEPARATOR, BATCH, "")),
         parts.stream().flatMap(part -> part.tables.stream()).distinct().toList(),
         parts,
         !parts.isEmpty() && parts.stream().allMatch(Fingerprint::complete));
@@ -58,6 +61,15 @@ public record Fingerprint(
     String text =
         end == 0 ? "" : FingerprintParser.parse(tokens.subList(0, end), keyspace, complete).text();
     return complete && end == tokens.size() ? text : text + "…";
+  }
+
+  /** Returns the formatted ids of the statements in a batch's text; none for another text. */
+  public static List<String> idsInBatch(String text) {
+    return text.startsWith(BATCH)
+        ? Stream.of(text.substring(BATCH.length()).split(SEPARATOR, -1))
+            .map(part -> format(idOf(part)))
+            .toList()
+        : List.of();
   }
 
   /** Hashes a text to 48 bits, with FNV-1a. */

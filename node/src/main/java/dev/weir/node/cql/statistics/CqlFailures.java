@@ -37,7 +37,7 @@ public final class CqlFailures {
       new WeirException(ErrorCode.OVERLOADED, "cql.buffer is full");
   public static final WeirException LOGIN_REFUSED =
       new WeirException(ErrorCode.UNAUTHENTICATED, "the login was refused");
-  private static final WeirException RULED_OUT =
+  public static final WeirException RULED_OUT =
       new WeirException(ErrorCode.FORBIDDEN, "a rule refused the statement; see weir cql rule ls");
   private static final WeirException NOT_RUN =
       new WeirException(ErrorCode.UNAVAILABLE, "no database node served the request");

@@ -1,18 +1,23 @@
 package dev.weir.node.cql.statistics;
 
+import dev.weir.node.cql.rules.Target;
+import dev.weir.node.cql.statements.Fingerprint;
 import dev.weir.node.foundation.metrics.LatencyHistogram;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
- * One statement's recent requests at one node. A <i>call</i> is a driver's request, counted at the
- * node that the driver uses. A <i>query</i> is a request to the database, counted at the node that
- * sends it.
+ * One statement's requests at one node. A <i>call</i> is a driver's request, counted at the node
+ * that the driver uses. A <i>query</i> is a request to the database, counted at the node that sends
+ * it.
  *
  * @param id empty for the sum of all statements that are not listed
- * @param text empty until the database has accepted the statement, and so are its {@code tables}
+ * @param text empty until the database has accepted the statement, and so are its {@code tables}. A
+ *     statement that runs long or times out has an excerpt meanwhile
  * @param databaseNanos the sum of its queries' round trips
  * @param latency of the calls, from arrival to answer
+ * @param errors the failed calls, without those that a rule has refused
  * @param bytes of the answers
  * @param coalesced the calls without a query of their own, including the {@code reused}
  * @param wouldCoalesce an estimate of the calls that would need no query, where coalescing is only
@@ -39,4 +44,22 @@ public record StatementCounts(
     long tombstoneWarnings,
     Map<String, Long> callers,
     List<String> rules,
-    long maxAgeMillis) {}
+    long maxAgeMillis,
+    StatementUsage usage) {
+  /** An older node sends no {@code usage}. */
+  public StatementCounts {
+    usage = Objects.requireNonNullElse(usage, StatementUsage.NONE);
+  }
+
+  /**
+   * Whether a listed caller's calls fit a rule's target. The counts know no partitions, so each
+   * partition fits.
+   */
+  public boolean fits(Target target) {
+    return (target.table().isEmpty() || tables.contains(target.table()))
+        && (target.statement().isEmpty()
+            || target.statement().equals(id)
+            || Fingerprint.idsInBatch(text).contains(target.statement()))
+        && callers.keySet().stream().anyMatch(target::fitsCaller);
+  }
+}

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * One node's recent statements, with the most database time first.
+ * One node's statements, with the most database time first.
  *
  * @param window the time that the counts cover
  */

@@ -6,6 +6,7 @@ import dev.weir.node.cql.rules.MatchedRules;
 import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.statements.Fingerprint;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -22,6 +24,10 @@ import java.util.stream.Stream;
  *
  * <p>The window consists of time slices. A full slice keeps the statements with the most database
  * time, and sums up the others. So a flood of distinct texts cannot push a slow statement out.
+ *
+ * <p>A slice that leaves the window joins the totals since the start, so those cost a request
+ * nothing. The totals keep the heaviest statements, and also the latest, which need time to gain
+ * weight.
  */
 public final class StatementStatistics {
 
@@ -30,47 +36,68 @@ public final class StatementStatistics {
   private static final long SLICE_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final int SLICES = 3;
 
+  /** A report counts only the oldest running calls, because an outage makes all calls wait. */
+  private static final int MAX_RUNNING = 4_096;
+
   /** How a driver's request has ended. */
   public record Outcome(
       Frame answer, long nanos, Source source, String caller, MatchedRules matchedRules) {}
+
+  /** A driver's request that has no answer yet. */
+  public record Running(CqlRequest request, String caller, long arrivedNanos) {}
+
+  /** The window's slices, the newest first, and the sum of all earlier ones. */
+  private record History(List<Slice> slices, StatementSums earlier) {}
 
   private record Slice(long startNanos, Map<Long, StripedStats> statements, StatementStats others) {
     Slice(long startNanos) {
       this(startNanos, new ConcurrentHashMap<>(), new StatementStats());
     }
 
+    void addTo(StatementSums sums) {
+      others.addTo(sums.others());
+      statements.forEach((id, stats) -> stats.addTo(sums.of(id)));
+    }
+
     /** A count that races with its statement's removal may be lost. */
-    synchronized void trim(int above, int kept) {
-      if (statements.size() > above) {
+    synchronized void trim() {
+      if (statements.size() > MAX_STATEMENTS) {
         statements.entrySet().stream()
             .map(each -> Map.entry(each.getKey(), each.getValue().weight()))
             .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
-            .skip(kept)
+            .skip(MAX_STATEMENTS / 2)
             .forEach(
                 each -> Objects.requireNonNull(statements.remove(each.getKey())).addTo(others));
       }
     }
   }
 
+  private final Supplier<List<Running>> running;
   private final Ticker ticker;
-
-  /** The newest first. */
-  private volatile List<Slice> slices;
-
+  private final InstantSource wall;
+  private final long startNanos;
+  private volatile History history;
   private volatile Slice current;
 
-  public StatementStatistics(Ticker ticker) {
+  /** The time of the latest tick, which saves each request a reading of the clock. */
+  private volatile long nowMillis;
+
+  public StatementStatistics(Supplier<List<Running>> running, Ticker ticker, InstantSource wall) {
+    this.running = running;
     this.ticker = ticker;
-    this.current = new Slice(ticker.nanos());
-    this.slices = List.of(current);
+    this.wall = wall;
+    this.startNanos = ticker.nanos();
+    this.nowMillis = wall.millis();
+    this.current = new Slice(startNanos);
+    this.history = new History(List.of(current), new StatementSums());
   }
 
   public void countCall(CqlRequest request, Outcome outcome) {
-    statsOf(request).countCall(request, outcome);
+    statsOf(request).countCall(request, outcome, nowMillis);
   }
 
   public void countQuery(CqlRequest request, Optional<Frame> answer, long nanos) {
-    statsOf(request).countQuery(request, answer, nanos);
+    statsOf(request).countQuery(request, answer, nanos, nowMillis);
   }
 
   private StatementStats statsOf(CqlRequest request) {
@@ -81,9 +108,9 @@ public final class StatementStatistics {
   }
 
   private StripedStats add(Long id, Slice slice) {
-    slice.trim(MAX_STATEMENTS, MAX_STATEMENTS / 2);
+    slice.trim();
     StripedStats fresh =
-        slices.stream()
+        history.slices().stream()
             .flatMap(each -> Stream.ofNullable(each.statements().get(id)))
             .findFirst()
             .map(StripedStats::successor)
@@ -93,31 +120,45 @@ public final class StatementStatistics {
 
   /** Moves the window. Call it several times a second, from one thread at a time. */
   public void tick() {
+    nowMillis = wall.millis();
     long now = ticker.nanos();
-    if (now - current.startNanos() >= SLICE_NANOS) {
-      slices = Stream.concat(Stream.of(new Slice(now)), slices.stream()).limit(SLICES).toList();
-      current = slices.getFirst();
+    if (now - current.startNanos() < SLICE_NANOS) {
+      return;
     }
+    List<Slice> slices = new ArrayList<>(history.slices());
+    StatementSums earlier = history.earlier().copy();
+    if (slices.size() == SLICES) {
+      slices.removeLast().addTo(earlier);
+      earlier.trim(MAX_STATEMENTS, MAX_STATEMENTS);
+    }
+    slices.addFirst(new Slice(now));
+    history = new History(slices, earlier);
+    current = slices.getFirst();
   }
 
   /** Lists up to {@code limit} statements, and then the sum of the others if there are any. */
   public StatementReport report(int limit) {
-    List<Slice> all = slices;
-    var sum = new Slice(all.getLast().startNanos());
-    for (Slice slice : all) {
-      slice.others().addTo(sum.others());
-      slice
-          .statements()
-          .forEach((id, stats) ->
-              stats.addTo(sum.statements().computeIfAbsent(id, _ -> new StripedStats()).own()));
-    }
-    sum.trim(limit, limit);
-    List<StatementCounts> listed = new ArrayList<>();
-    sum.statements().forEach((id, stats) -> listed.add(stats.own().report(Fingerprint.format(id))));
-    listed.sort(Comparator.comparingLong(StatementCounts::databaseNanos).reversed());
-    if (sum.others().weight() > 0) {
-      listed.add(sum.others().report(""));
-    }
-    return new StatementReport(Duration.ofNanos(ticker.nanos() - sum.startNanos()), listed);
+    List<Slice> slices = history.slices();
+    return summarize(new StatementSums(), slices, slices.getLast().startNanos(), limit);
+  }
+
+  /** Like {@link #report}, since the start. */
+  public StatementReport totals(int limit) {
+    History all = history;
+    return summarize(all.earlier().copy(), all.slices(), startNanos, limit);
+  }
+
+  private StatementReport summarize(
+      StatementSums sums, List<Slice> slices, long sinceNanos, int limit) {
+    slices.forEach(slice -> slice.addTo(sums));
+    long now = ticker.nanos();
+    running.get().stream()
+        .sorted(Comparator.comparingLong(each -> each.arrivedNanos() - now))
+        .limit(MAX_RUNNING)
+        .forEachOrdered(each ->
+            sums.of(each.request().statement().fingerprint().id())
+                .countRunning(each.request(), each.caller(), now - each.arrivedNanos(), nowMillis));
+    sums.trim(limit, 0);
+    return new StatementReport(Duration.ofNanos(now - sinceNanos), sums.list());
   }
 }

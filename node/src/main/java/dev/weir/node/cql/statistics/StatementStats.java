@@ -1,10 +1,12 @@
 package dev.weir.node.cql.statistics;
 
+import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.rules.ActiveRule;
 import dev.weir.node.cql.statements.CqlRequest;
+import dev.weir.node.cql.statements.Fingerprint;
 import dev.weir.node.foundation.metrics.LatencyHistogram;
 import java.util.Arrays;
 import java.util.List;
@@ -20,12 +22,19 @@ final class StatementStats {
   private static final int MAX_CALLERS = 8;
   private static final int MAX_RULES = 8;
 
+  /**
+   * What a report may show of the statement. It is an excerpt until the database has {@code parsed}
+   * it.
+   */
+  private record Text(String shown, List<String> tables, boolean parsed) {
+    static final Text NONE = new Text("", List.of(), false);
+  }
+
   private final int[] latencies = new int[LatencyHistogram.BUCKETS];
   private final BusiestCallers callers = new BusiestCallers(MAX_CALLERS);
   private final Set<String> rules = new TreeSet<>();
   private List<ActiveRule> latestRules = List.of();
-  private String text = "";
-  private List<String> tables = List.of();
+  private Text text = Text.NONE;
   private long calls;
   private long queries;
   private long databaseNanos;
@@ -37,13 +46,24 @@ final class StatementStats {
   private long reused;
   private long tombstoneWarnings;
   private long maxAgeNanos;
+  private long refused;
+  private long running;
+  private long runningNanos;
+  private long firstMillis;
+  private long lastMillis;
 
-  synchronized void countCall(CqlRequest request, StatementStatistics.Outcome outcome) {
+  synchronized void countCall(
+      CqlRequest request, StatementStatistics.Outcome outcome, long nowMillis) {
+    noteUse(nowMillis - TimeUnit.NANOSECONDS.toMillis(outcome.nanos()), nowMillis);
     Frame answer = outcome.answer();
     learnText(request, answer);
     calls++;
     latencies[LatencyHistogram.bucket(outcome.nanos())]++;
-    errors += answer.opcode() == Opcode.ERROR ? 1 : 0;
+    if (ErrorFrames.isRefusedByRule(answer)) {
+      refused++;
+    } else if (answer.opcode() == Opcode.ERROR) {
+      errors++;
+    }
     rows += answer.rowCount();
     bytes += answer.body().length;
     Source source = outcome.source();
@@ -60,19 +80,56 @@ final class StatementStats {
     }
   }
 
-  synchronized void countQuery(CqlRequest request, Optional<Frame> answer, long nanos) {
+  synchronized void countQuery(
+      CqlRequest request, Optional<Frame> answer, long nanos, long nowMillis) {
+    noteUse(nowMillis, nowMillis);
     learnText(request, answer.orElse(null));
     queries++;
     databaseNanos += nanos;
     tombstoneWarnings += answer.filter(frame -> frame.warnsOf("tombstone")).isPresent() ? 1 : 0;
   }
 
+  synchronized void countRunning(CqlRequest request, String caller, long nanos, long nowMillis) {
+    noteUse(nowMillis - TimeUnit.NANOSECONDS.toMillis(nanos), nowMillis);
+    learnExcerpt(request);
+    running++;
+    runningNanos = Math.max(runningNanos, nanos);
+    callers.count(caller, 1);
+  }
+
+  private void noteUse(long fromMillis, long toMillis) {
+    firstMillis = StatementUsage.earlier(firstMillis, fromMillis);
+    lastMillis = Math.max(lastMillis, toMillis);
+  }
+
   private void learnText(CqlRequest request, @Nullable Frame answer) {
-    if (text.isEmpty()
-        && (request.prepared().isPresent()
-            || (answer != null && ErrorFrames.provesParsed(answer)))) {
-      text = request.statement().fingerprint().text();
-      tables = request.statement().fingerprint().tables();
+    if (text.parsed()) {
+      return;
+    }
+    if (request.prepared().isPresent() || (answer != null && ErrorFrames.provesParsed(answer))) {
+      learnWholeText(request);
+    } else if (answer != null
+        && (answer.errorCode() == ErrorCode.READ_TIMEOUT
+            || answer.errorCode() == ErrorCode.WRITE_TIMEOUT)) {
+      learnExcerpt(request);
+    }
+  }
+
+  private void learnWholeText(CqlRequest request) {
+    Fingerprint fingerprint = request.statement().fingerprint();
+    text = new Text(fingerprint.text(), fingerprint.tables(), true);
+  }
+
+  private void learnExcerpt(CqlRequest request) {
+    if (!text.shown().isEmpty()) {
+      return;
+    }
+    if (request.isPrepared()) {
+      learnWholeText(request);
+    } else {
+      String excerpt = request.excerpt();
+      List<String> tables = request.statement().fingerprint().tables();
+      text = new Text(excerpt, tables.stream().filter(excerpt::contains).toList(), false);
     }
   }
 
@@ -80,7 +137,6 @@ final class StatementStats {
   synchronized StatementStats successor() {
     StatementStats next = new StatementStats();
     next.text = text;
-    next.tables = tables;
     return next;
   }
 
@@ -93,10 +149,10 @@ final class StatementStats {
   /** Takes the sum's lock inside its own, so a sum is never added to one of its parts. */
   synchronized void addTo(StatementStats sum) {
     synchronized (sum) {
-      if (sum.text.isEmpty()) {
+      if (text.parsed() || sum.text.shown().isEmpty()) {
         sum.text = text;
-        sum.tables = tables;
       }
+      sum.noteUse(firstMillis, lastMillis);
       Arrays.setAll(sum.latencies, bucket -> sum.latencies[bucket] + latencies[bucket]);
       callers.total().forEach(sum.callers::count);
       rules.forEach(sum::addRule);
@@ -104,6 +160,9 @@ final class StatementStats {
       sum.queries += queries;
       sum.databaseNanos += databaseNanos;
       sum.errors += errors;
+      sum.refused += refused;
+      sum.running += running;
+      sum.runningNanos = Math.max(sum.runningNanos, runningNanos);
       sum.rows += rows;
       sum.bytes += bytes;
       sum.coalesced += coalesced;
@@ -115,18 +174,22 @@ final class StatementStats {
   }
 
   /**
-   * Its database time. A call adds a microsecond, so that a blocked or forwarded statement ranks
-   * too.
+   * Its database time, with that of its oldest running call. A call adds a microsecond, so that a
+   * blocked or forwarded statement ranks too.
    */
   synchronized long weight() {
-    return databaseNanos + TimeUnit.MICROSECONDS.toNanos(calls);
+    return databaseNanos + runningNanos + TimeUnit.MICROSECONDS.toNanos(calls);
+  }
+
+  synchronized long lastMillis() {
+    return lastMillis;
   }
 
   synchronized StatementCounts report(String id) {
     return new StatementCounts(
         id,
-        id.isEmpty() ? "" : text,
-        id.isEmpty() ? List.of() : tables,
+        id.isEmpty() ? "" : text.shown(),
+        id.isEmpty() ? List.of() : text.tables(),
         calls,
         queries,
         databaseNanos,
@@ -140,6 +203,12 @@ final class StatementStats {
         tombstoneWarnings,
         callers.total(),
         List.copyOf(rules),
-        TimeUnit.NANOSECONDS.toMillis(maxAgeNanos));
+        TimeUnit.NANOSECONDS.toMillis(maxAgeNanos),
+        new StatementUsage(
+            firstMillis,
+            lastMillis,
+            refused,
+            running,
+            TimeUnit.NANOSECONDS.toMillis(runningNanos)));
   }
 }

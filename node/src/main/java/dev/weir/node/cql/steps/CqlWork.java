@@ -16,6 +16,7 @@ import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.routing.PartitionKey;
+import dev.weir.node.cql.rules.CallerNames;
 import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.statements.Partition;
 import dev.weir.node.cql.statistics.CqlFailures;
@@ -355,7 +356,7 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
 
   @Override
   public String callerName() {
-    return caller.name();
+    return CallerNames.label(caller.name(), caller.login());
   }
 
   @Override

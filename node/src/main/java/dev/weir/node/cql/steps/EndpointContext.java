@@ -8,6 +8,7 @@ import dev.weir.node.cql.config.CqlConfig;
 import dev.weir.node.cql.discovery.CqlTopology;
 import dev.weir.node.cql.frontend.BufferBudget;
 import dev.weir.node.cql.frontend.DriverAccess;
+import dev.weir.node.cql.frontend.FailedLogins;
 import dev.weir.node.cql.mirror.Mirror;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.rules.Rules;
@@ -41,6 +42,7 @@ public record EndpointContext(
     Rules rules,
     BufferBudget buffers,
     CqlMetrics metrics,
+    FailedLogins failedLogins,
     RequestObservers observers,
     Ticker ticker,
     InstantSource wall) {

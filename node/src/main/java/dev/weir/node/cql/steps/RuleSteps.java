@@ -4,9 +4,11 @@ import dev.weir.node.cql.coalesce.CoalescedQuery;
 import dev.weir.node.cql.frontend.DriverRequest;
 import dev.weir.node.cql.frontend.DriverSession;
 import dev.weir.node.cql.protocol.ErrorFrames;
+import dev.weir.node.cql.protocol.ForwardFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.routing.Partitions;
 import dev.weir.node.cql.rules.ActiveRule;
+import dev.weir.node.cql.rules.CallerNames;
 import dev.weir.node.cql.rules.MatchedRules;
 import dev.weir.node.cql.rules.Rules;
 import dev.weir.node.cql.statements.CqlHandler;
@@ -33,8 +35,8 @@ public final class RuleSteps {
   private final DriverSession session;
   private final EventLoop loop;
 
-  /** The latest caller's names, with its name in reports first. */
-  private List<String> callerNames = List.of("");
+  /** The latest caller's names. Only a peer's connection has several callers. */
+  private CallerNames callerNames = new CallerNames("", "");
 
   public RuleSteps(EndpointContext context, DriverSession session, EventLoop loop) {
     this.context = context;
@@ -44,7 +46,7 @@ public final class RuleSteps {
 
   /** Finds the request's rules, and refuses it if one blocks it. */
   public void matchRules(
-      CqlRequest arrived, String caller, CqlHandler next, Consumer<Frame> respond) {
+      CqlRequest arrived, ForwardFrames.Caller caller, CqlHandler next, Consumer<Frame> respond) {
     Rules rules = context.rules();
     if (rules.isEmpty() || !arrived.isOnData()) {
       DriverRequest.of(arrived).onMatched(MatchedRules.NONE);
@@ -74,15 +76,9 @@ public final class RuleSteps {
     }
   }
 
-  /** A report names a caller as {@code ADDRESS} or {@code ADDRESS (APPLICATION)}. */
-  private List<String> namesOf(String caller) {
-    if (!callerNames.getFirst().equals(caller)) {
-      int end = caller.indexOf(" (");
-      callerNames =
-          end < 0 || !caller.endsWith(")")
-              ? List.of(caller)
-              : List.of(
-                  caller, caller.substring(0, end), caller.substring(end + 2, caller.length() - 1));
+  private CallerNames namesOf(ForwardFrames.Caller caller) {
+    if (!callerNames.isOf(caller.name(), caller.login())) {
+      callerNames = new CallerNames(caller.name(), caller.login());
     }
     return callerNames;
   }

@@ -10,6 +10,7 @@ import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.statements.CqlHandler;
 import dev.weir.node.cql.statements.CqlRequest;
+import dev.weir.node.cql.upstream.Login;
 import dev.weir.node.cql.upstream.Upstream;
 import java.util.function.Consumer;
 
@@ -63,6 +64,10 @@ public final class SessionSteps {
     database.handle(
         request,
         answer -> {
+          if (request.frame().opcode() == Opcode.AUTH_RESPONSE
+              && answer.errorCode() == ErrorCode.AUTH_ERROR) {
+            context.failedLogins().add(session.identity().host(), Login.userOf(request.frame()));
+          }
           Runnable record =
               () -> {
                 session.update(request.frame(), answer);

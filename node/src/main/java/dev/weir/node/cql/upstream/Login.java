@@ -84,6 +84,19 @@ public record Login(int version, List<Frame> steps, boolean complete) {
     }
   }
 
+  /**
+   * Returns the user in an AUTH_RESPONSE of SASL PLAIN. It is empty for any other token, because
+   * each part of that could be secret.
+   */
+  public static String userOf(Frame response) {
+    if (!isPlain(response)) {
+      return "";
+    }
+    String[] parts = response.message().readLongString().split("\0", -1);
+    // A client that ends each part with a zero has its password in the middle.
+    return !parts[0].isEmpty() && parts[2].isEmpty() ? "" : parts[1];
+  }
+
   /** Equal for two logins with the same version, credentials and options that change answers. */
   public String key() {
     try {

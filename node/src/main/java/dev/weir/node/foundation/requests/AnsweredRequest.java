@@ -25,6 +25,11 @@ public interface AnsweredRequest {
   /** A CQL statement's verb and table, without any value. Parses the statement. */
   Optional<String> statement();
 
+  /** The id under which {@code weir cql statements} lists the request. */
+  default Optional<String> statementId() {
+    return Optional.empty();
+  }
+
   CallerIdentity caller();
 
   /** The time from reading the request to its end. */
@@ -32,6 +37,11 @@ public interface AnsweredRequest {
 
   /** Null on success. */
   @Nullable WeirException failure();
+
+  /** Whether the {@link #failure} is the intended effect of an operator's rule. */
+  default boolean isRefusedByRule() {
+    return false;
+  }
 
   /** Whether a peer or a node of a remote region sent the request, and so has counted it. */
   boolean fromNode();

@@ -8,7 +8,8 @@ import dev.weir.node.foundation.text.ControlCharacters;
  *
  * @param name the name that the caller gives when it connects, which nothing verifies; a peer sends
  *     its node id
- * @param subject the subject of the access token or certificate; empty without authentication
+ * @param subject the subject of the access token or certificate, or a CQL driver's login; empty
+ *     without authentication
  * @param host the address, without the port
  */
 public record CallerIdentity(String name, String subject, String host) {

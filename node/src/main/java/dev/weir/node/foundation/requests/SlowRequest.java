@@ -22,6 +22,7 @@ public record SlowRequest(
     String operation,
     Optional<ChannelId> channel,
     Optional<String> statement,
+    Optional<String> statementId,
     String caller,
     long micros,
     String outcome,
@@ -38,6 +39,7 @@ public record SlowRequest(
   public SlowRequest {
     operation = ControlCharacters.escape(operation, MAX_FIELD);
     statement = statement.map(text -> ControlCharacters.escape(text, MAX_FIELD));
+    statementId = statementId.map(id -> ControlCharacters.escape(id, MAX_FIELD));
     caller = ControlCharacters.escape(caller, MAX_FIELD);
     outcome = ControlCharacters.escape(outcome, MAX_FIELD);
     error = ControlCharacters.escape(error, MAX_FIELD);

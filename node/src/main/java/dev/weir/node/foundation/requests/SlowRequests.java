@@ -18,9 +18,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the latest slow and failed requests, and logs the slow ones to {@code dev.weir.slow}.
  *
- * <p>A fast success costs two comparisons. An outage makes every request slow, so each {@link
- * #INTERVAL} admits only a few; the others are counted. Failures have their own allowance, because
- * a flood of refusals would hide the slow requests that cause it. Thread-safe.
+ * <p>A fast success costs three comparisons. A rule's refusals are left out, because the rule
+ * counts them. An outage makes every request slow, so each {@link #INTERVAL} admits only a few; the
+ * others are counted. Failures have their own allowance, because a flood of refusals would hide the
+ * slow requests that cause it. Thread-safe.
  */
 public final class SlowRequests implements AnswerListener {
 
@@ -59,6 +60,9 @@ public final class SlowRequests implements AnswerListener {
 
   @Override
   public void answered(AnsweredRequest answered) {
+    if (answered.isRefusedByRule()) {
+      return;
+    }
     if (answered.nanos() < thresholdNanos) {
       if (answered.failure() != null && take(failedAllowance)) {
         keep(describe(answered));
@@ -107,6 +111,7 @@ public final class SlowRequests implements AnswerListener {
         answered.operation(),
         answered.channel(),
         answered.statement(),
+        answered.statementId(),
         answered.caller().label(),
         TimeUnit.NANOSECONDS.toMicros(answered.nanos()),
         answered.outcome(),
@@ -119,6 +124,7 @@ public final class SlowRequests implements AnswerListener {
     StringBuilder line = new StringBuilder("slow request: operation=").append(slow.operation());
     slow.channel().ifPresent(channel -> line.append(" channel=").append(channel.value()));
     slow.statement().ifPresent(text -> line.append(" statement=").append(quoted(text)));
+    slow.statementId().ifPresent(id -> line.append(" statement_id=").append(id));
     line.append(" took=").append(quoted(RequestTimes.millis(slow.micros() * 1_000)));
     line.append(" outcome=").append(slow.outcome());
     if (!slow.traceId().isEmpty()) {

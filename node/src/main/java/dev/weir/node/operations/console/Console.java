@@ -19,13 +19,15 @@ public final class Console implements AutoCloseable {
    * @param contact this node's client address, for the commands that need it
    * @param snapshot returns the same object until there is a newer one
    * @param advice worst first
+   * @param proxy whether the node is only a CQL endpoint, which has no channels and stores no rules
    */
   public record Sources(
       Banner banner,
       NodeAddress contact,
       Supplier<DeploymentSnapshot> snapshot,
       Supplier<List<Advice>> advice,
-      HotChannelNames names) {}
+      HotChannelNames names,
+      boolean proxy) {}
 
   /** Adds the console's routes to the admin port. Blocks while it reads the page's files. */
   public Console(AdminServer admin, Sources sources, InstantSource wall) {

@@ -9,6 +9,7 @@ import dev.weir.node.operations.telemetry.DeploymentSnapshot;
 import dev.weir.node.operations.telemetry.HotKey;
 import dev.weir.node.operations.telemetry.RuleState;
 import dev.weir.node.operations.telemetry.StatementRates;
+import dev.weir.node.operations.telemetry.StatementTotal;
 import dev.weir.topology.ChannelId;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +36,8 @@ final class PageTables {
   private Tables tables = Tables.EMPTY;
 
   /** The only row of its table. */
-  record Page(Banner banner, String node, String region, String contact, long atMillis) {}
+  record Page(
+      Banner banner, String node, String region, String contact, long atMillis, boolean proxy) {}
 
   /** A slow request whose channel is text, because JavaScript's numbers have 53 bits. */
   record Slow(
@@ -44,6 +46,7 @@ final class PageTables {
       String operation,
       Optional<String> channel,
       Optional<String> statement,
+      Optional<String> statementId,
       String caller,
       long micros,
       String outcome,
@@ -61,6 +64,8 @@ final class PageTables {
       String region, StatementRates statement, long p50Micros, long p99Micros) {}
 
   private record RuleRow(String region, RuleState rule) {}
+
+  record TotalRow(String region, StatementTotal statement) {}
 
   PageTables(Console.Sources sources) {
     this.sources = sources;
@@ -86,7 +91,8 @@ final class PageTables {
             all.node(),
             all.region(),
             sources.contact().toString(),
-            all.atMillis());
+            all.atMillis(),
+            sources.proxy());
     List<Slow> slow = all.slow().stream().map(PageTables::slow).toList();
     return cql(all.cql())
         .withOrdered("page", List.of(page))
@@ -106,9 +112,11 @@ final class PageTables {
     List<Endpoints> endpoints = new ArrayList<>();
     List<StatementRow> statements = new ArrayList<>();
     List<RuleRow> rules = new ArrayList<>();
+    List<TotalRow> totals = new ArrayList<>();
     regions.forEach((region, cql) -> {
       endpoints.add(new Endpoints(region, cql.nodes(), cql.ruleCount()));
       cql.rules().forEach(rule -> rules.add(new RuleRow(region, rule)));
+      cql.totals().orElse(List.of()).forEach(each -> totals.add(new TotalRow(region, each)));
       for (StatementRates each : cql.statements()) {
         LatencyHistogram latency = each.latency();
         statements.add(
@@ -119,6 +127,7 @@ final class PageTables {
     return Tables.EMPTY
         .with("endpoints", endpoints, Endpoints::region)
         .with("statements", statements, row -> row.region() + "/" + row.statement().id())
+        .with("totals", totals, row -> row.region() + "/" + row.statement().id())
         .with("rules", rules, row -> row.region() + "/" + row.rule().id());
   }
 
@@ -141,6 +150,7 @@ final class PageTables {
         request.operation(),
         request.channel().map(ChannelId::toString),
         request.statement(),
+        request.statementId(),
         request.caller(),
         request.micros(),
         request.outcome(),

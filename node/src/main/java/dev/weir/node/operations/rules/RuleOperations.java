@@ -22,13 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,22 +41,16 @@ public final class RuleOperations implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(RuleOperations.class);
   private static final Logger audit = LoggerFactory.getLogger("dev.weir.audit");
-  private static final Duration STORE_INTERVAL = Duration.ofSeconds(2);
-
-  /** How long a change, which is in force already, waits for the database. */
-  private static final Duration STORE_WAIT = Duration.ofSeconds(1);
 
   private static final Duration MAX_FOR = Duration.ofDays(30);
   private static final int MAX_BY = 64;
 
   private final String node;
   private final Optional<CqlEndpoint> endpoint;
-  private final Supplier<Optional<RuleStore>> database;
+  private final Optional<RuleStorage> storage;
   private final InstantSource wall;
   private final RuleReplica rules;
   private final PeriodicTask exchanges;
-  private final ScheduledExecutorService storing = PeriodicTask.newThread("weir-rules-store");
-  private volatile boolean loaded;
 
   /**
    * Puts the configured rules and those of the shared map in force.
@@ -75,9 +64,34 @@ public final class RuleOperations implements AutoCloseable {
       Optional<SharedValue> map,
       Supplier<Optional<RuleStore>> database,
       InstantSource wall) {
+    this(
+        node,
+        configured,
+        endpoint,
+        map,
+        wall,
+        rules -> Optional.of(new RuleStorage(rules, database)));
+  }
+
+  /** Like the other constructor, for a node that stores nothing. It needs no {@link #load}. */
+  public RuleOperations(
+      String node,
+      List<Rule> configured,
+      Optional<CqlEndpoint> endpoint,
+      Optional<SharedValue> map,
+      InstantSource wall) {
+    this(node, configured, endpoint, map, wall, _ -> Optional.empty());
+  }
+
+  private RuleOperations(
+      String node,
+      List<Rule> configured,
+      Optional<CqlEndpoint> endpoint,
+      Optional<SharedValue> map,
+      InstantSource wall,
+      Function<RuleReplica, Optional<RuleStorage>> storageOf) {
     this.node = node;
     this.endpoint = endpoint;
-    this.database = database;
     this.wall = wall;
     rules =
         new RuleReplica(
@@ -89,58 +103,28 @@ public final class RuleOperations implements AutoCloseable {
                 log.warn("rule {} of cql.rules matches nothing: {}", rule.id(), problem)));
     exchanges =
         PeriodicTask.start("weir-rules", RuleReplica.TICK, RuleReplica.TICK, rules::exchange);
-    PeriodicTask.schedule(storing, STORE_INTERVAL, STORE_INTERVAL, this::store);
+    storage = storageOf.apply(rules);
   }
 
   /** Blocks until the node has the rules from the database or a peer, or until {@code givenUp}. */
   public void load(BooleanSupplier givenUp) {
-    while (!awaitStore() && !loaded && rules.isBlank() && endpoint.isPresent()) {
-      if (database.get().isEmpty() || givenUp.getAsBoolean()) {
-        log.warn("cannot read the stored statement rules; any apply once the database answers");
-        return;
-      }
-      LockSupport.parkNanos(RuleReplica.TICK.toNanos());
-    }
-  }
-
-  private boolean store() {
-    try {
-      boolean stored = database.get().map(rules::store).orElse(false);
-      if (stored) {
-        loaded = true;
-      }
-      return stored;
-    } catch (WeirException e) {
-      log.debug("cannot read or store the statement rules: {}", e.toString());
-      return false;
-    }
-  }
-
-  private boolean awaitStore() {
-    Future<Boolean> stored = storing.submit(this::store);
-    try {
-      return stored.get(STORE_WAIT.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (ExecutionException | TimeoutException _) {
-      stored.cancel(false);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
-    return false;
+    storage.ifPresent(some -> some.load(endpoint.isPresent(), givenUp));
   }
 
   /** Adds the routes to the admin port. */
   public void serve(AdminServer admin) {
-    admin.addJson("/cql/statements", this::statements);
-    admin.addJson("/cql/rules", () -> view(rules.isStored(), rules.inForce()));
+    admin.addJson("/cql/statements", () -> statements(some -> some.statements(MAX_STATEMENTS)));
+    admin.addJson(
+        "/cql/statements/totals", () -> statements(some -> some.statementTotals(MAX_STATEMENTS)));
+    admin.addJson(
+        "/cql/rules", () -> view(storage.isPresent() && rules.isStored(), rules.inForce()));
     admin.addUpload("/cql/rules/add", (body, caller) -> add(fields(body), caller));
     admin.addUpload("/cql/rules/remove", (body, caller) -> remove(fields(body), caller));
   }
 
-  private StatementsView statements() {
+  private StatementsView statements(Function<CqlEndpoint, StatementReport> reportOf) {
     StatementReport report =
-        endpoint
-            .map(some -> some.statements(MAX_STATEMENTS))
-            .orElse(new StatementReport(Duration.ZERO, List.of()));
+        endpoint.map(reportOf).orElse(new StatementReport(Duration.ZERO, List.of()));
     return new StatementsView(
         node, endpoint.isPresent(), report.window().toMillis(), report.statements());
   }
@@ -190,7 +174,7 @@ public final class RuleOperations implements AutoCloseable {
   private RulesView changed(RuleReplica.Held held, String verb, String by) {
     audit.info(
         "rule {} {} by {}: {}", held.rule().id(), verb, by, RuleOptions.describe(held.rule()));
-    return view(awaitStore(), List.of(held));
+    return view(storage.map(RuleStorage::awaitStore).orElse(false), List.of(held));
   }
 
   /** The name in the request is unverified, so it follows the verified caller. */
@@ -230,7 +214,7 @@ public final class RuleOperations implements AutoCloseable {
   }
 
   private boolean knowsSchema() {
-    return endpoint.isPresent() && database.get().isPresent();
+    return endpoint.filter(CqlEndpoint::knowsSchema).isPresent();
   }
 
   private Optional<String> problemOf(Target target) {
@@ -245,6 +229,7 @@ public final class RuleOperations implements AutoCloseable {
         node,
         endpoint.isPresent(),
         stored,
+        Optional.of(storage.isEmpty()),
         listed.stream().map(held -> view(held, counts)).toList());
   }
 
@@ -269,13 +254,9 @@ public final class RuleOperations implements AutoCloseable {
         counts.problem().filter(_ -> knowsSchema()));
   }
 
-  /** Tries once more to store the rules, because this node may be the last that has them. */
   @Override
   public void close() {
     exchanges.close();
-    if (!rules.isStored() && !awaitStore()) {
-      log.warn("a change of the statement rules may be unstored; it is lost if all nodes stop");
-    }
-    storing.shutdownNow();
+    storage.ifPresent(RuleStorage::close);
   }
 }

@@ -34,6 +34,7 @@ public final class RuleOptions {
           "statement",
           "partition",
           "caller",
+          "login",
           "block",
           "limit",
           "share",
@@ -61,7 +62,8 @@ public final class RuleOptions {
             table(options.getOrDefault(TABLE, "")),
             options.getOrDefault("statement", ""),
             options.getOrDefault("partition", ""),
-            options.getOrDefault("caller", ""));
+            options.getOrDefault("caller", ""),
+            options.getOrDefault("login", ""));
     return new Rule(
         target,
         action(options),
@@ -150,6 +152,7 @@ public final class RuleOptions {
     options.put("statement", target.statement());
     options.put("partition", target.partition());
     options.put("caller", target.caller());
+    options.put("login", target.login());
     options.values().removeIf(String::isEmpty);
     return options;
   }

@@ -4,7 +4,7 @@ import dev.weir.node.cql.statistics.StatementCounts;
 import java.util.List;
 
 /**
- * One node's recent statements in the admin API.
+ * One node's statements in the admin API.
  *
  * @param endpoint whether the node has a CQL endpoint
  * @param millis the time that the counts cover

@@ -16,9 +16,14 @@ import java.util.Optional;
  * @param rules those with {@code max-age} first, so that a cut list still shows them
  * @param ruleCount includes the rules that are not listed
  * @param nodes the number of nodes that it covers
+ * @param totals the heaviest statements since the start; empty from an older node
  */
 public record CqlActivity(
-    List<StatementRates> statements, List<RuleState> rules, int ruleCount, int nodes) {
+    List<StatementRates> statements,
+    List<RuleState> rules,
+    int ruleCount,
+    int nodes,
+    Optional<List<StatementTotal>> totals) {
 
   /** The most listed rules. */
   public static final int MAX_RULES = 128;
@@ -33,6 +38,7 @@ public record CqlActivity(
     statements = TelemetryMessage.first(StatementRates.MAX_LISTED + 1, statements);
     ruleCount = Math.max(ruleCount, rules.size());
     rules = listed(rules);
+    totals = TelemetryMessage.firstIfAny(StatementRates.MAX_LISTED, totals);
   }
 
   private static List<RuleState> listed(List<RuleState> all) {
@@ -48,12 +54,14 @@ public record CqlActivity(
   }
 
   /** Describes one endpoint. */
-  public static CqlActivity of(StatementReport report, List<RuleCounts> rules) {
+  public static CqlActivity of(
+      StatementReport report, StatementReport totals, List<RuleCounts> rules) {
     return new CqlActivity(
         report.statements().stream().map(each -> StatementRates.of(each, report.window())).toList(),
         rules.stream().map(RuleState::of).toList(),
         rules.size(),
-        1);
+        1,
+        Optional.of(StatementTotal.merge(totals.statements().stream().map(StatementTotal::of))));
   }
 
   /** Empty without any part. */
@@ -69,6 +77,9 @@ public record CqlActivity(
             StatementRates.merge(parts.stream().flatMap(part -> part.statements.stream())),
             List.copyOf(rules.values()),
             parts.stream().mapToInt(CqlActivity::ruleCount).max().orElseThrow(),
-            parts.size()));
+            parts.size(),
+            Optional.of(
+                StatementTotal.merge(
+                    parts.stream().flatMap(part -> part.totals.orElse(List.of()).stream())))));
   }
 }

@@ -36,7 +36,8 @@ final class CqlRates {
             0,
             refused,
             Optional.empty(),
-            wouldSave(measuring, saved - real, seconds));
+            wouldSave(measuring, saved - real, seconds),
+            Optional.empty());
     last = traffic;
     return new Window(
         rates,

@@ -61,7 +61,9 @@ final class NodeSampler {
                 Math.round(requests.failed() / seconds),
                 Math.round(requests.refused() / seconds),
                 Optional.of(Math.round(requests.writes() / seconds)),
-                Optional.empty())
+                Optional.empty(),
+                Optional.of(Math.round(requests.refusedByRules() / seconds))
+                    .filter(rate -> rate > 0))
             .plus(drivers.rates());
     hot = HotKey.merge(Stream.concat(hotChannels(requests.callers()), drivers.hot().stream()));
     memory = memoryMeter.next(seconds);

@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param writes answered writes; empty from an older node
  * @param wouldSave the part of {@code databaseReads} that coalescing would save; empty unless a CQL
  *     endpoint only measures coalescing, as a dry run
+ * @param refusedByRules statements that an operator's rule has refused; empty without any
  */
 public record Rates(
     long requests,
@@ -21,7 +22,8 @@ public record Rates(
     long failed,
     long refused,
     Optional<Long> writes,
-    Optional<Long> wouldSave) {
+    Optional<Long> wouldSave,
+    Optional<Long> refusedByRules) {
 
   /** No traffic. */
   public static final Rates ZERO = new Rates(0, 0, 0, 0, 0);
@@ -36,7 +38,15 @@ public record Rates(
 
   /** The rates that every release reports. */
   public Rates(long requests, long clientReads, long databaseReads, long failed, long refused) {
-    this(requests, clientReads, databaseReads, failed, refused, Optional.empty(), Optional.empty());
+    this(
+        requests,
+        clientReads,
+        databaseReads,
+        failed,
+        refused,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   Rates plus(Rates other) {
@@ -47,7 +57,8 @@ public record Rates(
         failed + other.failed,
         refused + other.refused,
         sum(writes, other.writes),
-        sum(wouldSave, other.wouldSave));
+        sum(wouldSave, other.wouldSave),
+        sum(refusedByRules, other.refusedByRules));
   }
 
   private static Optional<Long> sum(Optional<Long> one, Optional<Long> other) {

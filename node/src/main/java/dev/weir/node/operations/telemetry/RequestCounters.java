@@ -21,6 +21,7 @@ public final class RequestCounters implements AnswerListener {
       long writes,
       long failed,
       long refused,
+      long refusedByRules,
       CallerSampler.Window callers) {}
 
   private final LatencyHistogram.Recorder latency = new LatencyHistogram.Recorder();
@@ -28,6 +29,7 @@ public final class RequestCounters implements AnswerListener {
   private final LongAdder writes = new LongAdder();
   private final LongAdder failed = new LongAdder();
   private final LongAdder refused = new LongAdder();
+  private final LongAdder refusedByRules = new LongAdder();
   private final CallerSampler callers = new CallerSampler();
 
   @Override
@@ -38,7 +40,9 @@ public final class RequestCounters implements AnswerListener {
     long nanos = answered.nanos();
     latency.add(nanos);
     WeirException failure = answered.failure();
-    if (failure != null) {
+    if (answered.isRefusedByRule()) {
+      refusedByRules.increment();
+    } else if (failure != null) {
       (failure.code() == ErrorCode.OVERLOADED ? refused : failed).increment();
     }
     if (answered.isWrite()) {
@@ -61,6 +65,7 @@ public final class RequestCounters implements AnswerListener {
         writes.sumThenReset(),
         failed.sumThenReset(),
         refused.sumThenReset(),
+        refusedByRules.sumThenReset(),
         callers.drain());
   }
 }

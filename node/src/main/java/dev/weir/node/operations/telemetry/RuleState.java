@@ -21,6 +21,7 @@ public record RuleState(
     String statement,
     String partition,
     String caller,
+    Optional<String> login,
     String action,
     String value,
     boolean dryRun,
@@ -39,6 +40,7 @@ public record RuleState(
     value = BoundedText.name(value);
     partition = BoundedText.sentence(partition);
     caller = BoundedText.sentence(caller);
+    login = login.map(BoundedText::sentence);
     reason = BoundedText.sentence(reason);
     problem = BoundedText.sentence(problem);
   }
@@ -52,6 +54,7 @@ public record RuleState(
         target.statement(),
         target.partition(),
         target.caller(),
+        Optional.of(target.login()).filter(name -> !name.isEmpty()),
         rule.action().kind(),
         rule.action().value(),
         rule.dryRun(),
@@ -70,6 +73,7 @@ public record RuleState(
         statement,
         partition,
         caller,
+        login,
         action,
         value,
         dryRun,
@@ -86,7 +90,17 @@ public record RuleState(
   }
 
   int characters() {
-    return Stream.of(id, table, statement, partition, caller, action, value, reason, problem)
+    return Stream.of(
+            id,
+            table,
+            statement,
+            partition,
+            caller,
+            login.orElse(""),
+            action,
+            value,
+            reason,
+            problem)
         .mapToInt(String::length)
         .sum();
   }

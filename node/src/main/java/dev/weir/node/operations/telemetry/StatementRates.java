@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.summingLong;
 
 import dev.weir.node.cql.statistics.StatementCounts;
+import dev.weir.node.cql.statistics.StatementUsage;
 import dev.weir.node.foundation.metrics.LatencyHistogram;
 import dev.weir.node.foundation.text.ControlCharacters;
 import java.time.Duration;
@@ -12,6 +13,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
@@ -21,6 +24,7 @@ import java.util.stream.Stream;
  *
  * @param id empty for the sum of all statements that are not listed
  * @param callers the busiest first
+ * @param usage empty from an older node; only its refusals are scaled
  */
 public record StatementRates(
     String id,
@@ -39,7 +43,8 @@ public record StatementRates(
     long tombstoneWarnings,
     List<Caller> callers,
     List<String> rules,
-    long maxAgeMillis) {
+    long maxAgeMillis,
+    Optional<StatementUsage> usage) {
 
   /** The most statements of a node or a region, besides the sum of the others. */
   public static final int MAX_LISTED = 20;
@@ -48,11 +53,8 @@ public record StatementRates(
   private static final int MAX_TABLES = 4;
   private static final int MAX_RULES = 8;
 
-  /** A call adds a microsecond, so that a blocked statement ranks too. */
   private static final Comparator<StatementRates> HEAVIEST_FIRST =
-      comparingLong((StatementRates each) -> each.databaseMicros + each.calls)
-          .reversed()
-          .thenComparing(StatementRates::id);
+      comparingLong(StatementRates::weight).reversed().thenComparing(StatementRates::id);
 
   /** A caller's calls in a minute. */
   public record Caller(String name, long calls) {
@@ -77,6 +79,16 @@ public record StatementRates(
     return all.stream().distinct().limit(limit).map(BoundedText::name).toList();
   }
 
+  /**
+   * A call adds a microsecond, so that a blocked statement ranks too. A running call fills the
+   * minute.
+   */
+  private long weight() {
+    return databaseMicros
+        + calls
+        + TimeUnit.MINUTES.toMicros(usage.orElse(StatementUsage.NONE).running());
+  }
+
   static StatementRates of(StatementCounts counts, Duration window) {
     double factor = 60_000.0 / Math.max(1_000, window.toMillis());
     LongUnaryOperator rate = count -> Math.round(count * factor);
@@ -99,7 +111,8 @@ public record StatementRates(
             .map(each -> new Caller(each.getKey(), rate.applyAsLong(each.getValue())))
             .toList(),
         counts.rules(),
-        counts.maxAgeMillis());
+        counts.maxAgeMillis(),
+        Optional.of(counts.usage().withRefused(rate.applyAsLong(counts.usage().refused()))));
   }
 
   /** Adds up each statement's entries. Returns the heaviest, and then the sum of the others. */
@@ -143,6 +156,7 @@ public record StatementRates(
             .map(each -> new Caller(each.getKey(), each.getValue()))
             .toList(),
         parts.stream().flatMap(each -> each.rules.stream()).toList(),
-        parts.stream().mapToLong(StatementRates::maxAgeMillis).max().orElseThrow());
+        parts.stream().mapToLong(StatementRates::maxAgeMillis).max().orElseThrow(),
+        parts.stream().flatMap(each -> each.usage.stream()).reduce(StatementUsage::plus));
   }
 }

@@ -100,7 +100,7 @@ export function details(data, rule, subject) {
       el('div', {}, el('p', {}, el('strong', {}, plain(finding.cause)), tags(data, finding)), el('p', {}, plain(finding.evidence))),
       region && el('ul', { class: 'cards' }, card(data, region)),
       node && list('Node', [node], nodeName),
-      partition && list('Channel or partition', [partition], row => el('div', {}, partitionName(data, row)))],
+      partition && list(data.page[0].proxy ? 'Partition' : 'Channel or partition', [partition], row => el('div', {}, partitionName(data, row)))],
     offers: finding.command !== '' && list('Next command', [forThisNode(finding.command)], copyButton),
     related: [
       statementList(data, 'Heaviest statements', row => row.region === subject),

@@ -3,7 +3,7 @@
 import { adminCommand, showCommands } from './commands.js';
 import { Pager, byId, el, part, quiet, show, table } from './dom.js';
 import { count, micros, plain, span } from './format.js';
-import { partitionName } from './hot.js';
+import { partitionName, partitionTitle } from './hot.js';
 
 const CURRENT_MILLIS = 2000;
 const MAX_CALLERS = 3;
@@ -17,7 +17,7 @@ export function render(data) {
   byId('held').hidden = held.length === 0;
   const allMeasured = held.every(row => row.measured);
   const columns = [
-    { title: 'channel or partition', style: 'name', cell: row => partitionName(data, row) },
+    { title: partitionTitle(data), style: 'name', cell: row => partitionName(data, row) },
     { title: 'database node', cell: row => plain(row.shard ?? '–') },
     { title: 'requests', style: 'number', cell: row => `${count(row.held)} ${row.writes ? 'writes' : 'reads'}` },
     { title: 'last', cell: row => row.ago_millis <= CURRENT_MILLIS ? 'now' : `${span(row.ago_millis)} ago` },

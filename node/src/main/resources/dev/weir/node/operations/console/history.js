@@ -37,10 +37,11 @@ const PLOTS = [
       { name: 'p50', colour: 'orange', isDashed: true, of: point => point.p50_micros || null }],
   },
   {
-    title: 'Failures/s', format: count, tick: shortCount, floor: 4,
+    title: 'Failed and refused/s', format: count, tick: shortCount, floor: 4,
     series: [
       { name: 'failed', colour: 'red', of: point => point.rates.failed },
-      { name: 'refused', colour: 'blue', isDashed: true, of: point => point.rates.refused }],
+      { name: 'refused', colour: 'blue', isDashed: true, of: point => point.rates.refused },
+      { name: 'by rules', colour: 'orange', isDashed: true, of: point => point.rates.refused_by_rules ?? 0 }],
   },
 ];
 

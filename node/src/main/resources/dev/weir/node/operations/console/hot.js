@@ -1,7 +1,7 @@
 // The channels and CQL partitions that are read most, and who reads them.
 
 import { adminCommand, showCommands } from './commands.js';
-import { Pager, el, list, nothing, opener, part, quiet, show, table } from './dom.js';
+import { Pager, byId, el, list, nothing, opener, part, quiet, show, table } from './dom.js';
 import { count, isEstimate, plain, saved } from './format.js';
 import { partitionTags } from './rules.js';
 
@@ -30,6 +30,8 @@ export const savedOf = row => saved(row.reads, row.queries - (row.would_save ?? 
 export const hotList = (data, title, rows) => list(title, rows.filter(row => row.reads >= MIN_RATE).slice(0, MIN_ROWS),
   row => [el('div', {}, partitionName(data, row)), quiet(`${count(row.reads)} reads/s`)]);
 
+export const partitionTitle = ({ page }) => page[0].proxy ? 'partition' : 'channel or partition';
+
 const callers = hot => hot.callers.length === 0 ? '–' : hot.callers.map((caller, index) =>
   [index > 0 && quiet(' · '), el('bdi', {}, plain(caller.name)), ' ', quiet(`${count(caller.reads)}/s`)]);
 
@@ -37,8 +39,10 @@ export function render(data) {
   const hot = data.hot.filter((row, index) => index < MIN_ROWS || Math.max(row.reads, row.queries) >= MIN_RATE);
   const allEstimated = hot.every(isEstimate);
   const saving = row => [!allEstimated && isEstimate(row) && quiet('would save '), savedOf(row)];
+  const title = data.page[0].proxy ? 'Hot partitions' : 'Hot channels and CQL partitions';
+  show(byId('hot-title'), title);
   const columns = [
-    { title: 'channel or partition', style: 'name', cell: row => partitionName(data, row) },
+    { title: partitionTitle(data), style: 'name', cell: row => partitionName(data, row) },
     { title: 'reads/s', style: 'number', cell: row => count(row.reads) },
     { title: 'queries/s', style: 'number', cell: row => count(row.queries) },
     { title: allEstimated ? 'would save' : 'saved', style: 'number', cell: saving },
@@ -48,6 +52,6 @@ export function render(data) {
   ];
   show(part('hot', 'body'), hot.length === 0
     ? nothing('No reads in the last second.')
-    : pager.show(hot, page => table('Hot channels', columns, page)));
+    : pager.show(hot, page => table(title, columns, page)));
   showCommands('hot', adminCommand('top'), hot.some(row => row.kind === 'PARTITION') && adminCommand('cql', 'report'));
 }

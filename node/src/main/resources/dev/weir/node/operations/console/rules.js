@@ -43,7 +43,7 @@ export function rulesOfPartition({ rules, statements }, tableName, key) {
     const hasApplied = row => row.region === region && row.statement.rules.includes(rule.id);
     if (rule.table ? rule.table !== tableName : !onTable.some(hasApplied)) return [];
     const fits = rule.partition === '' || isSameKey(rule.partition, key);
-    return fits === false ? [] : [{ region, rule, isUnsure: !fits || rule.statement !== '' || rule.caller !== '' }];
+    return fits === false ? [] : [{ region, rule, isUnsure: !fits || rule.statement !== '' || rule.caller !== '' || Boolean(rule.login) }];
   });
 }
 
@@ -55,6 +55,7 @@ const target = ({ region, rule }) => [
   rule.table && el('bdi', {}, plain(`${rule.table} ${rule.partition}`.trim())),
   rule.statement && opener(['statement', region, rule.statement], `statement ${plain(rule.statement)}`),
   rule.caller && [quiet('caller '), el('bdi', {}, plain(rule.caller))],
+  rule.login && [quiet('login '), el('bdi', {}, plain(rule.login))],
 ].filter(Boolean).map((each, index) => [index > 0 && quiet(' · '), each]);
 
 const end = ({ rule }, now) => rule.ends_at_millis ? `in ${span(rule.ends_at_millis - now)}` : 'when removed';
@@ -88,7 +89,7 @@ export function offers(data, regions, targetOptions, actions) {
     el('div', {}, el('p', {}, el('strong', {}, `${name}. `), quiet(effect)), regions.map(region => line(region, options))));
 }
 
-export function render({ rules, endpoints, regions }, now) {
+export function render({ rules, endpoints, regions, page: [{ proxy }] }, now) {
   byId('rules').hidden = rules.length === 0;
   const nodes = ({ region, rule }) => {
     const all = endpoints.find(each => each.region === region).nodes;
@@ -108,6 +109,7 @@ export function render({ rules, endpoints, regions }, now) {
   const unlisted = endpoints.reduce((total, each) => total + each.rule_count, -rules.length);
   show(part('rules', 'body'),
     pager.show(rules.toSorted((a, b) => order(a) < order(b) ? -1 : 1), page => table('Rules in force', columns, page)),
+    proxy && el('p', {}, quiet('An added rule lasts while one node of the region runs; cql.rules outlasts a restart of all.')),
     unlisted > 0 && el('p', {}, quiet(`and ${unlisted} more, which weir cql rule ls lists`)));
   showCommands('rules', adminCommand('cql', 'rule', 'ls'));
 }

@@ -14,11 +14,14 @@ const story = row => [
   el('p', {}, quiet('from ', el('bdi', {}, plain(row.caller)), row.trace_id !== '' && ` · trace ${plain(row.trace_id)}`)),
 ];
 
-/** A CQL request names only its verb and its table. */
+/** A CQL request names only its verb, its table and its id. */
 function subject(data, row) {
   if (row.channel) return channel(row.channel, data.names);
   const [verb, tableName] = row.statement?.split(' ') ?? [];
-  return [plain(row.statement ?? '–'), verb === 'SELECT' && ruleTags(rulesOfPartition(data, tableName, '').filter(reuses))];
+  return [
+    plain(row.statement ?? '–'),
+    row.statement_id && quiet(` ${plain(row.statement_id)}`),
+    verb === 'SELECT' && ruleTags(rulesOfPartition(data, tableName, '').filter(reuses))];
 }
 
 /** The part of other details that lists the latest requests that pass a test. */
@@ -34,7 +37,7 @@ export function render(data, now) {
     { title: 'when', cell: row => moment(row.at_millis, now) },
     { title: 'node', cell: row => row.node },
     { title: 'operation', cell: row => plain(row.operation) },
-    { title: 'channel or statement', style: 'name', cell: row => subject(data, row) },
+    { title: page.proxy ? 'statement' : 'channel or statement', style: 'name', cell: row => subject(data, row) },
     { title: 'took', style: 'number', cell: row => micros(row.micros) },
     { title: 'where the time went', style: 'prose', cell: story },
   ];

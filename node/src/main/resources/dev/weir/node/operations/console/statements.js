@@ -2,7 +2,7 @@
 
 import { adminCommand, showCommands } from './commands.js';
 import { Pager, badge, byId, el, figures, list, nothing, opener, part, quiet, show, table } from './dom.js';
-import { bytes, count, isVerbatim, micros, percent, plain, saved, sum } from './format.js';
+import { bytes, count, isVerbatim, micros, moment, percent, plain, saved, span, sum } from './format.js';
 import { hotList } from './hot.js';
 import { ACTIONS, ageTag, offers, reuses, ruleTags, rulesInForce } from './rules.js';
 
@@ -10,18 +10,28 @@ const MINUTE_MICROS = 60e6;
 /** From this many queries a second on one partition, a max-age of 100 ms saves half. */
 export const REUSE_RATE = 20;
 const pager = new Pager('statements', 8);
+let showsTotals = false;
+
+byId('statements-totals').addEventListener('click', ({ target }) => {
+  showsTotals = !showsTotals;
+  target.setAttribute('aria-pressed', showsTotals);
+  target.dispatchEvent(new Event('input', { bubbles: true }));
+});
 
 const rate = perMinute => count(perMinute / 60);
 const alarming = (level, perMinute) => perMinute > 0 ? badge(level, rate(perMinute)) : '0';
 const saving = row => saved(row.calls, row.calls - row.coalesced - row.would_coalesce);
 const textOf = row => plain(row.text) || `${row.id} (no text until the database accepts it)`;
+const weight = row => row.database_micros + (row.usage?.running ?? 0) * MINUTE_MICROS;
+const runningTag = ({ usage }) => usage?.running > 0 &&
+  [' ', badge('notice', `${count(usage.running)} running for ${span(usage.running_millis)}`)];
 
 /** Each row has its fraction of its region's database time. The sums of the unlisted come last. */
 function rowsOf({ statements }) {
   const total = region => sum(statements.filter(row => row.region === region), row => row.statement.database_micros);
   return statements
     .map(({ statement, ...row }) => ({ ...row, ...statement, share: statement.database_micros / total(row.region) || 0 }))
-    .sort((a, b) => !a.id - !b.id || b.database_micros - a.database_micros || b.calls - a.calls);
+    .sort((a, b) => !a.id - !b.id || weight(b) - weight(a) || b.calls - a.calls);
 }
 
 const rulesOf = ({ rules }, row) => rules.filter(({ region, rule }) =>
@@ -29,6 +39,7 @@ const rulesOf = ({ rules }, row) => rules.filter(({ region, rule }) =>
 
 /** The age comes from the calls, because a rule on a table also fits writes. */
 const tags = (data, row) => [
+  runningTag(row),
   ageTag(row.max_age_millis),
   ruleTags(rulesOf(data, row).filter(each => !reuses(each))),
   row.tombstone_warnings > 0 && [' ', badge('warning', 'tombstones')]];
@@ -42,8 +53,24 @@ export const statementList = (data, title, test) =>
   list(title, rowsOf(data).filter(row => row.id !== '' && test(row)).slice(0, 5),
     row => [el('div', {}, name(data, row)), quiet(`${percent(row.share)} in ${row.region}`)]);
 
-export function render(data) {
-  byId('statements').hidden = data.endpoints.length === 0;
+function totalsTable({ totals, regions }, now) {
+  const rows = totals.map(({ region, statement }) => ({ region, ...statement })).sort((a, b) => b.database_micros - a.database_micros);
+  const columns = [
+    { title: 'statement', style: 'name', cell: row => [el('code', {}, textOf(row)), runningTag(row)] },
+    regions.length > 1 && { title: 'region', cell: row => row.region },
+    { title: 'database time', style: 'number', cell: row => micros(row.database_micros) },
+    { title: 'calls', style: 'number', cell: row => count(row.calls) },
+    { title: 'errors', style: 'number', cell: row => count(row.errors) },
+    { title: 'refused', style: 'number minor', cell: row => count(row.usage.refused) },
+    { title: 'first', style: 'minor', cell: row => moment(row.usage.first_millis, now) },
+    { title: 'last', cell: row => moment(row.usage.last_millis, now) },
+    { title: 'id', style: 'minor', cell: row => el('code', {}, plain(row.id)) },
+    { title: 'busiest caller', style: 'minor', cell: row => el('bdi', {}, plain(row.caller)) },
+  ];
+  return rows.length === 0 ? nothing('No CQL statement since the start.') : pager.show(rows, page => table('CQL statements', columns, page));
+}
+
+function recentTable(data) {
   const rows = rowsOf(data);
   const columns = [
     { title: 'statement', style: 'name', cell: row => name(data, row) },
@@ -53,17 +80,24 @@ export function render(data) {
     { title: 'p50', style: 'number minor', cell: row => micros(row.p50_micros || NaN) },
     { title: 'p99', style: 'number', cell: row => micros(row.p99_micros || NaN) },
     { title: 'errors/s', style: 'number', cell: row => alarming('bad', row.errors) },
+    rows.some(row => row.usage?.refused > 0) && { title: 'refused/s', style: 'number', cell: row => rate(row.usage?.refused) },
     { title: 'rows a call', style: 'number minor', cell: row => count(row.rows / row.calls) },
     { title: 'saved', style: 'number', cell: row => [row.would_coalesce > 0 && quiet('would save '), saving(row)] },
   ];
+  return rows.length === 0 ? nothing('No CQL statement in the last 10 s.') : pager.show(rows, page => table('CQL statements', columns, page));
+}
+
+export function render(data, now) {
+  byId('statements').hidden = data.endpoints.length === 0;
+  show(byId('statements-period'), `by database time, ${showsTotals ? 'in total' : 'last 10–15 s'}`);
   const gaps = data.regions.flatMap(({ region, nodes }) => {
     const reporting = data.endpoints.find(each => each.region === region)?.nodes ?? 0;
     return reporting < nodes ? [`${nodes - reporting} of ${nodes} nodes in ${region}`] : [];
   });
   show(part('statements', 'body'),
-    rows.length === 0 ? nothing('No CQL statement in the last 10 s.') : pager.show(rows, page => table('CQL statements', columns, page)),
+    showsTotals ? totalsTable(data, now) : recentTable(data),
     gaps.length > 0 && el('p', {}, quiet(`No report from ${gaps.join(', ')}.`)));
-  showCommands('statements', adminCommand('cql', 'statements'));
+  showCommands('statements', adminCommand('cql', 'statements', ...showsTotals ? ['--totals'] : []));
 }
 
 export function details(data, region, id) {
@@ -91,6 +125,7 @@ export function details(data, region, id) {
         ['rows a call', count(row.rows / row.calls)],
         ['answer size', bytes(row.bytes / row.calls)],
         ['errors/s', alarming('bad', row.errors)],
+        row.usage?.refused > 0 && ['refused by rules/s', rate(row.usage.refused)],
         ['tombstone warnings/s', alarming('warning', row.tombstone_warnings)]),
       list('Busiest callers', row.callers, caller => [el('bdi', {}, plain(caller.name)), quiet(`${rate(caller.calls)}/s`)])],
     offers: offers(data, [region], ['--statement', id], fittingActions(row, hot)),

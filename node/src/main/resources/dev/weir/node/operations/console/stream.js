@@ -3,7 +3,7 @@
 const TOKEN = 'weir.token';
 const TABLES = [
   'page', 'advice', 'regions', 'history', 'held', 'hot', 'nodes', 'slow', 'events', 'names',
-  'runbooks', 'endpoints', 'statements', 'rules'];
+  'runbooks', 'endpoints', 'statements', 'totals', 'rules'];
 const RETRY_MILLIS = 2000;
 /** The node sends an event at least every two seconds. */
 const SILENCE_MILLIS = 6000;

@@ -21,5 +21,6 @@ export function render(data, now) {
       ['reads/s', count(rates.client_reads)],
       ['writes/s', count(rates.writes)],
       ['failed/s', failed > 0 ? badge('bad', count(failed)) : count(failed)],
+      rates.refused_by_rules > 0 && ['refused by rules/s', count(rates.refused_by_rules)],
       ['p99', micros(point?.p99_micros || NaN)])));
 }

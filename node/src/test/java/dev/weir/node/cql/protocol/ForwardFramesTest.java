@@ -12,9 +12,10 @@ import org.junit.jupiter.api.Test;
 class ForwardFramesTest {
 
   private static final Duration LEFT = Duration.ofMillis(1_234);
-  private static final ForwardFrames.Caller LINK = new ForwardFrames.Caller(1, "link", true, false);
+  private static final ForwardFrames.Caller LINK =
+      new ForwardFrames.Caller(1, "link", "app", true, false);
   private static final ForwardFrames.Caller DRIVER =
-      new ForwardFrames.Caller(-2, "10.0.0.5 (café)", true, true);
+      new ForwardFrames.Caller(-2, "10.0.0.5 (café)", "app", true, true);
 
   @Test
   void unwrap_restoresTheRequest_withItsOwnPayload() {
@@ -49,6 +50,6 @@ class ForwardFramesTest {
     var request = new Frame(4, Frame.CUSTOM_PAYLOAD, 0, 7, body);
 
     assertThat(ForwardFrames.unwrap(request, LINK).caller())
-        .isEqualTo(new ForwardFrames.Caller(7, "a", false, false));
+        .isEqualTo(new ForwardFrames.Caller(7, "a", "app", false, false));
   }
 }

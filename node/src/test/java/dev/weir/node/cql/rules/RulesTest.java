@@ -31,6 +31,7 @@ class RulesTest {
   private static final long TICKER_START = -TimeUnit.DAYS.toNanos(1);
 
   private long nanos;
+  private CallerNames driver = new CallerNames("10.0.0.5 (shop)", "app");
   private List<ColumnMetadata> partitionKey = List.of();
 
   private final class FakeRing implements Ring {
@@ -55,7 +56,7 @@ class RulesTest {
 
   private MatchedRules matchRules() {
     return rules.matchRules(
-        Statement.of("SELECT v FROM t", "ks").fingerprint(), List.of(), List.of("shop"), true);
+        Statement.of("SELECT v FROM t", "ks").fingerprint(), List.of(), driver, true);
   }
 
   private RuleLimiter limit(int statements) {
@@ -177,5 +178,46 @@ class RulesTest {
     }
 
     assertThat(turns).containsExactly(true, false);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          10.0.0.5 (shop),     '',                     app,  true
+          10.0.0.5 (shop),     '',                     shop, false
+          10.0.0.5 (x) as b),  '',                     b),   false
+          10.0.0.5 (shop),     app,                    '',   true
+          10.0.0.5 (shop),     10.0.0.5 (shop),        '',   true
+          10.0.0.5 (shop),     10.0.0.5 (shop) as app, '',   true
+          10.0.0.5 (cafe/1.2), cafe/1.2,               '',   true
+          10.0.0.127 (shop),   10.0.0.0/25,            '',   true
+          10.0.0.128,          10.0.0.0/25,            app,  false
+          10.0.0.128,          10.0.0.128/32,          app,  true
+          9.0.0.1 (10.0.0.1),  10.0.0.0/8,             '',   false
+          200.0.0.1,           0.0.0.0/0,              '',   true
+          200.0.0.1,           ::/0,                   '',   false
+          fe80:0:0:0:0:0:0:1%x, fe80::/64,             '',   true
+          fe80:0:0:1:0:0:0:1,  fe80::/64,              '',   false
+          """)
+  void driver_isSelectedByNameSubnetOrLogin(
+      String name, String caller, String login, boolean fits) {
+    driver = new CallerNames(name, "app");
+    rules.set(List.of(rule(new Target("", "", "", caller, login), new Action.Block())));
+
+    assertThat(matchRules().block().isPresent()).isEqualTo(fits);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10.0.0.0/33", "10.0.0/24", "10.0.0.256/8", "10.0.0.0/", "fd00::/129", "fd00:::/8"})
+  void malformedSubnet_isRefused(String caller) {
+    assertThatThrownBy(() -> new Target("", "", "", caller)).hasMessageContaining("not a subnet");
+  }
+
+  @Test
+  void id_changesOnlyWithALogin() {
+    assertThat(rule(new Target("", "", "", "reports"), new Action.Block()).id())
+        .isEqualTo("r3af5d58efd4c")
+        .isNotEqualTo(rule(new Target("", "", "", "reports", "app"), new Action.Block()).id());
   }
 }

@@ -2,6 +2,7 @@ package dev.weir.node.cql.statistics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.datastax.oss.protocol.internal.response.error.ReadTimeout;
 import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
@@ -10,10 +11,13 @@ import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.statements.Fingerprint;
 import dev.weir.node.cql.statements.Statement;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StatementStatisticsTest {
 
@@ -21,7 +25,8 @@ class StatementStatisticsTest {
       MessageCodec.encode(4, com.datastax.oss.protocol.internal.response.result.Void.INSTANCE);
 
   private long nanos;
-  private final StatementStatistics statistics = new StatementStatistics(() -> nanos);
+  private final StatementStatistics statistics =
+      new StatementStatistics(List::of, () -> nanos, () -> Instant.ofEpochSecond(1, nanos));
 
   private Frame answer = DONE;
 
@@ -72,5 +77,48 @@ class StatementStatisticsTest {
 
     assertThat(statistics.report(1))
         .isEqualTo(new StatementReport(Duration.ofSeconds(10), List.of()));
+  }
+
+  @Test
+  void totals_keepARareCostlyStatement_throughAFlood() {
+    for (int slice = 0; slice < 20; slice++) {
+      if (slice < 2) {
+        query("nightly", 1_000_000);
+      }
+      for (int i = 0; i < 500; i++) {
+        query("c" + slice + "_" + i, 1);
+      }
+      nanos += TimeUnit.SECONDS.toNanos(5);
+      statistics.tick();
+      assertThat(statistics.totals(0).statements().getFirst().queries())
+          .isEqualTo(500 * (slice + 1) + Math.min(2, slice + 1));
+    }
+
+    List<StatementCounts> all = statistics.totals(Integer.MAX_VALUE).statements();
+    assertThat(all).hasSizeLessThan(3 * StatementStatistics.MAX_STATEMENTS);
+    assertThat(all.getFirst().text()).isEqualTo("SELECT nightly FROM ks.t");
+    assertThat(all.getFirst().usage()).isEqualTo(new StatementUsage(1_000, 6_000, 0, 0, 0));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          SELECT * FROM t WHERE v = 7 ALLOW FILTERING | SELECT * FROM ks.t WHERE v = ? ALLOW FILTERING
+          SELECT * FROM t WHERE v = 'it's secret' | SELECT * FROM ks.t WHERE v = ?…
+          INSERT INTO t (k, v) VALUES (1, 'dogs', secret') | INSERT INTO ks.t (k, v) VALUES (?…
+          /* it's */ DELETE FROM t | …
+          """)
+  void statementThatTimesOutInTheNode_hasAnExcerpt(String text, String shown) {
+    var request =
+        new CqlRequest(
+            DONE, Statement.of(text, "ks"), "ks", Optional.empty(), Optional.empty(), null);
+    Frame timeout = MessageCodec.encode(4, new ReadTimeout("Weir: late", 1, 0, 1, false));
+
+    statistics.countQuery(request, Optional.of(timeout), 1);
+    assertThat(statistics.report(1).statements().getFirst().text()).isEqualTo(shown);
+    statistics.countQuery(request, Optional.of(DONE), 1);
+    assertThat(statistics.report(1).statements().getFirst().text()).doesNotContain("…");
   }
 }

@@ -8,6 +8,7 @@ import dev.weir.node.cql.rules.RuleCounts;
 import dev.weir.node.cql.rules.Target;
 import dev.weir.node.cql.statistics.StatementCounts;
 import dev.weir.node.cql.statistics.StatementReport;
+import dev.weir.node.cql.statistics.StatementUsage;
 import dev.weir.node.foundation.metrics.LatencyHistogram;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,7 +41,8 @@ class CqlActivityTest {
         0,
         Map.of("shop", calls),
         List.of(),
-        text.isEmpty() ? 100 : 0);
+        text.isEmpty() ? 100 : 0,
+        new StatementUsage(calls, calls, 1, 0, 0));
   }
 
   private static RuleCounts rule(String caller, Action action, String reason) {
@@ -51,7 +53,8 @@ class CqlActivityTest {
   private static NodeSample sample(
       String node, int seconds, List<StatementCounts> statements, List<RuleCounts> rules) {
     NodeSample plain = withoutCql(node);
-    var cql = CqlActivity.of(new StatementReport(Duration.ofSeconds(seconds), statements), rules);
+    var report = new StatementReport(Duration.ofSeconds(seconds), statements);
+    var cql = CqlActivity.of(report, report, rules);
     return new NodeSample(
         node,
         plain.database(),
@@ -86,6 +89,10 @@ class CqlActivityTest {
                 withoutCql("eu-3")));
 
     assertThat(region.nodes()).isEqualTo(2);
+    assertThat(region.totals().orElseThrow())
+        .containsExactly(
+            new StatementTotal(
+                "a", "SELECT", "shop", 250, 25_000, 0, new StatementUsage(100, 150, 2, 0, 0)));
     assertThat(region.statements())
         .singleElement()
         .extracting(
@@ -148,7 +155,7 @@ class CqlActivityTest {
     var node =
         new FakeLocalNode(
             "eu", IntStream.range(0, 500).mapToObj(n -> "eu-" + n).toArray(String[]::new));
-    node.activity = Optional.of(new CqlActivity(List.of(), List.of(), 0, 1));
+    node.activity = Optional.of(new CqlActivity(List.of(), List.of(), 0, 1, Optional.empty()));
     var sampler =
         new NodeSampler(new Telemetry.Identity("eu", "eu-1", "1", 0), node, new RequestCounters());
     List<CqlActivity> reports = new ArrayList<>();

@@ -68,7 +68,17 @@ final class Samples {
   static SlowRequest slow(long atMillis) {
     Optional<ChannelId> channel = Optional.of(new ChannelId(42));
     return new SlowRequest(
-        atMillis, "history", channel, Optional.empty(), "shop", 412_000, "ok", "", "", "database");
+        atMillis,
+        "history",
+        channel,
+        Optional.empty(),
+        Optional.empty(),
+        "shop",
+        412_000,
+        "ok",
+        "",
+        "",
+        "database");
   }
 
   static TimelineEvent event(long atMillis, String node, String text) {

@@ -197,13 +197,15 @@ class TelemetryTest {
         .containsExactly(new HotKey.CallerRate("shop", 10));
     assertThat(snapshot.hot().getFirst().savedPercent()).isEqualTo(50);
     assertThat(snapshot.regions().getFirst().rates())
-        .isEqualTo(new Rates(0, 510, 255, 0, 0, Optional.of(0L), Optional.empty()));
+        .isEqualTo(
+            new Rates(0, 510, 255, 0, 0, Optional.of(0L), Optional.empty(), Optional.empty()));
     node.cql = cql(false, 1_000_610, partition("new", 100));
     DeploymentSnapshot measured = pass(1_000);
     assertThat(measured.hot()).extracting(HotKey::queries).containsExactly(100L);
     assertThat(measured.hot().getFirst().wouldSave()).contains(50L);
     assertThat(measured.regions().getFirst().rates())
-        .isEqualTo(new Rates(0, 100, 100, 0, 0, Optional.of(0L), Optional.of(50L)));
+        .isEqualTo(
+            new Rates(0, 100, 100, 0, 0, Optional.of(0L), Optional.of(50L), Optional.empty()));
   }
 
   @Test
@@ -211,7 +213,8 @@ class TelemetryTest {
     node.cql = Optional.of(new CqlTraffic(true, 100, 50, 30, 0, List.of()));
 
     assertThat(pass(1_000).regions().getFirst().rates())
-        .isEqualTo(new Rates(0, 100, 70, 0, 0, Optional.of(0L), Optional.of(20L)));
+        .isEqualTo(
+            new Rates(0, 100, 70, 0, 0, Optional.of(0L), Optional.of(20L), Optional.empty()));
   }
 
   private static Optional<CqlTraffic> cql(

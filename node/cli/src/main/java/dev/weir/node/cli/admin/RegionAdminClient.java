@@ -263,10 +263,10 @@ final class RegionAdminClient implements AutoCloseable {
   }
 
   /** Returns each member's recent statements, by member name. */
-  Map<String, Reply<StatementsView>> statements(List<MemberView> members) {
+  Map<String, Reply<StatementsView>> statements(List<MemberView> members, boolean totals) {
+    String path = totals ? "/cql/statements/totals" : "/cql/statements";
     return each(
-        members,
-        member -> viewOf(member, "/cql/statements", StatementsView.class, StatementsView::node));
+        members, member -> viewOf(member, path, StatementsView.class, StatementsView::node));
   }
 
   /** Returns each member's statement rules, by member name. */

@@ -6,9 +6,11 @@ import dev.weir.node.admin.MemberView;
 import dev.weir.node.cli.admin.RegionAdminClient.Reply;
 import dev.weir.node.cli.command.ExitStatus;
 import dev.weir.node.cli.command.Output;
+import dev.weir.node.cql.rules.Target;
 import dev.weir.node.operations.rules.RuleOptions;
 import dev.weir.node.operations.rules.RuleView;
 import dev.weir.node.operations.rules.RulesView;
+import dev.weir.node.operations.rules.StatementsView;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -23,8 +25,9 @@ import java.util.stream.LongStream;
  *
  * @param stored whether the database holds the change, so that it survives a restart of all nodes
  * @param confirmed the members that have the change, and why the others may lack it
+ * @param idle whether the endpoints report no recent call that fits the added rule
  */
-record RuleChange(RuleView rule, boolean added, boolean stored, RuleList confirmed) {
+record RuleChange(RuleView rule, boolean added, boolean stored, RuleList confirmed, boolean idle) {
 
   private static final Duration SPREAD_WAIT = Duration.ofSeconds(2);
   private static final Duration POLL = Duration.ofMillis(50);
@@ -37,12 +40,13 @@ record RuleChange(RuleView rule, boolean added, boolean stored, RuleList confirm
       throws InterruptedException {
     RuleView rule = answer.rules().getFirst();
     Map<String, Reply<RulesView>> replies = new TreeMap<>();
-    List<MemberView> waiting = List.of();
+    List<MemberView> members = List.of();
     try {
-      waiting = region.status().members();
+      members = region.status().members();
     } catch (WeirException e) {
       replies.put("the region", new Reply<>(Optional.empty(), String.valueOf(e.getMessage())));
     }
+    List<MemberView> waiting = members;
     Deadline deadline = Deadline.in(SPREAD_WAIT, System::nanoTime);
     while (!waiting.isEmpty()) {
       boolean last = deadline.hasPassed(System::nanoTime);
@@ -62,7 +66,21 @@ record RuleChange(RuleView rule, boolean added, boolean stored, RuleList confirm
     }
     RuleList confirmed = RuleList.of(replies);
     boolean stored = answer.stored() || confirmed.nodes().stream().anyMatch(RulesView::stored);
-    return new RuleChange(rule, added, stored, confirmed);
+    List<MemberView> reached =
+        members.stream().filter(member -> !confirmed.missing().containsKey(member.node())).toList();
+    boolean idle =
+        added
+            && confirmed.rules().stream()
+                .noneMatch(each -> each.id().equals(rule.id()) && each.matched() > 0)
+            && fitsNone(rule.target(), Reply.answers(region.statements(reached, false)));
+    return new RuleChange(rule, added, stored, confirmed, idle);
+  }
+
+  private static boolean fitsNone(Target target, List<StatementsView> nodes) {
+    return nodes.stream().anyMatch(StatementsView::endpoint)
+        && nodes.stream()
+            .flatMap(node -> node.statements().stream())
+            .noneMatch(each -> each.fits(target));
   }
 
   private static boolean shows(RulesView node, RuleView rule, boolean added) {
@@ -88,6 +106,8 @@ record RuleChange(RuleView rule, boolean added, boolean stored, RuleList confirm
       json.put("problem", problem);
       json.put("nodes", nodes);
       json.put("stored", stored);
+      json.put("memory_only", confirmed.isMemoryOnly());
+      json.put("idle", idle);
       output.json(json);
     }
     output.line(
@@ -108,7 +128,12 @@ record RuleChange(RuleView rule, boolean added, boolean stored, RuleList confirm
   }
 
   private void printNotes(Output output) {
-    if (!stored) {
+    if (idle) {
+      output.note("the target fits no recent call in weir cql statements; check its spelling");
+    }
+    if (confirmed.isMemoryOnly()) {
+      output.note(RuleList.MEMORY_ONLY);
+    } else if (!stored) {
       output.note(RuleList.NOT_STORED);
     }
     confirmed

@@ -23,8 +23,8 @@ import picocli.CommandLine.Parameters;
     name = "rule",
     header = "Blocks, limits, coalesces or reuses statements, without a restart.",
     description =
-        "A rule holds on all nodes of one region, and survives their restart. Changes need the role"
-            + " admin.",
+        "A rule holds on all nodes of one region, and survives their restart. Proxies keep it"
+            + " while one of them runs. Changes need the role admin.",
     subcommands = {RuleCommands.Add.class, RuleCommands.Ls.class, RuleCommands.Rm.class},
     footer = {"  weir cql rule add --table shop.items --limit 20 --for 10m", "  weir cql rule ls"})
 final class RuleCommands extends CommandGroup {
@@ -34,9 +34,9 @@ final class RuleCommands extends CommandGroup {
       name = "add",
       header = "Adds a rule, or replaces the one with the same target and action.",
       description =
-          "A statement must fit each of --table, --statement, --partition and --caller that you"
-              + " give. Choose one of --block, --limit, --share, --max-age and --caller-timeout."
-              + " The command also works while the database is down.",
+          "A statement must fit each of --table, --statement, --partition, --caller and --login"
+              + " that you give. Choose one of --block, --limit, --share, --max-age and"
+              + " --caller-timeout. The command also works while the database is down.",
       exitCodeList = {
         " 0:the rule is in force on all members",
         " 1:failed, a member has not confirmed the rule, or the rule cannot match",
@@ -71,8 +71,15 @@ final class RuleCommands extends CommandGroup {
     @Option(
         names = "--caller",
         paramLabel = "NAME",
-        description = "Statements from this IP address or application name.")
+        description =
+            "Statements from this IP address, subnet (10.0.0.0/24), application or login.")
     private @Nullable String caller;
+
+    @Option(
+        names = "--login",
+        paramLabel = "NAME",
+        description = "Statements of drivers that the database has logged in as this user.")
+    private @Nullable String login;
 
     @Option(
         names = "--block",
@@ -129,6 +136,7 @@ final class RuleCommands extends CommandGroup {
       put(fields, "statement", statement);
       put(fields, "partition", partition);
       put(fields, "caller", caller);
+      put(fields, "login", login);
       put(fields, "block", block);
       put(fields, "limit", limit);
       put(fields, "share", share);

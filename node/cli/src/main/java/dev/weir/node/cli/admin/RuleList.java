@@ -31,6 +31,8 @@ record RuleList(List<RulesView> nodes, Map<String, String> missing)
 
   static final String NOT_STORED =
       "not stored yet: the nodes keep trying, and lose the change if they all stop first";
+  static final String MEMORY_ONLY =
+      "an added rule lasts while one node of the region runs; cql.rules outlasts a restart of all";
 
   static RuleList of(Map<String, Reply<RulesView>> replies) {
     return new RuleList(Reply.answers(replies), Reply.problems(replies));
@@ -51,7 +53,8 @@ record RuleList(List<RulesView> nodes, Map<String, String> missing)
             new MaxAgeRule(
                 rule.target().table(),
                 rule.target().partition(),
-                !(rule.target().statement() + rule.target().caller()).isEmpty(),
+                !(rule.target().statement() + rule.target().caller() + rule.target().login())
+                    .isEmpty(),
                 rule.value()))
         .toList();
   }
@@ -98,6 +101,11 @@ record RuleList(List<RulesView> nodes, Map<String, String> missing)
         .allMatch(stored -> stored);
   }
 
+  /** Whether no member ever stores rules. */
+  boolean isMemoryOnly() {
+    return !nodes.isEmpty() && nodes.stream().allMatch(node -> node.memoryOnly().orElse(false));
+  }
+
   @Override
   public int show(Output output) {
     List<RuleView> rules = rules();
@@ -105,6 +113,7 @@ record RuleList(List<RulesView> nodes, Map<String, String> missing)
       Map<String, Object> json = new LinkedHashMap<>();
       json.put("rules", rules.stream().map(rule -> json(rule, lacking(rule))).toList());
       json.put("stored", isStored());
+      json.put("memory_only", isMemoryOnly());
       json.put("missing", missing.keySet());
       output.json(json);
     } else if (rules.isEmpty()) {
@@ -115,7 +124,9 @@ record RuleList(List<RulesView> nodes, Map<String, String> missing)
       table.print(output);
     }
     output.flush();
-    if (!isStored()) {
+    if (isMemoryOnly()) {
+      output.note(MEMORY_ONLY);
+    } else if (!isStored()) {
       output.note("a change is " + NOT_STORED);
     }
     missing.forEach(

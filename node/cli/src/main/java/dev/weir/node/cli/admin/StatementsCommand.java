@@ -27,6 +27,7 @@ import picocli.CommandLine.Option;
     footer = {
       "  weir cql statements",
       "  weir cql statements --watch --limit 5",
+      "  weir cql statements --totals",
       "  weir cql statements -o json"
     })
 final class StatementsCommand implements CliCommand {
@@ -40,6 +41,11 @@ final class StatementsCommand implements CliCommand {
       description = "Number of statements (default: 10).")
   private int limit = 10;
 
+  @Option(
+      names = "--totals",
+      description = "Sum all calls since each member's start, and show the first and last use.")
+  private boolean totals;
+
   @Override
   public int run(CommandContext context) throws InterruptedException {
     if (limit < 1 || limit > RuleOperations.MAX_STATEMENTS) {
@@ -49,7 +55,8 @@ final class StatementsCommand implements CliCommand {
     }
     try (RegionAdminClient region = adminOptions.open(context)) {
       return watchOption.run(
-          context, () -> new StatementsPrinter(region.statements(region.present()), limit));
+          context,
+          () -> new StatementsPrinter(region.statements(region.present(), totals), limit, totals));
     }
   }
 }

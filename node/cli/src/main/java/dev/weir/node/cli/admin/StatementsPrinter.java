@@ -1,5 +1,6 @@
 package dev.weir.node.cli.admin;
 
+import dev.weir.node.admin.AdminJson;
 import dev.weir.node.admin.CqlView;
 import dev.weir.node.cli.admin.RegionAdminClient.Reply;
 import dev.weir.node.cli.command.ExitStatus;
@@ -7,8 +8,12 @@ import dev.weir.node.cli.command.Output;
 import dev.weir.node.cli.command.TextTable;
 import dev.weir.node.cli.command.WatchOption;
 import dev.weir.node.cql.statistics.StatementCounts;
+import dev.weir.node.cql.statistics.StatementUsage;
 import dev.weir.node.foundation.metrics.LatencyHistogram;
+import dev.weir.node.foundation.text.Durations;
 import dev.weir.node.operations.rules.StatementsView;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -34,6 +39,17 @@ final class StatementsPrinter implements WatchOption.Snapshot {
       return of(StatementCounts::databaseNanos) / 1_000;
     }
 
+    StatementUsage usage() {
+      return parts.stream()
+          .map(StatementCounts::usage)
+          .reduce(StatementUsage.NONE, StatementUsage::plus);
+    }
+
+    /** A running call has no database time yet, so its age counts. */
+    long weight() {
+      return databaseMicros() + usage().runningMillis() * 1_000;
+    }
+
     long calls() {
       return of(StatementCounts::calls);
     }
@@ -48,8 +64,7 @@ final class StatementsPrinter implements WatchOption.Snapshot {
     String text() {
       return parts.stream()
           .map(StatementCounts::text)
-          .filter(text -> !text.isEmpty())
-          .findFirst()
+          .max(Comparator.comparingInt(String::length))
           .orElse("");
     }
 
@@ -83,8 +98,10 @@ final class StatementsPrinter implements WatchOption.Snapshot {
   private final Sum total;
   private final List<Sum> listed;
   private final Sum others;
+  private final boolean totals;
 
-  StatementsPrinter(Map<String, Reply<StatementsView>> replies, int limit) {
+  StatementsPrinter(Map<String, Reply<StatementsView>> replies, int limit, boolean totals) {
+    this.totals = totals;
     endpoints = Reply.answers(replies).stream().filter(StatementsView::endpoint).toList();
     missing = Reply.problems(replies);
     total = new Sum("", endpoints.stream().flatMap(node -> node.statements().stream()).toList());
@@ -96,7 +113,7 @@ final class StatementsPrinter implements WatchOption.Snapshot {
             .stream()
             .map(each -> new Sum(each.getKey(), each.getValue()))
             .sorted(
-                Comparator.comparingLong(Sum::databaseMicros)
+                Comparator.comparingLong(Sum::weight)
                     .thenComparingLong(Sum::calls)
                     .reversed()
                     .thenComparing(Sum::id))
@@ -118,10 +135,10 @@ final class StatementsPrinter implements WatchOption.Snapshot {
               : "No node with a CQL endpoint answered.");
     } else {
       output.line(
-          "%,d calls in the last %d s, at %d %s"
+          "%,d calls %s, at %d %s"
               .formatted(
                   total.calls(),
-                  seconds(),
+                  period(),
                   endpoints.size(),
                   endpoints.size() == 1 ? "endpoint" : "endpoints"));
       if (!total.parts().isEmpty()) {
@@ -133,6 +150,22 @@ final class StatementsPrinter implements WatchOption.Snapshot {
     missing.forEach((node, problem) ->
         output.note("the statements of %s are missing: %s".formatted(node, problem)));
     return missing.isEmpty() && !endpoints.isEmpty() ? ExitStatus.OK : ExitStatus.FAILED;
+  }
+
+  private String period() {
+    if (!totals) {
+      return "in the last %d s".formatted(seconds());
+    }
+    long longest = endpoints.stream().mapToLong(StatementsView::millis).max().orElse(0);
+    return "since the start %s ago"
+        .formatted(Durations.format(Duration.ofSeconds(longest / 1_000)));
+  }
+
+  private static String uses(StatementUsage usage) {
+    return "first %s, last %s"
+        .formatted(
+            Instant.ofEpochSecond(usage.firstMillis() / 1_000),
+            Instant.ofEpochSecond(usage.lastMillis() / 1_000));
   }
 
   private long seconds() {
@@ -164,6 +197,7 @@ final class StatementsPrinter implements WatchOption.Snapshot {
                   ? "(no text until the database accepts the statement)"
                   : each.text())
           .detail(callers.isEmpty() ? "" : "from " + CqlReportPrinter.callers(callers))
+          .detail(totals ? uses(each.usage()) : "")
           .detail(notes(each));
     }
     return others.parts().isEmpty() ? table : row(table, others).detail(notes(others));
@@ -193,6 +227,15 @@ final class StatementsPrinter implements WatchOption.Snapshot {
 
   private static String notes(Sum sum) {
     List<String> notes = new ArrayList<>();
+    StatementUsage usage = sum.usage();
+    if (usage.running() > 0) {
+      notes.add(
+          "%,d RUNNING, the oldest for %s"
+              .formatted(usage.running(), time(usage.runningMillis() * 1_000)));
+    }
+    if (usage.refused() > 0) {
+      notes.add("%,d refused".formatted(usage.refused()));
+    }
     List<String> rules = sum.all(StatementCounts::rules);
     if (!rules.isEmpty()) {
       notes.add((rules.size() == 1 ? "rule " : "rules ") + String.join(", ", rules));
@@ -263,6 +306,7 @@ final class StatementsPrinter implements WatchOption.Snapshot {
     json.put("tombstone_warnings", sum.of(StatementCounts::tombstoneWarnings));
     json.put("rules", sum.all(StatementCounts::rules));
     json.put("max_age_ms", sum.maxAgeMillis());
+    json.put("usage", AdminJson.read(AdminJson.write(sum.usage()), Map.class));
     return json;
   }
 }

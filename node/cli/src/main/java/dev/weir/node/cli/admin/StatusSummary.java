@@ -77,6 +77,9 @@ record StatusSummary(List<NodeView> members) {
   private void printRules(Output output) {
     RuleSavings all = byRules();
     long reads = endpoints().stream().mapToLong(TrafficView.Cql::reads).sum();
+    if (refusedByRules() > 0) {
+      output.line("rules     refused %,d statements in the last 10 s".formatted(refusedByRules()));
+    }
     if (all.saved() > 0) {
       output.line(
           "rules     saved %.1f %% of the read queries, overriding cql.share"
@@ -92,6 +95,10 @@ record StatusSummary(List<NodeView> members) {
     if (rules.size() > MAX_RULES) {
       output.line("          and %d more: weir cql rule ls".formatted(rules.size() - MAX_RULES));
     }
+  }
+
+  private long refusedByRules() {
+    return endpoints().stream().mapToLong(each -> each.refusedByRules().orElse(0L)).sum();
   }
 
   private RuleSavings byRules() {
@@ -169,6 +176,7 @@ record StatusSummary(List<NodeView> members) {
       json.put("cql_saved_percent", savedPercent());
       json.put("cql_measuring", isMeasuring());
       json.put("cql_by_rules", byRules());
+      json.put("cql_refused_by_rules", refusedByRules());
     }
   }
 

@@ -326,7 +326,8 @@ class CqlCommandTest {
             Optional.empty());
     region
         .server("eu-2")
-        .addJson("/cql/rules", () -> new RulesView("eu-2", true, true, List.of(rule)));
+        .addJson(
+            "/cql/rules", () -> new RulesView("eu-2", true, true, Optional.empty(), List.of(rule)));
 
     assertThat(fixture.run("top")).isZero();
     assertThat(fixture.out())

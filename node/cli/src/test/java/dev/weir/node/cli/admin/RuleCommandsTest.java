@@ -15,11 +15,13 @@ import dev.weir.node.cli.FakeRegion;
 import dev.weir.node.cli.command.ExitStatus;
 import dev.weir.node.cql.rules.Rule;
 import dev.weir.node.cql.rules.Target;
+import dev.weir.node.cql.statements.Fingerprint;
 import dev.weir.node.foundation.text.HostileText;
 import dev.weir.node.operations.rules.RuleOperations;
 import dev.weir.node.operations.rules.RuleOptions;
 import dev.weir.node.operations.rules.RuleView;
 import dev.weir.node.operations.rules.RulesView;
+import dev.weir.node.operations.rules.StatementsView;
 import dev.weir.node.ownership.FakeSharedValue;
 import dev.weir.node.store.FakeRuleStore;
 import dev.weir.topology.NodeAddress;
@@ -114,6 +116,38 @@ class RuleCommandsTest {
   }
 
   @Test
+  void proxies_shareARule_andSayHowLongItLasts() {
+    for (String node : List.of("eu-1", "eu-2")) {
+      nodes.add(
+          new RuleOperations(
+              node, List.of(), Optional.empty(), Optional.of(map), InstantSource.system()));
+      nodes.getLast().serve(region.server(node));
+    }
+    String id = RuleOptions.parse(Map.of("login", "bot", "block", "true"), Optional.empty()).id();
+
+    for (String command : List.of("add --login bot --block", "ls", "rm " + id)) {
+      assertThat(run(command)).isZero();
+      assertThat(weir.out()).contains("login bot");
+      assertThat(weir.err()).contains("lasts while one node").doesNotContain("not stored");
+    }
+  }
+
+  @Test
+  void targetWithoutARecentCall_getsAWarning() {
+    serve("eu-2", map, database);
+    var batch = StatementsCommandTest.counts("a", "BATCH A; B", 1, 1, "10.0.0.5 (shop) as app");
+    region
+        .server("eu-2")
+        .addJson("/cql/statements", () -> new StatementsView("eu-2", true, 1, List.of(batch)));
+    String part = "--statement " + Fingerprint.format(Fingerprint.idOf("B"));
+
+    assertThat(List.of("--login app", "--login shop", "--caller 10.0.0.0/8", "--table a.b", part))
+        .filteredOn(target ->
+            run("add --block " + target) == 0 && weir.err().contains("fits no recent call"))
+        .containsExactly("--login shop", "--table a.b");
+  }
+
+  @Test
   void olderSplitAndUnreachableNodes_areNamed() {
     assertUnconfirmed("it runs an older version");
     serve("eu-2", new FakeSharedValue(), new FakeRuleStore());
@@ -142,10 +176,15 @@ class RuleCommandsTest {
     region
         .server("eu-1")
         .addJson(
-            "/cql/rules", () -> new RulesView("eu-1", true, true, List.of(view("r1"), view("r2"))));
+            "/cql/rules",
+            () ->
+                new RulesView(
+                    "eu-1", true, true, Optional.empty(), List.of(view("r1"), view("r2"))));
     region
         .server("eu-2")
-        .addJson("/cql/rules", () -> new RulesView("eu-2", true, true, List.of(view("r1"))));
+        .addJson(
+            "/cql/rules",
+            () -> new RulesView("eu-2", true, true, Optional.empty(), List.of(view("r1"))));
     assertThat(run("ls")).isZero();
     assertThat(weir.out())
         .containsPattern("r1 +block +14 +10 +in 1m30s")

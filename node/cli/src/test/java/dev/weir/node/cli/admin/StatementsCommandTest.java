@@ -1,11 +1,15 @@
 package dev.weir.node.cli.admin;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.node.admin.AdminJson;
 import dev.weir.node.cli.CommandFixture;
 import dev.weir.node.cli.FakeRegion;
 import dev.weir.node.cli.command.ExitStatus;
+import dev.weir.node.cql.rules.Target;
 import dev.weir.node.cql.statistics.StatementCounts;
+import dev.weir.node.cql.statistics.StatementUsage;
 import dev.weir.node.foundation.metrics.LatencyHistogram;
 import dev.weir.node.foundation.text.HostileText;
 import dev.weir.node.operations.rules.StatementsView;
@@ -37,6 +41,10 @@ class StatementsCommandTest {
   }
 
   private static StatementCounts counts(String id, String text, long calls, long millis) {
+    return counts(id, text, calls, millis, HostileText.TEXT);
+  }
+
+  static StatementCounts counts(String id, String text, long calls, long millis, String caller) {
     var latency = new LatencyHistogram.Recorder();
     latency.add(millis * 1_000_000);
     return new StatementCounts(
@@ -54,9 +62,10 @@ class StatementsCommandTest {
         calls,
         0,
         calls,
-        Map.of(HostileText.TEXT, calls),
+        Map.of(caller, calls),
         List.of("r1"),
-        100);
+        100,
+        new StatementUsage(1_000 * calls, 1_000 * calls, 2, 1, 3_000));
   }
 
   @Test
@@ -87,5 +96,39 @@ class StatementsCommandTest {
     HostileText.assertDefused(weir.out());
     assertThat(weir.err()).contains("eu-2 are missing: it runs an older version");
     assertThat(run("-n0")).isEqualTo(ExitStatus.USAGE);
+  }
+
+  @Test
+  void totals_haveTheFirstAndLastUseOfAllNodes() {
+    Map.of("eu-1", 7, "eu-2", 9)
+        .forEach((node, calls) ->
+            region
+                .server(node)
+                .addJson(
+                    "/cql/statements/totals",
+                    () ->
+                        new StatementsView(
+                            node, true, 90_000, List.of(counts("a", "A", calls, 1)))));
+
+    assertThat(run("--totals")).isZero();
+    assertThat(weir.out())
+        .contains(
+            "16 calls since the start 1m30s ago",
+            "first 1970-01-01T00:00:07Z, last 1970-01-01T00:00:09Z",
+            "2 RUNNING, the oldest for 3.0 s; 4 refused");
+  }
+
+  @Test
+  void olderNodesAnswers_lackUsageAndLogin() {
+    String counts = new String(AdminJson.write(counts("a", "A", 1, 1)), UTF_8);
+    var target = new Target("a.b", "", "", "");
+    String json = new String(AdminJson.write(target), UTF_8);
+
+    assertThat(
+            AdminJson.read(counts.replace("usage", "other").getBytes(UTF_8), StatementCounts.class)
+                .usage())
+        .isEqualTo(StatementUsage.NONE);
+    assertThat(AdminJson.read(json.replace("login", "other").getBytes(UTF_8), Target.class))
+        .isEqualTo(target);
   }
 }

@@ -129,7 +129,7 @@ final class LoadRules {
             new MaxAgeRule(
                 rule.table(),
                 rule.partition(),
-                !(rule.statement() + rule.caller()).isEmpty(),
+                !(rule.statement() + rule.caller() + rule.login().orElse("")).isEmpty(),
                 rule.value()))
         .toList();
   }

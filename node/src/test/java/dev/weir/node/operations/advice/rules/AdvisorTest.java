@@ -129,6 +129,7 @@ class AdvisorTest {
                 "",
                 partition,
                 caller,
+                Optional.empty(),
                 "max-age",
                 "100ms",
                 dryRun,

@@ -64,7 +64,7 @@ final class TwoRegions {
         List.of(),
         findings,
         held,
-        Map.of("us", new CqlActivity(List.of(), listedRules, rules, 1)));
+        Map.of("us", new CqlActivity(List.of(), listedRules, rules, 1, Optional.empty())));
   }
 
   private RegionState region(String name) {
