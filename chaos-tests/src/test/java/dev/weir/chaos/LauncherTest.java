@@ -149,11 +149,29 @@ class LauncherTest {
 
   @Test
   void proxy_getsTheOptionsAndJarsOfANode() throws Exception {
-    Map<String, String> heap = Map.of("WEIR_HEAP", "2g");
+    Map<String, String> heap =
+        Map.of("WEIR_HEAP", "2g", "WEIR_JAVA_OPTS", "-javaagent:excludes-an-archive.jar");
     List<String> node = run(heap, "node");
     assertThat(run(heap, "proxy"))
         .containsExactlyElementsOf(
             node.stream().map(word -> word.equals("node") ? "proxy" : word).toList());
+  }
+
+  @Test
+  void proxy_keepsOneClassArchive_whichBelongsToItsJars() throws Exception {
+    Map<String, String> cache = Map.of("XDG_CACHE_HOME", directory.toString());
+    String option =
+        run(cache, "proxy").stream().filter(word -> word.endsWith(".jsa")).findAny().orElseThrow();
+    Path archive = Files.createFile(Path.of(option.substring(option.indexOf('=') + 1)));
+    assertThat(run(cache, "proxy")).contains(option);
+    assertThat(archive).exists();
+
+    Files.writeString(
+        Files.createDirectories(jar().resolveSibling("lib")).resolve("weir-node.jar"), "newer");
+    assertThat(run(cache, "proxy")).doesNotContain(option);
+    assertThat(archive).doesNotExist();
+    assertThat(run(Map.of("XDG_CACHE_HOME", "/dev/null"), "proxy"))
+        .noneMatch(word -> word.endsWith(".jsa"));
   }
 
   @Test
