@@ -138,7 +138,7 @@
               <target>
                 <copy todir="${dist.directory}">
                   <fileset dir="${project.basedir}/src/main" includes="bin/ conf/ share/"/>
-                  <fileset dir="${project.basedir}/../.." includes="LICENSE NOTICE CHANGELOG.md CONTRIBUTING.md RATIONALE.md README.md THIRD-PARTY.md docs/"/>
+                  <fileset dir="${project.basedir}/../.." includes="LICENSE NOTICE CHANGELOG.md CONTRIBUTING.md RATIONALE.md README.md SECURITY.md THIRD-PARTY.md docs/"/>
                 </copy>
                 <chmod file="${dist.directory}/bin/weir" perm="755"/>
                 <mkdir dir="${dist.directory}/share/completion"/>
@@ -412,7 +412,7 @@
                     <data>
                       <type>directory</type>
                       <src>${dist.directory}</src>
-                      <excludes>bin/,conf/,docs/,tools/,CHANGELOG.md,CONTRIBUTING.md,RATIONALE.md,README.md</excludes>
+                      <excludes>bin/,conf/,docs/,tools/,CHANGELOG.md,CONTRIBUTING.md,RATIONALE.md,README.md,SECURITY.md</excludes>
                       <mapper>
                         <type>perm</type>
                         <prefix>/usr/share/weir</prefix>

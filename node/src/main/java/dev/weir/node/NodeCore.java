@@ -193,15 +193,15 @@ public final class NodeCore implements AutoCloseable {
   private ServerSecurity serverSecurity() {
     ServerSecurity security = config.security().load(platform.wall());
     Optional<DatabaseTls> database = config.store().connection().tls();
-    if (security.tls().isPresent() || database.isPresent()) {
+    if (security.tls().isPresent()
+        || security.endpoint().tls().isPresent()
+        || database.isPresent()) {
       ScheduledExecutorService thread = platform.thread("weir-keys");
       started.add(thread::shutdownNow);
+      CertificateReloader.start(security, thread);
       security
           .tls()
-          .ifPresent(tls -> {
-            CertificateReloader.start(security, thread);
-            TlsMetrics.register(platform.registry(), tls, platform.wall());
-          });
+          .ifPresent(tls -> TlsMetrics.register(platform.registry(), tls, platform.wall()));
       database.ifPresent(encryption -> CertificateReloader.start(encryption.tls(), thread));
     }
     return security;

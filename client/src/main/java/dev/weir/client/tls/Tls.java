@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -35,13 +36,23 @@ public final class Tls {
   private final Optional<Path> authorities;
   private final Optional<KeyPairFiles> identity;
   private final Optional<SSLContext> given;
+  private final Supplier<TlsMaterial> reader;
   private volatile Optional<Loaded> loaded = Optional.empty();
 
   private Tls(
       Optional<Path> authorities, Optional<KeyPairFiles> identity, Optional<SSLContext> given) {
+    this(authorities, identity, given, () -> TlsMaterial.of(authorities, identity));
+  }
+
+  private Tls(
+      Optional<Path> authorities,
+      Optional<KeyPairFiles> identity,
+      Optional<SSLContext> given,
+      Supplier<TlsMaterial> reader) {
     this.authorities = authorities;
     this.identity = identity;
     this.given = given;
+    this.reader = reader;
   }
 
   /**
@@ -61,6 +72,18 @@ public final class Tls {
   /** Trusts only the authorities in this PEM file. Reads no files yet. */
   public static Tls trusting(Path authorities) {
     return new Tls(Optional.of(authorities), Optional.empty(), Optional.empty());
+  }
+
+  /**
+   * Uses a file of {@code weir secret create}, which grants all permissions. Trusts only the
+   * holders of that secret, under any host name. Reads no files yet.
+   */
+  public static Tls ofSecret(Path file) {
+    return new Tls(
+        Optional.of(file),
+        Optional.of(new KeyPairFiles(file, file)),
+        Optional.empty(),
+        () -> TlsMaterial.ofSecret(file));
   }
 
   /** Uses the given context, which is never reloaded. */
@@ -99,7 +122,7 @@ public final class Tls {
     if (before.isPresent() && before.get().stamps().equals(stamps)) {
       return false;
     }
-    TlsMaterial material = TlsMaterial.of(authorities, identity);
+    TlsMaterial material = reader.get();
     // A new context drops cached sessions, whose certificates may have lost their trust.
     loaded = Optional.of(new Loaded(stamps, material, material.context()));
     return true;

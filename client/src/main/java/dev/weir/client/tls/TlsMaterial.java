@@ -45,22 +45,44 @@ record TlsMaterial(
    */
   static TlsMaterial of(Optional<Path> authorities, Optional<KeyPairFiles> identity) {
     try {
-      KeyManagerFactory keys =
-          KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-      keys.init(identity.isPresent() ? storeOf(identity.get()) : emptyStore(), NO_PASSWORD);
+      KeyStore own =
+          identity.isPresent()
+              ? storeOf(identity.get(), Pem.certificates(identity.get().certificates()))
+              : emptyStore();
       TrustManagerFactory trust =
           TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
       trust.init(authorities.isPresent() ? storeOf(authorities.get()) : null);
       return new TlsMaterial(
-          (X509ExtendedKeyManager) keys.getKeyManagers()[0],
+          keysOf(own),
           (X509ExtendedTrustManager) trust.getTrustManagers()[0],
           identity.flatMap(TlsMaterial::expiryOf));
     } catch (GeneralSecurityException | IOException e) {
-      throw new WeirException(
-          ErrorCode.FILE_UNREADABLE,
-          "the certificates cannot be used: %s".formatted(e.getMessage()),
-          e);
+      throw unusable(e);
     }
+  }
+
+  /** Reads a secret file: presents its first certificate, and trusts all of them. Blocks. */
+  static TlsMaterial ofSecret(Path file) {
+    List<X509Certificate> all = Pem.certificates(file);
+    try {
+      return new TlsMaterial(
+          keysOf(storeOf(new KeyPairFiles(file, file), all.subList(0, 1))),
+          new SecretTrust(file, all),
+          Optional.of(all.get(0).getNotAfter().toInstant()));
+    } catch (GeneralSecurityException | IOException e) {
+      throw unusable(e);
+    }
+  }
+
+  private static WeirException unusable(Exception cause) {
+    return new WeirException(
+        ErrorCode.FILE_UNREADABLE, "the certificates cannot be used: " + cause.getMessage(), cause);
+  }
+
+  private static X509ExtendedKeyManager keysOf(KeyStore store) throws GeneralSecurityException {
+    KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+    keys.init(store, NO_PASSWORD);
+    return (X509ExtendedKeyManager) keys.getKeyManagers()[0];
   }
 
   /** Creates a context with an empty session cache. */
@@ -83,10 +105,9 @@ record TlsMaterial(
     return store;
   }
 
-  private static KeyStore storeOf(KeyPairFiles identity)
+  private static KeyStore storeOf(KeyPairFiles identity, List<X509Certificate> certificates)
       throws GeneralSecurityException, IOException {
-    X509Certificate[] chain =
-        Pem.certificates(identity.certificates()).toArray(X509Certificate[]::new);
+    X509Certificate[] chain = certificates.toArray(X509Certificate[]::new);
     PrivateKey key = Pem.privateKey(identity.key());
     if (!belongTogether(key, chain[0].getPublicKey())) {
       // Happens during rotation, when only one of the two files has been replaced.

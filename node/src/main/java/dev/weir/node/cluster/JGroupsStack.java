@@ -52,13 +52,13 @@ public final class JGroupsStack {
   private static final int FRAGMENT_BYTES = 60_000;
 
   private final ClusterConfig config;
-  private final MemberAddressResolver.Resolver resolver;
+  private final MemberAddressResolver members;
   private final InetAddress bind;
 
   private JGroupsStack(ClusterConfig config, MemberAddressResolver.Resolver resolver)
       throws Exception {
     this.config = config;
-    this.resolver = resolver;
+    this.members = new MemberAddressResolver(listedMembers(config), resolver);
     this.bind = InetAddress.getByName(config.listen().host());
   }
 
@@ -82,7 +82,9 @@ public final class JGroupsStack {
   static JChannel channel(
       ClusterConfig config, List<Protocol> relays, MemberAddressResolver.Resolver resolver)
       throws Exception {
-    JChannel channel = new JChannel(new JGroupsStack(config, resolver).protocols(relays));
+    var stack = new JGroupsStack(config, resolver);
+    JChannel channel = new JChannel(stack.protocols(relays));
+    channel.addChannelListener(new JoinDiagnosis(stack.members, config.tls().isPresent()));
     channel.getProtocolStack().getTransport().getDiagnosticsHandler().setEnabled(false);
     return channel;
   }
@@ -163,8 +165,7 @@ public final class JGroupsStack {
 
   private Protocol discovery() throws Exception {
     return switch (config.discovery()) {
-      case ClusterConfig.Discovery.None _ -> fixed(List.of(config.listen()));
-      case ClusterConfig.Discovery.Fixed fixed -> fixed(fixed.members());
+      case ClusterConfig.Discovery.None _, ClusterConfig.Discovery.Fixed _ -> fixed();
       case ClusterConfig.Discovery.Directory directory -> {
         Files.createDirectories(directory.path());
         FILE_PING files = new FILE_PING();
@@ -176,8 +177,6 @@ public final class JGroupsStack {
       case ClusterConfig.Discovery.Dns dns -> {
         DNS_PING names = new DNS_PING();
         names.setDNSQuery(dns.name());
-        MemberAddressResolver members =
-            named(List.of(new NodeAddress(dns.name(), config.listen().port())));
         names.setDNSResolver((name, type) -> List.copyOf(members.addresses()));
         names.numDiscoveryRuns(DISCOVERY_RUNS);
         yield names;
@@ -185,14 +184,20 @@ public final class JGroupsStack {
     };
   }
 
-  private ResolvingTcpPing fixed(List<NodeAddress> members) {
-    ResolvingTcpPing fixed = new ResolvingTcpPing(named(members));
+  private ResolvingTcpPing fixed() {
+    ResolvingTcpPing fixed = new ResolvingTcpPing(members);
     fixed.setPortRange(0);
     fixed.numDiscoveryRuns(DISCOVERY_RUNS);
     return fixed;
   }
 
-  private MemberAddressResolver named(List<NodeAddress> members) {
-    return new MemberAddressResolver(members, resolver);
+  private static List<NodeAddress> listedMembers(ClusterConfig config) {
+    return switch (config.discovery()) {
+      case ClusterConfig.Discovery.None _ -> List.of(config.listen());
+      case ClusterConfig.Discovery.Fixed fixed -> fixed.members();
+      case ClusterConfig.Discovery.Directory _ -> List.of();
+      case ClusterConfig.Discovery.Dns dns ->
+          List.of(new NodeAddress(dns.name(), config.listen().port()));
+    };
   }
 }

@@ -3,6 +3,8 @@ package dev.weir.node.config;
 import dev.weir.client.tls.Pem;
 import dev.weir.messages.WeirException;
 import dev.weir.node.cluster.ClusterConfig;
+import dev.weir.node.cql.config.CqlConfig;
+import dev.weir.node.foundation.auth.EndpointSecurity;
 import dev.weir.node.foundation.auth.SecurityConfig;
 import dev.weir.node.foundation.config.ConfigFile;
 import dev.weir.node.foundation.config.ConfigKey;
@@ -25,17 +27,21 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Finds problems that leave a configuration valid: expired certificates and world-readable secrets.
+ * Finds problems that leave a configuration valid: expired certificates, world-readable secrets and
+ * doubtful addresses.
  */
 public final class ConfigWarnings {
 
   private static final List<ConfigKey<Optional<Path>>> CHAINS =
-      List.of(SecurityConfig.CERTIFICATE, DatabaseTls.CERTIFICATE);
+      List.of(
+          SecurityConfig.CERTIFICATE, SecurityConfig.ENDPOINT_CERTIFICATE, DatabaseTls.CERTIFICATE);
   private static final List<ConfigKey<Optional<Path>>> AUTHORITIES =
       List.of(SecurityConfig.AUTHORITIES, DatabaseTls.AUTHORITIES);
   private static final List<ConfigKey<Optional<Path>>> SECRETS =
       List.of(
+          SecurityConfig.SECRET,
           SecurityConfig.KEY,
+          SecurityConfig.ENDPOINT_KEY,
           DatabaseTls.KEY,
           StoreConnection.PASSWORD_FILE,
           ClusterConfig.KEYSTORE,
@@ -59,6 +65,33 @@ public final class ConfigWarnings {
     return new ConfigWarnings(
             Settings.of(NodeConfig.keys(), Optional.of(file), environment, Map.of()), now)
         .find();
+  }
+
+  /** Returns one line per warning about the node's ports. Blocks while it resolves host names. */
+  public static List<String> ofPorts(NodeConfig config) {
+    List<String> lines = new ArrayList<>();
+    if (NetworkConfigCheck.isHiddenFromMembers(config.adminListen(), config.cluster())) {
+      lines.add(
+          "admin.listen: commands on other hosts cannot reach a loopback address, so they cannot"
+              + " confirm a rule on this node; set host");
+    }
+    if (config.cql().isPresent()) {
+      CqlConfig cql = config.cql().get();
+      // This is valid for a sidecar, whose drivers run on the same host.
+      if (NetworkConfigCheck.isHiddenFromMembers(
+          cql.advertise().orElse(cql.listen()), config.cluster())) {
+        lines.add(
+            "cql.listen: members on other hosts cannot forward to a loopback address, so a hot"
+                + " partition gets no single owner; name an address of this host");
+      }
+      if (config.security().endpoint().mode() == EndpointSecurity.Mode.PLAINTEXT
+          && !NetworkConfigCheck.isLoopback(cql.listen())) {
+        lines.add(
+            "cql.plaintext: the drivers' passwords and rows travel unencrypted; use this only in a"
+                + " private network or a mesh");
+      }
+    }
+    return List.copyOf(lines);
   }
 
   private List<String> find() {

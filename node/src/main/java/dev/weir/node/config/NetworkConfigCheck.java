@@ -3,6 +3,7 @@ package dev.weir.node.config;
 import dev.weir.node.cluster.ClusterConfig;
 import dev.weir.node.cql.config.CqlConfig;
 import dev.weir.node.failover.bridge.BridgeConfig;
+import dev.weir.node.foundation.auth.EndpointSecurity;
 import dev.weir.node.foundation.auth.SecurityConfig;
 import dev.weir.node.foundation.config.ConfigKey;
 import dev.weir.node.foundation.config.Settings;
@@ -16,6 +17,8 @@ import java.util.Optional;
 
 /** Checks the rules that span several addresses of a node, and records problems in the settings. */
 final class NetworkConfigCheck {
+
+  private static final String OR_INSECURE = "; or insecure: true in a closed test network";
 
   private record BoundPort(ConfigKey<?> key, NodeAddress address, int port) {}
 
@@ -38,6 +41,7 @@ final class NetworkConfigCheck {
     if (!config.insecure()) {
       checkExposure();
     }
+    checkReachableByMembers();
     checkAdvertisedAddresses();
     checkPortCollisions();
   }
@@ -46,39 +50,86 @@ final class NetworkConfigCheck {
     return cluster.isEnabled() || !config.regions().isEmpty();
   }
 
-  /** Nodes call each other on the client port, and authenticate by certificate only. */
+  /**
+   * Nodes call each other on the client port and the endpoint, and authenticate by certificate
+   * only.
+   */
   private void checkNodeAuthentication() {
-    if (callsOtherNodes()
-        && config.isEncrypted()
-        && settings.get(SecurityConfig.AUTHORITIES).isEmpty()) {
+    if (!callsOtherNodes() || config.security().authenticatesNodes()) {
+      return;
+    }
+    if (config.isEncrypted()) {
       settings.reject(
           SecurityConfig.AUTHORITIES,
           "nodes authenticate each other by certificate: name the authorities");
+    } else if (config.cql().isPresent() && config.security().endpoint().isExplicit()) {
+      settings.reject(
+          SecurityConfig.SECRET,
+          "with cql.plaintext or cql.tls, the endpoint must tell peers from drivers: "
+              + SecurityConfig.SECRET_ADVICE);
     }
   }
 
   /** An unprotected port may listen on loopback only. */
   private void checkExposure() {
     if (!config.isProtected()) {
-      String needed = "server.tls, and auth.keys or server.tls.authorities";
-      requireLoopback(ServerConfig.LISTEN, listen, needed);
-      requireLoopback(NodeConfig.ADMIN_LISTEN, config.adminListen(), needed);
-      config.cql().ifPresent(cql -> requireLoopback(CqlConfig.LISTEN, cql.listen(), needed));
+      String advice =
+          SecurityConfig.SECRET_ADVICE
+              + "; or set server.tls with auth.keys or server.tls.authorities"
+              + OR_INSECURE;
+      requireLoopback(ServerConfig.LISTEN, listen, advice);
+      requireLoopback(NodeConfig.ADMIN_LISTEN, config.adminListen(), advice);
     }
     if (cluster.tls().isEmpty()) {
-      requireLoopback(ClusterConfig.LISTEN, cluster.listen(), "cluster.tls");
+      String advice = SecurityConfig.SECRET_ADVICE + "; or set cluster.tls" + OR_INSECURE;
+      requireLoopback(ClusterConfig.LISTEN, cluster.listen(), advice);
       config
           .bridge()
-          .ifPresent(
-              bridge -> requireLoopback(BridgeConfig.LISTEN, bridge.listen(), "cluster.tls"));
+          .ifPresent(bridge -> requireLoopback(BridgeConfig.LISTEN, bridge.listen(), advice));
+    }
+    EndpointSecurity endpoint = config.security().endpoint();
+    if (!endpoint.isExplicit() && !(endpoint.tls().isPresent() && config.isProtected())) {
+      String advice =
+          "set cql.tls.certificate and cql.tls.key, or cql.plaintext: true in a private network";
+      config.cql().ifPresent(cql -> requireLoopback(CqlConfig.LISTEN, cql.listen(), advice));
     }
   }
 
-  private void requireLoopback(ConfigKey<?> key, NodeAddress address, String needed) {
-    if (resolve(address).filter(InetAddress::isLoopbackAddress).isEmpty()) {
-      settings.reject(
-          key, "beyond loopback set " + needed + ", or insecure: true in a closed test network");
+  private void requireLoopback(ConfigKey<?> key, NodeAddress address, String advice) {
+    if (!isLoopback(address)) {
+      settings.reject(key, "beyond loopback " + advice);
     }
+  }
+
+  private void checkReachableByMembers() {
+    rejectLoopback(ClusterConfig.LISTEN, cluster.listen());
+    rejectLoopback(
+        config.advertise().isPresent() ? NodeConfig.ADVERTISE : ServerConfig.LISTEN,
+        config.advertise().orElse(listen));
+  }
+
+  private void rejectLoopback(ConfigKey<?> key, NodeAddress address) {
+    if (isHiddenFromMembers(address, cluster)) {
+      settings.reject(
+          key,
+          "members on other hosts cannot reach a loopback address: set host, or this key, to an"
+              + " address of this host");
+    }
+  }
+
+  /**
+   * Whether the address is on loopback, and a listed member is not. Blocks while it resolves names.
+   */
+  static boolean isHiddenFromMembers(NodeAddress address, ClusterConfig cluster) {
+    return cluster.discovery() instanceof ClusterConfig.Discovery.Fixed fixed
+        && isLoopback(address)
+        && fixed.members().stream()
+            .flatMap(member -> resolve(member).stream())
+            .anyMatch(member -> !member.isLoopbackAddress());
+  }
+
+  static boolean isLoopback(NodeAddress address) {
+    return resolve(address).filter(InetAddress::isLoopbackAddress).isPresent();
   }
 
   /** Rejects wildcard addresses: a client or peer that is sent to 0.0.0.0 would reach itself. */

@@ -67,7 +67,8 @@ final class TlsHandlers implements AutoCloseable {
               acceptor.refusal(
                   channel.alloc(),
                   ErrorCode.UNAUTHENTICATED,
-                  "this node requires TLS: enable it in the client"));
+                  "this node requires TLS: enable it in the client, or give a command --secret or"
+                      + " --tls-ca"));
     }
   }
 

@@ -166,7 +166,7 @@ class SecuredRegionIT {
     var flags = Map.of("cql.tls.authorities", drivers.certificate().toString());
 
     assertThatThrownBy(() -> NodeConfig.read(Optional.empty(), Map.of(), flags))
-        .hasMessageContaining("also set server.tls.authorities or auth.keys");
+        .hasMessageContaining("server.tls.authorities or auth.keys");
   }
 
   private static long logged(String text) {

@@ -6,6 +6,7 @@ import dev.weir.node.cli.command.CliCommand;
 import dev.weir.node.cli.command.CommandContext;
 import dev.weir.node.cli.command.CommandGroup;
 import dev.weir.node.cli.command.ExitStatus;
+import dev.weir.node.cli.command.SecurityOptions;
 import dev.weir.node.foundation.auth.ChannelScope;
 import dev.weir.node.foundation.auth.Permissions;
 import dev.weir.node.foundation.auth.Role;
@@ -18,8 +19,10 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -37,12 +40,13 @@ final class TokenCommand extends CommandGroup {
       name = "issue",
       header = "Issues an access token, and prints it.",
       description = {
-        "The nodes verify the token with the issuer's public key in auth.keys. They keep no list"
+        "The nodes verify the token with auth.keys, or else with secret-file. They keep no list"
             + " of issued tokens, so record the id if you may need to revoke it.",
         "",
-        "The private key can sign any token. Keep it off the nodes.",
+        "An issuer's key can sign any token. Keep it off the nodes.",
       },
       footer = {
+        "  weir token issue --secret weir.secret --subject ann --role observe     for the console",
         "  openssl genpkey -algorithm ed25519 -out issuer.key",
         "  openssl pkey -in issuer.key -pubout -out issuers.pem       for auth.keys of the nodes",
         "  weir token issue --key issuer.key --subject api > api.token",
@@ -53,9 +57,14 @@ final class TokenCommand extends CommandGroup {
     @Option(
         names = "--key",
         paramLabel = "FILE",
-        required = true,
         description = "The issuer's private key, Ed25519 or P-256, in PEM.")
-    private Path key = Path.of("issuer.key");
+    private @Nullable Path key;
+
+    @Option(
+        names = "--secret",
+        paramLabel = "FILE",
+        description = "Sign with the nodes' secret file instead (default: $WEIR_SECRET_FILE).")
+    private @Nullable Path secret;
 
     @Option(
         names = "--subject",
@@ -95,7 +104,7 @@ final class TokenCommand extends CommandGroup {
       String id = UUID.randomUUID().toString();
       Instant until = now.plus(life);
       String token =
-          new TokenIssuer(Pem.privateKey(key))
+          new TokenIssuer(Pem.privateKey(signingKey(context)))
               .issue(
                   id, subject, audience, permissions, now.getEpochSecond(), until.getEpochSecond());
       if (context.output().isJson()) {
@@ -111,6 +120,15 @@ final class TokenCommand extends CommandGroup {
       context.output().line(token);
       context.output().note("id %s, valid until %s".formatted(id, until));
       return ExitStatus.OK;
+    }
+
+    private Path signingKey(CommandContext context) {
+      if (key != null && secret != null) {
+        throw WeirException.invalid("give either --secret or --key");
+      }
+      return Optional.ofNullable(key)
+          .or(() -> SecurityOptions.secretFile(context, secret))
+          .orElseThrow(() -> WeirException.invalid("give --secret or --key to sign the token"));
     }
 
     private static Set<Role> parseRoles(String text) {

@@ -114,6 +114,7 @@ public final class Weir {
                 new StorageCommands(),
                 new CopyCommands(),
                 new ConfigCommand(),
+                new SecretCommand(),
                 new TokenCommand(),
                 new ErrorsCommand(),
                 new CompletionCommand(),

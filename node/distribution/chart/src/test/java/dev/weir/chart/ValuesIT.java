@@ -151,7 +151,7 @@ class ValuesIT {
     NodeConfig config = kubelet.load(Release.of("cql"));
 
     assertThat(config.rack()).hasValue(FakeKubelet.ZONE);
-    assertThat(config.security().drivers().orElseThrow().authorities())
+    assertThat(config.security().endpoint().tls().orElseThrow().authorities().orElseThrow())
         .endsWithRaw(Path.of("cql-tls/ca.crt"));
     assertThat(kubelet.load(minimalWith("{cql: {enabled: true}, config: {rack: r}}")).rack())
         .hasValue("r");

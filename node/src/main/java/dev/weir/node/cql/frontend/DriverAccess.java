@@ -5,10 +5,13 @@ import dev.weir.messages.Payload;
 import dev.weir.messages.WeirException;
 import dev.weir.node.cql.protocol.ForwardFrames;
 import dev.weir.node.cql.upstream.Database;
+import dev.weir.node.foundation.auth.DriverTls;
 import dev.weir.node.foundation.auth.ServerSecurity;
 import dev.weir.node.foundation.eventloops.TlsHandshakePool;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.AbstractSniHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
@@ -28,19 +31,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which drivers may use the CQL endpoint of a node that authenticates its clients. A driver
- * needs a login that the database has checked, or a client certificate. It always needs the
- * certificate if the node shows one to the database, because the driver would otherwise act under
- * the node's identity.
+ * Decides which drivers may use the CQL endpoint. Where drivers can have client certificates, a
+ * driver needs one, or a login that the database has checked. It always needs the certificate if
+ * the node shows one to the database, because the driver would otherwise act under the node's
+ * identity.
  *
  * <p>Only a node's certificate may mark a connection as one that forwards requests. A peer asks for
  * the nodes' authorities by a TLS server name, because the drivers may have their own.
+ *
+ * <p>A node checks none of this if it has neither authentication nor an explicit setting for the
+ * endpoint.
  */
 public final class DriverAccess {
   private static final Logger log = LoggerFactory.getLogger(DriverAccess.class);
   private static final String PEER_NAME = "hop.weir.invalid";
-  private static final AttributeKey<Boolean> TRUSTS_NODES = AttributeKey.valueOf(PEER_NAME);
+  private static final AttributeKey<Boolean> DRIVER_AUTHORITIES =
+      AttributeKey.valueOf(DriverAccess.class, "driverAuthorities");
   private static final int MAX_HELLO_BYTES = 64 * 1024;
+
+  /** The first byte of a TLS connection. CQL starts with its version, which is never 22. */
+  private static final byte TLS_HANDSHAKE = 22;
 
   private final ServerSecurity security;
   private final Database database;
@@ -53,17 +63,14 @@ public final class DriverAccess {
 
   /** Adds TLS to a new connection, if the node has a certificate. */
   public void encrypt(Channel channel, TlsHandshakePool handshakes) {
-    Function<Tls, SslHandler> handler =
-        tls -> new SslHandler(tls.welcoming(), false, handshakes.of(channel));
-    security
-        .tls()
-        .ifPresent(tls ->
-            channel
-                .pipeline()
-                .addFirst(
-                    security.drivers().isPresent()
-                        ? new AuthorityChoice(handler)
-                        : handler.apply(tls)));
+    Function<SSLEngine, SslHandler> handler =
+        engine -> new SslHandler(engine, false, handshakes.of(channel));
+    Optional<DriverTls> drivers = security.endpoint().tls();
+    if (drivers.isPresent()) {
+      channel.pipeline().addFirst(new TlsChoice(drivers.get(), handler));
+    } else {
+      security.tls().ifPresent(tls -> channel.pipeline().addFirst(new OptionalTls(tls, handler)));
+    }
   }
 
   /** Creates the engines of this node's connections to peers; empty for plaintext. */
@@ -88,11 +95,12 @@ public final class DriverAccess {
    * Returns why a connection that has finished its handshake may not be used, if there is a reason.
    */
   public Optional<String> refusal(Channel channel, DriverSession session) {
-    if (session.refusal().isPresent() || security.authenticator().isOpen()) {
+    boolean open = security.authenticator().isOpen() && !security.endpoint().isExplicit();
+    if (session.refusal().isPresent() || open) {
       return session.refusal();
     }
     Optional<X509Certificate> certificate = certificateOf(channel);
-    boolean trustsNodes = security.drivers().isEmpty() || channel.hasAttr(TRUSTS_NODES);
+    boolean trustsNodes = !channel.hasAttr(DRIVER_AUTHORITIES);
     if (session.isPeer() && !(trustsNodes && certificate.isPresent())) {
       return Optional.of(
           "the option %s needs a node's certificate".formatted(ForwardFrames.OPTION));
@@ -100,7 +108,7 @@ public final class DriverAccess {
     if (certificate.isPresent()) {
       try {
         security.authenticator().authenticate(Payload.EMPTY, certificate);
-        if (!session.isPeer()) {
+        if (trustsNodes && !session.isPeer()) {
           warnOfNodeRights(certificate.orElseThrow());
         }
         return Optional.empty();
@@ -110,9 +118,12 @@ public final class DriverAccess {
     }
     if (database.showsCertificate()) {
       return Optional.of(
-          "a client certificate is required, because database.tls.certificate is set");
+          "a client certificate is required, because database.tls.certificate is set"
+              + (security.endpoint().demandsIdentity()
+                  ? ""
+                  : "; the node needs cql.tls.certificate and cql.tls.authorities to check one"));
     }
-    return session.hasLogin()
+    return session.hasLogin() || !security.endpoint().demandsIdentity()
         ? Optional.empty()
         : Optional.of("a client certificate is required, because the database asks for no login");
   }
@@ -122,7 +133,7 @@ public final class DriverAccess {
    * permissions. It does not warn at the start, because drivers with passwords need no authority.
    */
   private void warnOfNodeRights(X509Certificate certificate) {
-    if (security.drivers().isEmpty() && warned.compareAndSet(false, true)) {
+    if (warned.compareAndSet(false, true)) {
       log.warn(
           "the CQL driver's certificate '{}' has all permissions on every port, because"
               + " server.tls.authorities trusts it; set cql.tls.authorities to a separate"
@@ -142,32 +153,55 @@ public final class DriverAccess {
     }
   }
 
-  /**
-   * Picks the authorities by the server name. The connection's own timer bounds the wait for it.
-   */
-  private final class AuthorityChoice extends AbstractSniHandler<Tls> {
-    private final Function<Tls, SslHandler> handler;
+  /** Lets peers use the node's TLS on a port whose drivers use plaintext. */
+  private static final class OptionalTls extends ByteToMessageDecoder {
+    private final Tls tls;
+    private final Function<SSLEngine, SslHandler> handler;
 
-    AuthorityChoice(Function<Tls, SslHandler> handler) {
-      super(MAX_HELLO_BYTES, 0);
+    OptionalTls(Tls tls, Function<SSLEngine, SslHandler> handler) {
+      this.tls = tls;
       this.handler = handler;
     }
 
     @Override
-    protected Future<Tls> lookup(ChannelHandlerContext context, @Nullable String name) {
-      boolean peer = PEER_NAME.equals(name);
-      if (peer) {
-        context.channel().attr(TRUSTS_NODES).set(true);
+    protected void decode(ChannelHandlerContext context, ByteBuf bytes, List<Object> out) {
+      if (bytes.getByte(bytes.readerIndex()) == TLS_HANDSHAKE) {
+        context.pipeline().replace(this, "tls", handler.apply(tls.welcoming()));
+      } else {
+        context.pipeline().remove(this);
+      }
+    }
+  }
+
+  /**
+   * Picks the node's or the drivers' TLS by the server name. The connection's own timer bounds the
+   * wait for it.
+   */
+  private final class TlsChoice extends AbstractSniHandler<SSLEngine> {
+    private final DriverTls drivers;
+    private final Function<SSLEngine, SslHandler> handler;
+
+    TlsChoice(DriverTls drivers, Function<SSLEngine, SslHandler> handler) {
+      super(MAX_HELLO_BYTES, 0);
+      this.drivers = drivers;
+      this.handler = handler;
+    }
+
+    @Override
+    protected Future<SSLEngine> lookup(ChannelHandlerContext context, @Nullable String name) {
+      Optional<Tls> ofNode = security.tls().filter(_ -> PEER_NAME.equals(name));
+      if (ofNode.isEmpty() && drivers.authorities().isPresent()) {
+        context.channel().attr(DRIVER_AUTHORITIES).set(true);
       }
       return context
           .executor()
-          .newSucceededFuture((peer ? security.tls() : security.cqlTls()).orElseThrow());
+          .newSucceededFuture(ofNode.map(Tls::welcoming).orElseGet(drivers::engine));
     }
 
     @Override
     protected void onLookupComplete(
-        ChannelHandlerContext context, @Nullable String name, Future<Tls> tls) {
-      context.pipeline().replace(this, "tls", handler.apply(tls.getNow()));
+        ChannelHandlerContext context, @Nullable String name, Future<SSLEngine> engine) {
+      context.pipeline().replace(this, "tls", handler.apply(engine.getNow()));
     }
   }
 }

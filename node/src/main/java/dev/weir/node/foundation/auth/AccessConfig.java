@@ -22,7 +22,8 @@ public record AccessConfig(
       KEYS.path("auth.keys")
           .help(
               "A PEM file with the token issuers' public keys, Ed25519 or P-256. List both keys"
-                  + " during a rotation. If empty, access tokens are off. Reloaded on change.");
+                  + " during a rotation. If empty, the key of secret-file; without that, access"
+                  + " tokens are off. Reloaded on change.");
   private static final ConfigKey<Optional<Path>> REVOKED =
       KEYS.path("auth.revoked")
           .help(
@@ -41,14 +42,18 @@ public record AccessConfig(
 
   /** Reads the {@link #KEYS} and checks their files. */
   static AccessConfig read(Settings settings) {
+    ConfigKey<Optional<Path>> source =
+        settings.get(ISSUER_KEYS).isEmpty() && settings.get(SecurityConfig.SECRET).isPresent()
+            ? SecurityConfig.SECRET
+            : ISSUER_KEYS;
     AccessConfig config =
         new AccessConfig(
-            settings.get(ISSUER_KEYS),
+            settings.get(source),
             settings.get(REVOKED),
             settings.get(AUDIENCE),
             settings.get(LEEWAY),
             settings.get(LONGEST_LIFE));
-    settings.tryLoading(ISSUER_KEYS, () -> ClientAuthenticator.of(config, InstantSource.system()));
+    settings.tryLoading(source, () -> ClientAuthenticator.of(config, InstantSource.system()));
     return config;
   }
 }

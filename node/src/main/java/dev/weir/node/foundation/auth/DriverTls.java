@@ -7,34 +7,70 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLEngine;
 import javax.security.auth.x500.X500Principal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The TLS of a CQL endpoint whose drivers have certificate authorities of their own. No other port
- * trusts them.
+ * The TLS between drivers and the CQL endpoint.
  *
- * @param tls presents the node's certificate to drivers
- * @param authorities the file of {@code cql.tls.authorities}
+ * @param protocols the JDK's names of the accepted versions
+ * @param authorities the file of {@code cql.tls.authorities}, which no other port trusts
  * @param nodeAuthorities the file of {@code server.tls.authorities}, to warn of an overlap
  */
-public record DriverTls(Tls tls, Path authorities, Optional<Path> nodeAuthorities) {
+public record DriverTls(
+    Tls tls, List<String> protocols, Optional<Path> authorities, Optional<Path> nodeAuthorities) {
   private static final Logger log = LoggerFactory.getLogger(DriverTls.class);
 
-  /** Loads the files; empty without {@code cql.tls.authorities}. */
-  static Optional<DriverTls> read(Settings settings, Path certificate, Path key) {
-    Optional<DriverTls> drivers =
-        settings
-            .get(SecurityConfig.DRIVER_AUTHORITIES)
-            .map(file ->
-                new DriverTls(
-                    Tls.trusting(file).withCertificate(certificate, key),
-                    file,
-                    settings.get(SecurityConfig.AUTHORITIES)));
-    drivers.ifPresent(
-        some -> settings.tryLoading(SecurityConfig.DRIVER_AUTHORITIES, some.tls()::refresh));
-    return drivers;
+  /** The suites of TLS 1.3, and those of 1.2 with forward secrecy and authenticated encryption. */
+  private static final Pattern CIPHERS =
+      Pattern.compile("TLS_(ECDHE_(RSA|ECDSA)_WITH_)?(AES_(128|256)_GCM|CHACHA20_POLY1305)_.*");
+
+  /** Loads the files; empty without a certificate for drivers. The secret's is for nodes only. */
+  static Optional<DriverTls> read(Settings settings, Optional<Tls> ofNode) {
+    List<String> protocols = settings.get(SecurityConfig.ENDPOINT_PROTOCOLS);
+    Optional<Path> authorities = settings.get(SecurityConfig.DRIVER_AUTHORITIES);
+    Optional<Path> ofNodes = settings.get(SecurityConfig.AUTHORITIES);
+    Optional<Tls> tls;
+    if (settings.get(SecurityConfig.ENDPOINT_CERTIFICATE).isPresent()) {
+      tls =
+          SecurityConfig.tlsOf(
+              settings,
+              SecurityConfig.ENDPOINT_CERTIFICATE,
+              SecurityConfig.ENDPOINT_KEY,
+              authorities.or(() -> ofNodes));
+      tls.ifPresent(own -> settings.tryLoading(SecurityConfig.ENDPOINT_CERTIFICATE, own::refresh));
+    } else if (authorities.isPresent()) {
+      tls =
+          SecurityConfig.tlsOf(
+              settings, SecurityConfig.CERTIFICATE, SecurityConfig.KEY, authorities);
+      tls.ifPresent(own -> settings.tryLoading(SecurityConfig.DRIVER_AUTHORITIES, own::refresh));
+    } else {
+      tls = ofNode.filter(_ -> settings.get(SecurityConfig.SECRET).isEmpty());
+    }
+    return tls.map(some -> new DriverTls(some, protocols, authorities, ofNodes));
+  }
+
+  static List<String> protocolsFrom(String minimum) {
+    return switch (minimum) {
+      case "1.2" -> List.of("TLSv1.3", "TLSv1.2");
+      case "1.3" -> List.of("TLSv1.3");
+      default -> throw new IllegalArgumentException(minimum);
+    };
+  }
+
+  /** Creates the server engine for a driver's connection. */
+  public SSLEngine engine() {
+    SSLEngine engine = tls.welcoming();
+    engine.setEnabledProtocols(protocols.toArray(String[]::new));
+    engine.setEnabledCipherSuites(
+        Stream.of(engine.getEnabledCipherSuites())
+            .filter(CIPHERS.asMatchPredicate())
+            .toArray(String[]::new));
+    return engine;
   }
 
   /** Reloads changed files, and returns whether there were any. Blocks. */
@@ -65,7 +101,7 @@ public record DriverTls(Tls tls, Path authorities, Optional<Path> nodeAuthoritie
         nodeAuthorities.map(Pem::certificates).orElse(List.of()).stream()
             .map(X509Certificate::getSubjectX500Principal)
             .toList();
-    return Pem.certificates(authorities).stream()
+    return authorities.map(Pem::certificates).orElse(List.of()).stream()
         .filter(each ->
             ofNodes.contains(each.getSubjectX500Principal())
                 || ofNodes.contains(each.getIssuerX500Principal()))

@@ -6,7 +6,9 @@ import dev.weir.node.foundation.config.ConfigSection;
 import dev.weir.node.foundation.config.Settings;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -14,18 +16,27 @@ import javax.net.ssl.SSLContext;
  *
  * @param tls empty disables encryption
  * @param access empty disables authentication
- * @param drivers empty if the CQL endpoint uses {@code tls}
  */
 public record SecurityConfig(
-    Optional<Tls> tls, Optional<AccessConfig> access, Optional<DriverTls> drivers) {
+    Optional<Tls> tls, Optional<AccessConfig> access, EndpointSecurity endpoint) {
 
   public static final ConfigSection KEYS = new ConfigSection("TLS");
 
+  /** The shortest way to protect a node, for error messages. */
+  public static final String SECRET_ADVICE =
+      "run 'weir secret create FILE' once and set secret-file on all hosts";
+
+  public static final ConfigKey<Optional<Path>> SECRET =
+      KEYS.path("secret-file")
+          .help(
+              "The file of weir secret create, the same on all hosts. It protects the admin,"
+                  + " cluster, bridge and client ports with mutual TLS, in place of server.tls."
+                  + " Reloaded on change.");
   public static final ConfigKey<Optional<Path>> CERTIFICATE =
       KEYS.path("server.tls.certificate")
           .help(
-              "A PEM file with this node's certificate chain. If empty, connections are not"
-                  + " encrypted. Reloaded on change.");
+              "A PEM file with this node's certificate chain. Without it or secret-file,"
+                  + " connections are not encrypted. Reloaded on change.");
   public static final ConfigKey<Optional<Path>> KEY =
       KEYS.path("server.tls.key")
           .help("A PEM file with that certificate's private key. Reloaded on change.");
@@ -40,41 +51,87 @@ public record SecurityConfig(
               "A PEM file with the authorities of CQL drivers' certificates, which no other port"
                   + " accepts. If empty, server.tls.authorities. Reloaded on change.");
 
-  private static final SecurityConfig NONE =
-      new SecurityConfig(Optional.empty(), Optional.empty(), Optional.empty());
+  public static final ConfigKey<Optional<Path>> ENDPOINT_CERTIFICATE =
+      KEYS.path("cql.tls.certificate")
+          .help(
+              "A PEM file with the certificate chain that CQL drivers see. If empty,"
+                  + " server.tls.certificate. Reloaded on change.");
+  public static final ConfigKey<Optional<Path>> ENDPOINT_KEY =
+      KEYS.path("cql.tls.key")
+          .help("A PEM file with that certificate's private key. Reloaded on change.");
+  static final ConfigKey<List<String>> ENDPOINT_PROTOCOLS =
+      KEYS.parsed("cql.tls.min-version", "1.2", "1.2 or 1.3", DriverTls::protocolsFrom)
+          .help("The oldest TLS version of CQL drivers. All other connections to a node use 1.3.");
+  static final ConfigKey<Boolean> PLAINTEXT =
+      KEYS.flag("cql.plaintext", false)
+          .help(
+              "Lets CQL drivers connect without TLS, also beyond loopback. Passwords and rows then"
+                  + " travel unencrypted, so use it only in a private network or a mesh.");
 
   /**
    * Reads the keys and loads their files, so that a bad file is reported before the node starts.
    */
   public static SecurityConfig read(Settings settings) {
-    if (!settings.bothOrNeither(CERTIFICATE, KEY)) {
-      return NONE;
-    }
-    Optional<Path> certificate = settings.get(CERTIFICATE);
-    Optional<Path> authorities = settings.get(AUTHORITIES);
+    Optional<Tls> tls =
+        settings
+            .get(SECRET)
+            .map(file -> readSecret(settings, file))
+            .or(() -> readCertificate(settings));
     boolean authenticates =
-        authorities.isPresent() || settings.get(AccessConfig.ISSUER_KEYS).isPresent();
+        Stream.of(SECRET, AUTHORITIES, AccessConfig.ISSUER_KEYS)
+            .anyMatch(key -> settings.get(key).isPresent());
     if (!authenticates && settings.get(DRIVER_AUTHORITIES).isPresent()) {
       settings.reject(
           DRIVER_AUTHORITIES,
-          "the node authenticates no client: also set server.tls.authorities or auth.keys");
+          "the node authenticates no client: also set secret-file, server.tls.authorities or"
+              + " auth.keys");
     }
-    if (certificate.isEmpty()) {
-      if (authenticates) {
-        settings.reject(CERTIFICATE, "authentication needs TLS: name a certificate");
-      }
-      return NONE;
+    if (authenticates
+        && Stream.of(SECRET, CERTIFICATE, KEY).allMatch(key -> settings.get(key).isEmpty())) {
+      settings.reject(
+          CERTIFICATE, "authentication needs TLS: " + SECRET_ADVICE + ", or name a certificate");
     }
-    Tls tls =
-        authorities
-            .map(Tls::trusting)
-            .orElseGet(Tls::usual)
-            .withCertificate(certificate.get(), settings.get(KEY).orElseThrow());
-    settings.tryLoading(CERTIFICATE, tls::refresh);
     return new SecurityConfig(
-        Optional.of(tls),
-        authenticates ? Optional.of(AccessConfig.read(settings)) : Optional.empty(),
-        DriverTls.read(settings, certificate.get(), settings.get(KEY).orElseThrow()));
+        tls,
+        tls.filter(_ -> authenticates).map(_ -> AccessConfig.read(settings)),
+        EndpointSecurity.read(settings, tls));
+  }
+
+  private static Tls readSecret(Settings settings, Path file) {
+    if (Stream.of(CERTIFICATE, KEY, AUTHORITIES).anyMatch(key -> settings.get(key).isPresent())) {
+      settings.reject(
+          SECRET,
+          "set either secret-file or server.tls; a certificate for drivers belongs in cql.tls");
+    }
+    Tls tls = Tls.ofSecret(file);
+    settings.tryLoading(SECRET, tls::refresh);
+    return tls;
+  }
+
+  private static Optional<Tls> readCertificate(Settings settings) {
+    Optional<Tls> tls = tlsOf(settings, CERTIFICATE, KEY, settings.get(AUTHORITIES));
+    tls.ifPresent(some -> settings.tryLoading(CERTIFICATE, some::refresh));
+    return tls;
+  }
+
+  /** Returns empty unless both keys are set. Reads no file. */
+  static Optional<Tls> tlsOf(
+      Settings settings,
+      ConfigKey<Optional<Path>> certificate,
+      ConfigKey<Optional<Path>> key,
+      Optional<Path> authorities) {
+    if (!settings.bothOrNeither(certificate, key)) {
+      return Optional.empty();
+    }
+    Tls trust = authorities.map(Tls::trusting).orElseGet(Tls::systemDefault);
+    return settings
+        .get(certificate)
+        .map(file -> trust.withCertificate(file, settings.get(key).orElseThrow()));
+  }
+
+  /** Whether nodes can prove to each other that they are nodes. */
+  public boolean authenticatesNodes() {
+    return tls.filter(Tls::hasAuthorities).isPresent();
   }
 
   /** Whether connections are both encrypted and authenticated. */
@@ -82,17 +139,17 @@ public record SecurityConfig(
     return tls.isPresent() && access.isPresent();
   }
 
-  /** Returns the TLS context for cluster traffic; empty without {@code server.tls.authorities}. */
+  /** Returns the TLS context for cluster traffic; empty unless it {@link #authenticatesNodes}. */
   public Optional<SSLContext> clusterContext() {
     return tls.filter(Tls::hasAuthorities).map(Tls::lasting);
   }
 
   /** Loads the keys. Blocks while it reads the files. */
   public ServerSecurity load(InstantSource wall) {
-    drivers.ifPresent(DriverTls::warnOfOverlap);
+    endpoint.tls().ifPresent(DriverTls::warnOfOverlap);
     return new ServerSecurity(
         tls,
         access.map(some -> ClientAuthenticator.of(some, wall)).orElseGet(ClientAuthenticator::open),
-        drivers);
+        endpoint);
   }
 }

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLException;
 import tools.jackson.core.JacksonException;
 
 /** An HTTP client for admin ports. Thread-safe; methods block for the timeout at most. */
@@ -165,17 +166,28 @@ public final class AdminClient implements AutoCloseable {
           ErrorCode.NOT_CONNECTED, "cannot connect to admin port " + node, cause);
     }
     if (cause instanceof IOException) {
-      return new WeirException(
-          ErrorCode.NOT_CONNECTED,
-          "request to admin port %s failed%s: %s"
-              .formatted(
-                  node,
-                  security.tls().isPresent() ? "" : " (a node with TLS needs --tls-ca)",
-                  cause.getMessage()),
-          cause);
+      var failure =
+          new WeirException(
+              ErrorCode.NOT_CONNECTED,
+              "request to admin port %s failed%s: %s"
+                  .formatted(node, tlsHint(cause), cause.getMessage()),
+              cause);
+      return cause instanceof SSLException
+          ? failure.withAdvice("Use the same secret or authority as the node.")
+          : failure;
     }
     return new WeirException(
         ErrorCode.INTERNAL, "request to admin port %s failed: %s".formatted(node, cause), cause);
+  }
+
+  private String tlsHint(Throwable failure) {
+    if (security.tls().isEmpty()) {
+      return " (a node with a secret needs --secret, and one with server.tls needs --tls-ca)";
+    }
+    boolean isPlain =
+        failure instanceof SSLException
+            && String.valueOf(failure.getMessage()).contains("plaintext");
+    return isPlain ? " (the node has no secret and no TLS)" : "";
   }
 
   private static WeirException refused(NodeAddress node, String path, HttpResponse<byte[]> answer) {

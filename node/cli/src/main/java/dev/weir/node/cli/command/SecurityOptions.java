@@ -15,10 +15,17 @@ import picocli.CommandLine.Option;
 /** Mixin with the TLS and access token options. Each defaults to an environment variable. */
 public final class SecurityOptions {
 
+  private static final String SECRET = "WEIR_SECRET_FILE";
   private static final String AUTHORITIES = "WEIR_TLS_CA";
   private static final String CERTIFICATE = "WEIR_TLS_CERTIFICATE";
   private static final String KEY = "WEIR_TLS_KEY";
   private static final String TOKEN = "WEIR_TOKEN_FILE";
+
+  @Option(
+      names = "--secret",
+      paramLabel = "FILE",
+      description = "The nodes' secret file (default: $WEIR_SECRET_FILE).")
+  private @Nullable Path secret;
 
   @Option(
       names = "--tls-ca",
@@ -49,28 +56,40 @@ public final class SecurityOptions {
 
   /** Checks the combination of options and returns the client's settings. Reads no file. */
   public ClientConfig.Security resolve(CommandContext context) {
-    Optional<Path> trusted = path(context, authorities, AUTHORITIES);
-    Optional<Path> certificateFile = path(context, certificate, CERTIFICATE);
-    Optional<Path> keyFile = path(context, key, KEY);
+    Optional<Tls> tls = tls(context);
     Optional<Path> tokenFile = path(context, token, TOKEN);
-    if (certificateFile.isPresent() != keyFile.isPresent()) {
-      throw WeirException.invalid("--tls-certificate and --tls-key must be given together");
-    }
-    if (trusted.isEmpty() && (certificateFile.isPresent() || tokenFile.isPresent())) {
+    if (tls.isEmpty() && (tokenFile.isPresent() || path(context, key, KEY).isPresent())) {
       throw WeirException.invalid("credentials are sent only over TLS; add --tls-ca");
     }
-    Optional<Tls> tls =
-        trusted
-            .map(Tls::trusting)
-            .map(some ->
-                certificateFile.isPresent() && keyFile.isPresent()
-                    ? some.withCertificate(certificateFile.get(), keyFile.get())
-                    : some);
     Supplier<Payload> credentials =
         tokenFile
             .<Supplier<Payload>>map(TokenFile::new)
             .orElseGet(ClientConfig.Security.NONE::credentials);
     return new ClientConfig.Security(tls, credentials);
+  }
+
+  /** An option overrides the variables. Among those, the secret comes last. */
+  private Optional<Tls> tls(CommandContext context) {
+    if (secret != null) {
+      if (authorities != null || certificate != null || key != null) {
+        throw WeirException.invalid("give either --secret or the --tls options");
+      }
+      return Optional.of(Tls.ofSecret(secret));
+    }
+    Optional<Path> certificateFile = path(context, certificate, CERTIFICATE);
+    Optional<Path> keyFile = path(context, key, KEY);
+    if (certificateFile.isPresent() != keyFile.isPresent()) {
+      throw WeirException.invalid("--tls-certificate and --tls-key must be given together");
+    }
+    Optional<Tls> trusting = path(context, authorities, AUTHORITIES).map(Tls::trusting);
+    return certificateFile.isPresent()
+        ? trusting.map(tls -> tls.withCertificate(certificateFile.get(), keyFile.orElseThrow()))
+        : trusting.or(() -> secretFile(context, null).map(Tls::ofSecret));
+  }
+
+  /** Returns the given secret file, or else that of the environment. */
+  public static Optional<Path> secretFile(CommandContext context, @Nullable Path given) {
+    return path(context, given, SECRET).filter(file -> !file.toString().isEmpty());
   }
 
   private static Optional<Path> path(
@@ -81,7 +100,8 @@ public final class SecurityOptions {
 
   /** Returns the given options for use in a suggested command, each with a leading space. */
   public String asGiven() {
-    return formatOption("--tls-ca", authorities)
+    return formatOption("--secret", secret)
+        + formatOption("--tls-ca", authorities)
         + formatOption("--tls-certificate", certificate)
         + formatOption("--tls-key", key)
         + formatOption("--token-file", token);

@@ -1,0 +1,59 @@
+package dev.weir.node.foundation.auth;
+
+import dev.weir.client.tls.Tls;
+import dev.weir.node.foundation.config.Settings;
+import java.util.Optional;
+
+/**
+ * How the CQL endpoint protects the drivers' connections. Peers use the node's TLS on the same
+ * port.
+ *
+ * @param tls empty if drivers connect in plaintext
+ */
+public record EndpointSecurity(Mode mode, Optional<DriverTls> tls) {
+
+  static final EndpointSecurity NONE = new EndpointSecurity(Mode.NONE, Optional.empty());
+
+  /** The setting that decides about the drivers' TLS. */
+  public enum Mode {
+    /** Plaintext by default, for loopback and closed test networks. */
+    NONE,
+    /** {@code cql.plaintext}. */
+    PLAINTEXT,
+    /** {@code server.tls.certificate}. */
+    NODE_CERTIFICATE,
+    /** {@code cql.tls.certificate}. */
+    OWN_CERTIFICATE
+  }
+
+  static EndpointSecurity read(Settings settings, Optional<Tls> ofNode) {
+    settings.bothOrNeither(SecurityConfig.ENDPOINT_CERTIFICATE, SecurityConfig.ENDPOINT_KEY);
+    boolean hasCertificate = settings.get(SecurityConfig.ENDPOINT_CERTIFICATE).isPresent();
+    boolean hasAuthorities = settings.get(SecurityConfig.DRIVER_AUTHORITIES).isPresent();
+    Optional<DriverTls> tls = DriverTls.read(settings, ofNode);
+    if (settings.get(SecurityConfig.PLAINTEXT)) {
+      if (hasCertificate || hasAuthorities) {
+        settings.reject(SecurityConfig.PLAINTEXT, "set either cql.plaintext or cql.tls");
+      }
+      return new EndpointSecurity(Mode.PLAINTEXT, Optional.empty());
+    }
+    if (hasAuthorities && !hasCertificate && settings.get(SecurityConfig.SECRET).isPresent()) {
+      settings.reject(
+          SecurityConfig.DRIVER_AUTHORITIES, "also set cql.tls.certificate and cql.tls.key");
+    }
+    return tls.isEmpty()
+        ? NONE
+        : new EndpointSecurity(hasCertificate ? Mode.OWN_CERTIFICATE : Mode.NODE_CERTIFICATE, tls);
+  }
+
+  /** Whether the endpoint has a setting of its own, which lets it listen beyond loopback. */
+  public boolean isExplicit() {
+    return mode == Mode.PLAINTEXT || mode == Mode.OWN_CERTIFICATE;
+  }
+
+  /** Whether a driver needs a client certificate if the database asks for no login. */
+  public boolean demandsIdentity() {
+    return mode == Mode.NODE_CERTIFICATE
+        || tls.filter(drivers -> drivers.tls().hasAuthorities()).isPresent();
+  }
+}

@@ -1,0 +1,77 @@
+package dev.weir.node.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.weir.node.foundation.auth.SecretFile;
+import dev.weir.node.foundation.config.ConfigException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class NetworkConfigCheckTest {
+  @TempDir static Path directory;
+
+  @BeforeAll
+  static void create() {
+    SecretFile.create(directory.resolve("secret"));
+  }
+
+  private static NodeConfig read(String settings) {
+    Map<String, String> flags = new HashMap<>();
+    String expanded =
+        settings
+            .replace("TIER", "MEMBERS SECRET listen=HOST:7400 cluster.listen=HOST:7500")
+            .replace("MEMBERS", "cluster.discovery=static cluster.members=192.0.2.2:7500")
+            .replace("SECRET", "secret-file=PEM")
+            .replace("HOST", "192.0.2.1");
+    for (String setting : expanded.split(" ", -1)) {
+      String[] parts = setting.split("=", 2);
+      flags.put(parts[0], parts[1].replace("PEM", directory.resolve("secret").toString()));
+    }
+    return NodeConfig.read(Optional.empty(), Map.of(), flags);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "admin.listen=HOST:7480 cql.plaintext=true, admin.listen, weir secret create",
+    "SECRET cql.listen=HOST:9142, cql.listen, cql.plaintext: true",
+    "SECRET server.tls.authorities=PEM, secret-file, either",
+    "SECRET cql.tls.authorities=PEM, cql.tls.authorities, cql.tls.certificate",
+    "cql.plaintext=true cql.tls.certificate=PEM cql.tls.key=PEM, cql.plaintext, either",
+    "secret-file=absent, secret-file, cannot be read",
+    "TIER cluster.listen=127.0.0.1:7500, cluster.listen, set host",
+    "TIER listen=127.0.0.1:7400, listen, set host",
+    "TIER secret-file= insecure=true cql.listen=HOST:9142 cql.plaintext=true, secret-file, peers",
+  })
+  void mistake_isOneProblemWithAdvice(String settings, String key, String advice) {
+    assertThatThrownBy(() -> read(settings))
+        .isInstanceOfSatisfying(
+            ConfigException.class,
+            e ->
+                assertThat(e.problems())
+                    .singleElement()
+                    .asString()
+                    .startsWith(key + " = ")
+                    .contains(advice));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "cql.listen=HOST:9142 cql.plaintext=true, cql.plaintext",
+    "cql.listen=HOST:9142 cql.tls.certificate=PEM cql.tls.key=PEM, ''",
+    "SECRET cql.listen=127.0.0.1:9142, ''",
+    "TIER cql.listen=127.0.0.1:9142, admin.listen cql.listen",
+  })
+  void validPorts_mayHaveWarnings(String settings, String keys) {
+    List<String> warned =
+        ConfigWarnings.ofPorts(read(settings)).stream().map(line -> line.split(":", 2)[0]).toList();
+    assertThat(String.join(" ", warned)).isEqualTo(keys);
+  }
+}
