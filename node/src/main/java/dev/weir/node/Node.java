@@ -7,6 +7,7 @@ import dev.weir.node.admin.AdminServer;
 import dev.weir.node.admin.CqlView;
 import dev.weir.node.admin.ReadinessCheck;
 import dev.weir.node.admin.RecentRequests;
+import dev.weir.node.config.ConfigWarnings;
 import dev.weir.node.config.NodeConfig;
 import dev.weir.node.config.NodePlatform;
 import dev.weir.node.cql.CqlEndpoint;
@@ -343,6 +344,7 @@ public final class Node implements AutoCloseable {
         config.identity().region(),
         config.isProxy() ? cqlAddress.orElseThrow() : address,
         adminAddress);
+    ConfigWarnings.ofPorts(config).forEach(log::warn);
     if (config.insecure()) {
       log.warn(
           "insecure: true: unprotected ports allow every request; use this in closed"

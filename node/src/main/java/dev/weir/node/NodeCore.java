@@ -403,8 +403,8 @@ public final class NodeCore implements AutoCloseable {
     return pipeline.hotChannels();
   }
 
-  boolean hasEndpoint() {
-    return config.cql().isPresent();
+  NodeConfig config() {
+    return config;
   }
 
   Membership membership() {

@@ -96,7 +96,12 @@ final class NodeOperations implements AdminOperations {
         status.members().stream().map(member -> view(member, status)).toList(),
         Optional.of(monitor.database()),
         Optional.of(monitor.traffic()),
-        core.decision().map(DecisionOperations::view));
+        core.decision().map(DecisionOperations::view),
+        status
+            .member(identity.node())
+            .filter(_ -> core.config().isProxy())
+            .flatMap(MemberStatus::cql)
+            .map(NodeAddress::toString));
   }
 
   private static EpochView view(Epoch epoch) {

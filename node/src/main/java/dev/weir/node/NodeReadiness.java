@@ -50,7 +50,7 @@ final class NodeReadiness {
     long nodes =
         store
             .topology()
-            .filter(_ -> core.hasEndpoint())
+            .filter(_ -> core.config().cql().isPresent())
             .map(DatabaseTopology::answeringNodes)
             .orElse(0L);
     return NodeStatusSampler.ownProblem(store)

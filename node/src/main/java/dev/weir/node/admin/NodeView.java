@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param traffic empty from an older node
  * @param decision where {@code LOCAL_*} statements run; empty without {@code cql.failover: auto} or
  *     {@code region}
+ * @param proxy the address for drivers if the node is a proxy, and else empty
  */
 public record NodeView(
     String node,
@@ -28,7 +29,8 @@ public record NodeView(
     List<MemberView> members,
     Optional<RegionView.Database> database,
     Optional<TrafficView> traffic,
-    Optional<DecisionView> decision) {
+    Optional<DecisionView> decision,
+    Optional<String> proxy) {
 
   public NodeView {
     checks = List.copyOf(checks);

@@ -41,8 +41,9 @@ public record ClusterConfig(
   public static final ConfigKey<NodeAddress> LISTEN =
       KEYS.address("cluster.listen", "127.0.0.1:7500", 65_535 - WATCH_OFFSET)
           .help(
-              "The address for the region's cluster. The node also uses the port 100 above"
-                  + " it. Beyond loopback it needs cluster.tls or server.tls.authorities.");
+              "The address for the region's cluster. The node also uses the port 100 above it."
+                  + " Beyond loopback it needs secret-file, cluster.tls or"
+                  + " server.tls.authorities.");
   private static final ConfigKey<List<NodeAddress>> MEMBERS =
       KEYS.addresses(
               "cluster.members",

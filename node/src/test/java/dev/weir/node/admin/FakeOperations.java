@@ -74,6 +74,7 @@ public final class FakeOperations implements AdminOperations {
   }
 
   public volatile Optional<DecisionView> decision = Optional.empty();
+  public volatile Optional<String> proxy = Optional.empty();
 
   @Override
   public List<ReadinessCheck> checks() {
@@ -93,7 +94,8 @@ public final class FakeOperations implements AdminOperations {
         members,
         database,
         traffic,
-        decision);
+        decision,
+        proxy);
   }
 
   @Override

@@ -8,34 +8,61 @@ import java.util.Map;
 
 /** Tells the user where a started node listens, and how it is protected. */
 record ReadyLines(NodeConfig config, Node node) {
+  private static final String UNENCRYPTED = "CQL is not encrypted; the other ports are ";
+
   void print(Output output) {
     if (output.isJson()) {
       Map<String, Object> ready = new LinkedHashMap<>();
       ready.put("ready", true);
       ready.put("node", config.identity().node().toString());
       ready.put("region", config.identity().region().toString());
-      ready.put("listen", node.address().toString());
+      if (!config.isProxy()) {
+        ready.put("listen", node.address().toString());
+      }
       ready.put("admin", node.adminAddress().toString());
       node.cqlAddress().ifPresent(address -> ready.put("cql", address.toString()));
       output.json(ready);
     }
+    String console =
+        "%s://%s/".formatted(config.isEncrypted() ? "https" : "http", node.adminAddress());
+    if (config.isProxy()) {
+      output.line(
+          "ready: %s serves CQL at %s, for data centre %s"
+              .formatted(
+                  config.identity().node(), node.cqlAddress().orElseThrow(), node.datacenter()));
+    } else {
+      output.line(
+          "ready: node %s of region %s serves clients at %s, operators at %sreadyz?verbose"
+              .formatted(
+                  config.identity().node(), config.identity().region(), node.address(), console));
+      node.cqlAddress()
+          .ifPresent(address ->
+              output.line(
+                  "  CQL endpoint at %s; weir cql report shows its figures".formatted(address)));
+    }
     output.line(
-        "ready: node %s of region %s serves clients at %s, operators at %s://%s/readyz?verbose"
-            .formatted(
-                config.identity().node(),
-                config.identity().region(),
-                node.address(),
-                config.isEncrypted() ? "https" : "http",
-                node.adminAddress()));
-    node.cqlAddress()
-        .ifPresent(address ->
-            output.line(
-                "  CQL endpoint at %s; weir cql report shows its figures".formatted(address)));
-    output.line(
-        config.insecure()
-            ? "  insecure: no encryption, no authentication; for closed test networks only"
-            : config.isProtected()
-                ? "  protected by TLS and authentication"
-                : "  reachable only from this machine (loopback); see docs/operations/security.md");
+        "  console at "
+            + console
+            + (config.isProtected() ? ", with a token from weir token issue" : ""));
+    output.line("  " + (config.cql().isPresent() ? endpointProtection() : "") + protection());
+  }
+
+  /** Empty if the endpoint is protected like the other ports. */
+  private String endpointProtection() {
+    return switch (config.security().endpoint().mode()) {
+      case NODE_CERTIFICATE -> "";
+      case NONE -> config.isEncrypted() ? UNENCRYPTED : "";
+      case PLAINTEXT -> UNENCRYPTED;
+      case OWN_CERTIFICATE -> "CQL uses TLS; the other ports are ";
+    };
+  }
+
+  private String protection() {
+    if (config.insecure()) {
+      return "insecure: no encryption, no authentication; for closed test networks only";
+    }
+    return config.isProtected()
+        ? "protected by TLS and authentication"
+        : "reachable only from this machine (loopback); see docs/operations/security.md";
   }
 }

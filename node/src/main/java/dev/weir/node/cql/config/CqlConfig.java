@@ -63,8 +63,8 @@ public record CqlConfig(
   public static final ConfigKey<Optional<NodeAddress>> LISTEN =
       KEYS.optionalAddress("cql.listen")
           .help(
-              "The address for CQL drivers, such as 127.0.0.1:9142. If empty, the node has no CQL"
-                  + " endpoint. Beyond loopback it needs the same protection as listen.");
+              "The address for CQL drivers, such as 127.0.0.1:9142. If empty, only a proxy has a"
+                  + " CQL endpoint. Beyond loopback it needs TLS or cql.plaintext.");
   public static final ConfigKey<Optional<NodeAddress>> ADVERTISE =
       KEYS.optionalAddress("cql.advertise")
           .help(

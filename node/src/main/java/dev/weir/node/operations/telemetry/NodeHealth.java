@@ -26,7 +26,7 @@ record NodeHealth(DatabaseState database, String problem) {
       case HALF_OPEN -> new DatabaseState(Condition.DOWN, "answers again, and is being probed");
       case RETURNING ->
           new DatabaseState(
-              Condition.RECOVERING, "back for " + local.trafficPercent() + " % of the channels");
+              Condition.RECOVERING, "back for " + local.trafficPercent() + " % of the partitions");
     };
   }
 

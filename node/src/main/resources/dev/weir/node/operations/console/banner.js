@@ -43,7 +43,8 @@ export function render(data) {
   show(byId('deployment'), 'Weir ', name && el('span', {}, name));
   show(byId('asked'), `as ${page.node} in ${page.region} sees it`);
   show(byId('footer'), 'Read only. Times are UTC.',
-    location.protocol === 'https:' && ' Copied commands take credentials from $WEIR_TLS_CA and $WEIR_TOKEN_FILE.');
+    location.protocol !== 'https:' ? ' This port has no login: any program that reaches it can change rules.'
+      : ' Copied commands take credentials from $WEIR_SECRET_FILE, or $WEIR_TLS_CA and $WEIR_TOKEN_FILE.');
 
   const more = advice.length - MAX_FINDINGS;
   show(byId('advice-title'), badge(...verdict(data)));

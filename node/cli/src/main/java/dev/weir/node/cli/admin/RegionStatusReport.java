@@ -198,17 +198,41 @@ final class RegionStatusReport implements WatchOption.Snapshot {
         seen.members().stream()
             .filter(member -> member.present() && health(member).equals(READY))
             .count();
+    String ranges =
+        seen.epoch()
+            .map(epoch -> "epoch %s, %d ranges, ".formatted(epoch, seen.ranges()))
+            .orElse("no range table yet, ");
+    boolean proxies = seen.proxy().isPresent();
     String head =
-        "region %s: %s, %d of %d members healthy"
-            .formatted(
-                seen.region(),
-                seen.epoch()
-                    .map(epoch -> "epoch %s, %d ranges".formatted(epoch, seen.ranges()))
-                    .orElse("no range table yet"),
-                healthy,
-                present);
+        "region %s: %s%d of %d members healthy"
+            .formatted(seen.region(), proxies ? "" : ranges, healthy, present);
     output.line(isHealthy() ? output.style().green(head) : output.style().red(head));
     summary().print(output);
+    (proxies ? proxyTable() : memberTable()).print(output);
+    if (!remoteRegions.isEmpty()) {
+      output.line("");
+      RegionFormatter.printRemoteRegions(output, remoteRegions);
+    }
+    seen.decision().ifPresent(decision -> RegionFormatter.printSteps(output, decision));
+    for (String warning : warnings()) {
+      output.line(output.style().bold(output.style().red(warning)));
+    }
+  }
+
+  private TextTable proxyTable() {
+    TextTable table = TextTable.of("NODE", "CQL", "ADMIN", "STATE", "HEALTH");
+    for (MemberView member : seen.members()) {
+      table.row(
+          member.node(),
+          view(member).flatMap(NodeView::proxy).orElse("-"),
+          member.admin(),
+          state(member),
+          health(member));
+    }
+    return table;
+  }
+
+  private TextTable memberTable() {
     TextTable table =
         TextTable.of("NODE", "ADDRESS", "STATE", "HEALTH", "OWNED", "STANDBY", "WEIGHT", "ROLE");
     for (MemberView member : seen.members()) {
@@ -222,15 +246,7 @@ final class RegionStatusReport implements WatchOption.Snapshot {
           member.weight(),
           isCoordinator(member) ? "coordinator" : "");
     }
-    table.print(output);
-    if (!remoteRegions.isEmpty()) {
-      output.line("");
-      RegionFormatter.printRemoteRegions(output, remoteRegions);
-    }
-    seen.decision().ifPresent(decision -> RegionFormatter.printSteps(output, decision));
-    for (String warning : warnings()) {
-      output.line(output.style().bold(output.style().red(warning)));
-    }
+    return table;
   }
 
   private Map<String, Object> json() {

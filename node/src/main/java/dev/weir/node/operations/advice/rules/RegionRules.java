@@ -132,7 +132,7 @@ final class RegionRules {
         .map(link ->
             Rule.CLOCK_OFFSET.advice(
                 region.region(),
-                "Two regions' clocks differ, so their messages sort in the wrong order. Check time"
+                "Two regions' clocks differ, so their writes sort in the wrong order. Check time"
                     + " synchronisation in both.",
                 "The clock of %s is %,d ms %s, ± %,d ms."
                     .formatted(
