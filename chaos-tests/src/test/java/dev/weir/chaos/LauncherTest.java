@@ -162,7 +162,7 @@ class LauncherTest {
     Map<String, String> cache = Map.of("XDG_CACHE_HOME", directory.toString());
     String option =
         run(cache, "proxy").stream().filter(word -> word.endsWith(".jsa")).findAny().orElseThrow();
-    Path archive = Files.createFile(Path.of(option.substring(option.indexOf('=') + 1)));
+    Path archive = Files.writeString(Path.of(option.substring(option.indexOf('=') + 1)), "classes");
     assertThat(run(cache, "proxy")).contains(option);
     assertThat(archive).exists();
 

@@ -62,6 +62,9 @@ final class DatabaseWait implements AutoCloseable {
    */
   private static final Duration REPLICA_WAIT = Duration.ofSeconds(10);
 
+  /** Spares a database that lacks replicas, because each try logs in to all its nodes. */
+  private static final Duration KEYSPACE_PAUSE = Duration.ofSeconds(4);
+
   private final NodeConfig config;
   private final Ground ground;
   private final EventLoops loops;
@@ -173,14 +176,18 @@ final class DatabaseWait implements AutoCloseable {
     try {
       open();
     } catch (WeirException e) {
-      // A starting database refuses logins and lacks tables for a moment, which must not take a
-      // whole region out of service.
-      store.setRefusal(
-          Optional.of(e.getMessage()).filter(_ -> !TRANSIENT_ERRORS.contains(e.code())));
-      logOnce(e);
-      if (e.code() != ErrorCode.DATABASE_UNREACHABLE) {
-        tryServingCql(e);
+      boolean answers =
+          e.code() != ErrorCode.DATABASE_UNREACHABLE
+              || store.topology().filter(known -> known.answeringNodes() > 0).isPresent();
+      if (answers && tryServingCql(e)) {
+        LockSupport.parkNanos(KEYSPACE_PAUSE.toNanos());
+      } else {
+        // A starting database refuses logins and lacks tables for a moment, which must not take a
+        // whole region out of service.
+        store.setRefusal(
+            Optional.of(e.getMessage()).filter(_ -> !TRANSIENT_ERRORS.contains(e.code())));
       }
+      logOnce(e);
     }
   }
 

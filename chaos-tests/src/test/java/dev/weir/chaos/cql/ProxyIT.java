@@ -141,6 +141,12 @@ class ProxyIT {
           "ALTER KEYSPACE chat WITH replication = {'class': 'NetworkTopologyStrategy', 'eu': 1}");
       await().atMost(SOON).until(() -> get(node, "/storage").statusCode() == 200);
       assertThat(read(node)).isEqualTo("[tea]");
+      assertThat(get(node, "/metrics").body().lines())
+          .as("no gauge of a failed try")
+          .filteredOn(line -> line.startsWith("weir_database_session_connected_nodes"))
+          .isNotEmpty()
+          .allMatch(line -> line.endsWith(" 1.0"))
+          .hasSizeLessThanOrEqualTo(Runtime.getRuntime().availableProcessors());
     }
   }
 

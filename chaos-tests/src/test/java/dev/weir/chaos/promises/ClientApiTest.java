@@ -78,7 +78,11 @@ class ClientApiTest {
           new Seal(
               "2026-12-31",
               1125,
-              "66222988414686cfef914509e410ce3b9d4328b35c505af1d1bc7b8dc8efb2f5"));
+              "66222988414686cfef914509e410ce3b9d4328b35c505af1d1bc7b8dc8efb2f5"),
+          new Seal(
+              "2027-01-01, proxy",
+              1126,
+              "ef56fad341c67316de2e15c7e2d6ee6ade66cbc01252ff9314c49cc536c7fe5a"));
 
   @Test
   void releasedApi_isStillThere() throws Exception {

@@ -98,7 +98,11 @@ class CommandsTest {
           new Seal(
               "2027-01-01",
               1242,
-              "654af5e001a111528cfbb14eab0da0b1a34ecec168dbade8a449142dd8a07cec"));
+              "654af5e001a111528cfbb14eab0da0b1a34ecec168dbade8a449142dd8a07cec"),
+          new Seal(
+              "2027-01-01, proxy",
+              1322,
+              "d7b885e694d00f4a8ac77277bb7cc9b7f5ef9c38bb127c7d45d6929935d41af9"));
 
   private final Set<String> lines = new LinkedHashSet<>();
 

@@ -79,7 +79,11 @@ class ConfigKeysTest {
           new Seal(
               "2027-01-01",
               148,
-              "43c71b620ac1bca2f37783642b499b3af4eebd5be1ed0eeb0d658f0b73f35ed0"));
+              "43c71b620ac1bca2f37783642b499b3af4eebd5be1ed0eeb0d658f0b73f35ed0"),
+          new Seal(
+              "2027-01-01, proxy",
+              159,
+              "d7afc316fdd5eaa525f5013dfd46653450572934c8c32adc26e7bcda35295996"));
 
   /** Such as {@code text, json}, or {@code true or false}. */
   private static final Pattern CHOICE = Pattern.compile("[a-z-]+((, | or )[a-z-]+)+");

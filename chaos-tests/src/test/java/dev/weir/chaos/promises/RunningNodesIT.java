@@ -85,7 +85,11 @@ class RunningNodesIT {
           new Seal(
               "2027-01-01",
               689,
-              "b3692f2666b48d5f102918d823cc504d77ead32711c4080df5895ea0d5762b19"));
+              "b3692f2666b48d5f102918d823cc504d77ead32711c4080df5895ea0d5762b19"),
+          new Seal(
+              "2027-01-01, proxy",
+              708,
+              "2d1b39b3efa1153e22f5262604612a5154ee99c607d340574f95f8f32b7582ef"));
   private static final ReleasedList ROUTES =
       ReleasedList.named(
           "http.txt",
@@ -138,7 +142,11 @@ class RunningNodesIT {
           new Seal(
               "2027-01-01",
               633,
-              "22bf973dfda8107e66bf2dbdd040a848b7a0a698fca9bbaffed5de37d069381d"));
+              "22bf973dfda8107e66bf2dbdd040a848b7a0a698fca9bbaffed5de37d069381d"),
+          new Seal(
+              "2027-01-01, proxy",
+              647,
+              "f7048eeda4a40243101abdd4ca5b83fb02b2b9b1620d53f271f36a6a932e0a6b"));
   private static final ReleasedList METRICS =
       ReleasedList.named(
           "metrics.txt",

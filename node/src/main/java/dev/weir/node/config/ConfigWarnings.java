@@ -70,6 +70,10 @@ public final class ConfigWarnings {
   /** Returns one line per warning about the node's ports. Blocks while it resolves host names. */
   public static List<String> ofPorts(NodeConfig config) {
     List<String> lines = new ArrayList<>();
+    if (NetworkConfigCheck.isHiddenFromMembers(
+        config.advertise().orElse(config.server().listen()), config.cluster())) {
+      lines.add("listen: members on other hosts cannot reach a loopback address; set host");
+    }
     if (NetworkConfigCheck.isHiddenFromMembers(config.adminListen(), config.cluster())) {
       lines.add(
           "admin.listen: commands on other hosts cannot reach a loopback address, so they cannot"
@@ -77,6 +81,11 @@ public final class ConfigWarnings {
     }
     if (config.cql().isPresent()) {
       CqlConfig cql = config.cql().get();
+      if (demandsUncheckableCertificates(config)) {
+        lines.add(
+            "database.tls.certificate: drivers need a client certificate too, so all are refused;"
+                + " set cql.tls.certificate and cql.tls.authorities");
+      }
       // This is valid for a sidecar, whose drivers run on the same host.
       if (NetworkConfigCheck.isHiddenFromMembers(
           cql.advertise().orElse(cql.listen()), config.cluster())) {
@@ -92,6 +101,18 @@ public final class ConfigWarnings {
       }
     }
     return List.copyOf(lines);
+  }
+
+  private static boolean demandsUncheckableCertificates(NodeConfig config) {
+    EndpointSecurity endpoint = config.security().endpoint();
+    return config
+            .store()
+            .connection()
+            .tls()
+            .flatMap(database -> database.tls().expiry())
+            .isPresent()
+        && (config.isProtected() || endpoint.isExplicit())
+        && endpoint.tls().filter(drivers -> drivers.tls().hasAuthorities()).isEmpty();
   }
 
   private List<String> find() {

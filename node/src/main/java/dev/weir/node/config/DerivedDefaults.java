@@ -84,7 +84,16 @@ public final class DerivedDefaults {
     if (TIER_KEYS.stream().anyMatch(settings::isSet)) {
       settings.setDefault(NodeConfig.HOST, host);
     }
-    settings.setDefault(NodeConfig.ID, idOf(settings.get(CqlConfig.ADVERTISE).orElse(listen)));
+    NodeAddress shown = settings.get(CqlConfig.ADVERTISE).orElse(listen);
+    // Proxies beside their applications all serve CQL on loopback, and differ only in host.
+    settings.setDefault(
+        NodeConfig.ID,
+        idOf(
+            settings
+                .get(NodeConfig.HOST)
+                .filter(_ -> shown.equals(listen))
+                .map(own -> new NodeAddress(own, listen.port()))
+                .orElse(shown)));
     settings.setDefault(NodeConfig.REGION, "local");
   }
 

@@ -102,16 +102,9 @@ final class NetworkConfigCheck {
   }
 
   private void checkReachableByMembers() {
-    rejectLoopback(ClusterConfig.LISTEN, cluster.listen());
-    rejectLoopback(
-        config.advertise().isPresent() ? NodeConfig.ADVERTISE : ServerConfig.LISTEN,
-        config.advertise().orElse(listen));
-  }
-
-  private void rejectLoopback(ConfigKey<?> key, NodeAddress address) {
-    if (isHiddenFromMembers(address, cluster)) {
+    if (isHiddenFromMembers(cluster.listen(), cluster)) {
       settings.reject(
-          key,
+          ClusterConfig.LISTEN,
           "members on other hosts cannot reach a loopback address: set host, or this key, to an"
               + " address of this host");
     }

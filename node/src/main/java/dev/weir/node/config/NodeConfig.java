@@ -92,7 +92,7 @@ public record NodeConfig(
               NodeId::new)
           .help(
               "The node's name. Must be unique across all regions. A proxy's default contains its"
-                  + " CQL address.");
+                  + " address.");
   static final ConfigKey<Region> REGION =
       KEYS.parsed("region", "eu", "lower-case letters, digits and hyphens, at most 32", Region::new)
           .help(

@@ -216,10 +216,10 @@ final class FailoverStatement<T> {
     return route.eachQuorum()
         && !route.isLocal()
         && !work.isWrite()
-        && work.reach() != Reach.LWT
-        && shared.decision().allowsFallbacks()
         && context.local().isDown()
-        && context.ticker().nanos() - waitingNanos >= EACH_QUORUM_PATIENCE.toNanos();
+        && context.ticker().nanos() - waitingNanos >= EACH_QUORUM_PATIENCE.toNanos()
+        && shared.routes().of(work, shared.decision().current()).stream()
+            .anyMatch(other -> other.notice() == Notice.FALLBACK);
   }
 
   /** Whether a route waits for the failed local database, and a better one is open. */
@@ -296,7 +296,8 @@ final class FailoverStatement<T> {
       return giveUp("this node does not know its region's decision, so the sender serves");
     }
     Route route = best(modeLease);
-    while (route != null && shared.routes().skips(route, work, modeLease)) {
+    while (route != null
+        && (shouldFallBack(route) || shared.routes().skips(route, work, modeLease))) {
       failed.add(route);
       route = best(modeLease);
     }

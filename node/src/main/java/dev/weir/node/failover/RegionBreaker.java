@@ -242,7 +242,7 @@ final class RegionBreaker {
       percent = next;
       move(
           next == 100 ? BreakerState.CLOSED : BreakerState.RETURNING,
-          next + " % of the channels are back");
+          next + " % of the partitions are back");
     }
   }
 
@@ -255,7 +255,7 @@ final class RegionBreaker {
       percent = gradualReturn.share(nowNanos);
       move(
           BreakerState.RETURNING,
-          "%d probes in a row were good, %d %% of the channels are back"
+          "%d probes in a row were good, %d %% of the partitions are back"
               .formatted(GOOD_PROBES, percent));
     }
   }

@@ -1,5 +1,6 @@
 package dev.weir.node.store;
 
+import com.datastax.oss.driver.api.core.NoNodeAvailableException;
 import com.datastax.oss.driver.api.core.servererrors.QueryValidationException;
 import dev.weir.messages.Answer;
 import dev.weir.messages.Call;
@@ -106,10 +107,14 @@ public final class ProxyStore extends NodeStore {
     return answer
         .thenApply(_ -> true)
         .exceptionallyCompose(failure ->
-            database.refusal().isPresent()
-                    || DriverErrors.rootOf(failure) instanceof QueryValidationException
+            isRefusal(DriverErrors.rootOf(failure), database)
                 ? CompletableFuture.completedFuture(true)
                 : CompletableFuture.failedFuture(failure));
+  }
+
+  private static boolean isRefusal(Throwable error, DatabaseTopology database) {
+    return error instanceof QueryValidationException
+        || (error instanceof NoNodeAvailableException && database.refusal().isPresent());
   }
 
   @Override

@@ -73,6 +73,15 @@ class DerivedDefaultsTest {
   }
 
   @Test
+  void proxyBesideItsApplication_isNamedAfterItsHost() {
+    assertThat(
+            read(Map.of("messages", "false", "cql.listen", "127.0.0.1:9142", "host", "127.0.0.9"))
+                .identity()
+                .node())
+        .hasToString("proxy-127.0.0.9");
+  }
+
+  @Test
   void hostWithAPort_isRefused() {
     assertThatThrownBy(() -> read(Map.of("host", "127.0.0.9:7400")))
         .hasMessageContaining("without a port");

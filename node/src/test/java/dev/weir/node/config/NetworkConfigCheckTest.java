@@ -47,7 +47,6 @@ class NetworkConfigCheckTest {
     "cql.plaintext=true cql.tls.certificate=PEM cql.tls.key=PEM, cql.plaintext, either",
     "secret-file=absent, secret-file, cannot be read",
     "TIER cluster.listen=127.0.0.1:7500, cluster.listen, set host",
-    "TIER listen=127.0.0.1:7400, listen, set host",
     "TIER secret-file= insecure=true cql.listen=HOST:9142 cql.plaintext=true, secret-file, peers",
   })
   void mistake_isOneProblemWithAdvice(String settings, String key, String advice) {
@@ -67,6 +66,9 @@ class NetworkConfigCheckTest {
     "cql.listen=HOST:9142 cql.plaintext=true, cql.plaintext",
     "cql.listen=HOST:9142 cql.tls.certificate=PEM cql.tls.key=PEM, ''",
     "SECRET cql.listen=127.0.0.1:9142, ''",
+    "TIER listen=127.0.0.1:7400, listen admin.listen",
+    "cql.listen=127.0.0.1:9142 SECRET database.tls.authorities=PEM database.tls.certificate=PEM"
+        + " database.tls.key=PEM, database.tls.certificate",
     "TIER cql.listen=127.0.0.1:9142, admin.listen cql.listen",
   })
   void validPorts_mayHaveWarnings(String settings, String keys) {

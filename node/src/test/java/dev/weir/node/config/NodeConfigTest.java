@@ -53,7 +53,8 @@ class NodeConfigTest {
         .hasSameSizeAs(NodeConfig.FIRST_KEYS);
     assertThat(read(yaml, Map.of()))
         .isEqualTo(NodeConfig.read(Optional.empty(), Map.of(), Map.of()));
-    assertThat(yaml).contains("  # The database user. If empty, the node does not log in.\n");
+    assertThat(yaml)
+        .contains("  # START HERE. The database user. If empty, the node does not log in.\n");
   }
 
   @Test

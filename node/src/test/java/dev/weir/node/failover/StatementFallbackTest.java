@@ -75,6 +75,17 @@ class StatementFallbackTest {
   }
 
   @Test
+  void raisedReadsWithoutAPermit_fallBackToo() {
+    begin(RoutingMode.BOTH);
+    node.probeBehaviour = FailoverFixture.ProbeBehaviour.FAILING;
+    node.pass(3_000);
+    var reads = IntStream.range(0, 100).mapToObj(_ -> start(Kind.READ)).toList();
+    node.pass(1_100);
+
+    assertThat(reads.getLast().routes).containsExactly("us");
+  }
+
+  @Test
   void regionThatIsDeclaredLost_getsNoFallback() {
     begin(RoutingMode.BOTH);
     node.lost = true;

@@ -45,7 +45,7 @@ final class SecretCommand extends CommandGroup {
       context.output().line("SHA-256 fingerprint, as browsers show it: " + fingerprint);
       context
           .output()
-          .note("Copy it to each node's host, and name it with --secret or $WEIR_SECRET_FILE.");
+          .line("Copy it to each node's host, and name it with --secret or $WEIR_SECRET_FILE.");
       return ExitStatus.OK;
     }
   }

@@ -6,7 +6,6 @@ import dev.weir.node.cli.command.CliCommand;
 import dev.weir.node.cli.command.CommandContext;
 import dev.weir.node.cli.command.CommandGroup;
 import dev.weir.node.cli.command.ExitStatus;
-import dev.weir.node.cli.command.SecurityOptions;
 import dev.weir.node.foundation.auth.ChannelScope;
 import dev.weir.node.foundation.auth.Permissions;
 import dev.weir.node.foundation.auth.Role;
@@ -19,10 +18,8 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -46,9 +43,9 @@ final class TokenCommand extends CommandGroup {
         "An issuer's key can sign any token. Keep it off the nodes.",
       },
       footer = {
-        "  weir token issue --secret weir.secret --subject ann --role observe     for the console",
         "  openssl genpkey -algorithm ed25519 -out issuer.key",
         "  openssl pkey -in issuer.key -pubout -out issuers.pem       for auth.keys of the nodes",
+        "  weir token issue --key weir.secret --subject ann --role observe     for the console",
         "  weir token issue --key issuer.key --subject api > api.token",
         "  weir token issue --key issuer.key --subject shop --role read --channels 1000..1999",
       })
@@ -57,14 +54,9 @@ final class TokenCommand extends CommandGroup {
     @Option(
         names = "--key",
         paramLabel = "FILE",
-        description = "The issuer's private key, Ed25519 or P-256, in PEM.")
-    private @Nullable Path key;
-
-    @Option(
-        names = "--secret",
-        paramLabel = "FILE",
-        description = "Sign with the nodes' secret file instead (default: $WEIR_SECRET_FILE).")
-    private @Nullable Path secret;
+        required = true,
+        description = "The issuer's private key, Ed25519 or P-256, in PEM, or the secret file.")
+    private Path key = Path.of("issuer.key");
 
     @Option(
         names = "--subject",
@@ -104,7 +96,7 @@ final class TokenCommand extends CommandGroup {
       String id = UUID.randomUUID().toString();
       Instant until = now.plus(life);
       String token =
-          new TokenIssuer(Pem.privateKey(signingKey(context)))
+          new TokenIssuer(Pem.privateKey(key))
               .issue(
                   id, subject, audience, permissions, now.getEpochSecond(), until.getEpochSecond());
       if (context.output().isJson()) {
@@ -120,15 +112,6 @@ final class TokenCommand extends CommandGroup {
       context.output().line(token);
       context.output().note("id %s, valid until %s".formatted(id, until));
       return ExitStatus.OK;
-    }
-
-    private Path signingKey(CommandContext context) {
-      if (key != null && secret != null) {
-        throw WeirException.invalid("give either --secret or --key");
-      }
-      return Optional.ofNullable(key)
-          .or(() -> SecurityOptions.secretFile(context, secret))
-          .orElseThrow(() -> WeirException.invalid("give --secret or --key to sign the token"));
     }
 
     private static Set<Role> parseRoles(String text) {

@@ -40,7 +40,7 @@ class HelpTest {
     assertThat(fixture.run()).isZero();
     assertThat(fixture.out())
         .contains("Usage: weir ")
-        .contains("Messages:\n  history ")
+        .contains("Your own tables:\n  proxy ", "Chat messages:\n  history ")
         .contains("\nHelp:\n  errors ");
     String overview = fixture.out();
     assertThat(fixture.run("help")).isZero();

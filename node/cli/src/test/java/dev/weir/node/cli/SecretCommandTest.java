@@ -81,9 +81,8 @@ class SecretCommandTest {
   }
 
   @Test
-  void token_isSignedWithTheSecretOfTheEnvironment() {
-    weir.environment.put("WEIR_SECRET_FILE", first.toString());
-    assertThat(weir.run("token", "issue", "--subject", "ann")).isZero();
+  void token_isSignedWithTheSecret() {
+    assertThat(weir.run("token", "issue", "--key", first.toString(), "--subject", "ann")).isZero();
     Payload token = Payload.of(weir.out().strip().getBytes(StandardCharsets.US_ASCII));
     assertThat(load(first).authenticator().authenticate(token, Optional.empty()).subject())
         .isEqualTo("ann");

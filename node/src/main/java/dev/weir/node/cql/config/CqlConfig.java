@@ -129,8 +129,8 @@ public record CqlConfig(
           .help(
               "How long the node waits for the database's answer. Schema changes and TRUNCATE get"
                   + " at least two minutes, and a statement with USING TIMEOUT gets that time plus"
-                  + " 2 s. A connection that ignores a heartbeat for half of this timeout is"
-                  + " replaced.");
+                  + " 2 s. A connection that ignores a heartbeat for half of this timeout, or 30 s,"
+                  + " is replaced.");
 
   private static final ConfigKey<Boolean> ALWAYS_VERSION_5 =
       KEYS.flag("cql.always-protocol-5", false)

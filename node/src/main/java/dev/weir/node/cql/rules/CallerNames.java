@@ -41,7 +41,7 @@ public final class CallerNames {
       all.add(name.substring(end + 2, name.length() - 1));
     }
     if (!login.isEmpty()) {
-      all.add(login);
+
       all.add(label(name, login));
     }
   }
@@ -65,6 +65,10 @@ public final class CallerNames {
 
   public boolean isOf(String otherName, String otherLogin) {
     return name.equals(otherName) && login.equals(otherLogin);
+  }
+
+  String login() {
+    return login;
   }
 
   List<String> all() {

@@ -38,6 +38,7 @@ final class RuleIndex {
   private final Map<Long, List<Entry>> byStatement = new HashMap<>();
   private final Map<Long, List<Entry>> byToken = new HashMap<>();
   private final Map<String, List<Entry>> byCaller = new HashMap<>();
+  private final Map<String, List<Entry>> byLogin = new HashMap<>();
   private final Map<String, List<Entry>> byTable = new HashMap<>();
   private final List<Entry> bySubnet = new ArrayList<>();
   private final Set<String> tablesWithPartitions = new HashSet<>();
@@ -69,7 +70,7 @@ final class RuleIndex {
       } else if (!target.statement().isEmpty()) {
         file(byStatement, HexFormat.fromHexDigitsToLong(target.statement()), entry);
       } else if (!target.login().isEmpty()) {
-        file(byCaller, target.login(), entry);
+        file(byLogin, target.login(), entry);
       } else if (entry.subnet().isPresent()) {
         bySubnet.add(entry);
       } else if (!target.caller().isEmpty()) {
@@ -116,6 +117,7 @@ final class RuleIndex {
     for (int i = 0; i < callerNames.all().size(); i++) {
       collect(byCaller.get(callerNames.all().get(i)), fingerprint, callerNames, found);
     }
+    collect(byLogin.get(callerNames.login()), fingerprint, callerNames, found);
     collect(bySubnet, fingerprint, callerNames, found);
     for (int i = 0; i < partitions.size(); i++) {
       Partition partition = partitions.get(i);

@@ -30,7 +30,7 @@ final class StatementStats {
     static final Text NONE = new Text("", List.of(), false);
   }
 
-  private final int[] latencies = new int[LatencyHistogram.BUCKETS];
+  private final long[] latencies = new long[LatencyHistogram.BUCKETS];
   private final BusiestCallers callers = new BusiestCallers(MAX_CALLERS);
   private final Set<String> rules = new TreeSet<>();
   private List<ActiveRule> latestRules = List.of();
@@ -193,7 +193,7 @@ final class StatementStats {
         calls,
         queries,
         databaseNanos,
-        new LatencyHistogram(Arrays.stream(latencies).asLongStream().boxed().toList()),
+        new LatencyHistogram(Arrays.stream(latencies).boxed().toList()),
         errors,
         rows,
         bytes,

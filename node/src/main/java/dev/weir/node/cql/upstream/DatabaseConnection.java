@@ -197,7 +197,7 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
     Duration patience = liveness.hasAnswered() ? link.frozen : link.opening;
     long silence = pools.nanos() - silentSinceNanos;
     boolean asked = heartbeat != null || !liveness.hasAnswered();
-    boolean ignored = asked && silence > pools.limits().requestTimeout().toNanos() / 2;
+    boolean ignored = asked && silence > pools.limits().stallTimeout().toNanos() / 2;
     overdueTicks = ignored || stuck ? overdueTicks + 1 : 0;
     if (overdueTicks >= MIN_TICKS) {
       close(

@@ -72,6 +72,15 @@ public final class DatabasePools implements AutoCloseable {
     /** Above the database's own timeout for TRUNCATE. */
     private static final Duration ADMIN_TIMEOUT = Duration.ofMinutes(2);
 
+    private static final Duration MAX_STALL = Duration.ofMinutes(1);
+
+    /**
+     * How long a connection may stall. A long timeout for statements must not keep a dead one open.
+     */
+    Duration stallTimeout() {
+      return requestTimeout.compareTo(MAX_STALL) < 0 ? requestTimeout : MAX_STALL;
+    }
+
     long timeoutNanos(RequestKind kind) {
       return Math.max(
           requestTimeout.toNanos(), kind == RequestKind.ADMIN ? ADMIN_TIMEOUT.toNanos() : 0);
@@ -158,7 +167,7 @@ public final class DatabasePools implements AutoCloseable {
     nextWarningNanos = ticker.nanos();
     arrivingBytes = new Semaphore(limits.answerBytes());
     coordinators = new Coordinators(database, link.noun, ticker);
-    connector = new DatabaseConnector(database, loops, limits.requestTimeout(), ticker);
+    connector = new DatabaseConnector(database, loops, limits.stallTimeout(), ticker);
     partitions = new Partitions(database.ring(), prepared);
     var seeds = new SplittableRandom(ticker.nanos());
     for (int index = 0; index < loops.count(); index++) {

@@ -236,7 +236,7 @@ final class PooledConnection implements DatabaseConnection.Listener, Handshake.L
     }
     socket.tick(
         handshake.isLoggedIn(),
-        stuck && pools.nanos() - usedNanos > pools.limits().requestTimeout().toNanos());
+        stuck && pools.nanos() - usedNanos > pools.limits().stallTimeout().toNanos());
     if (orphans > MAX_ORPHANS
         || socket.refusesHeartbeats()
         || !pools.coordinators().contains(node)) {

@@ -93,7 +93,10 @@ public final class ConnectErrors {
   public static boolean isOutage(WeirException failure) {
     List<Throwable> causes = causesOf(failure);
     return failure.code() == ErrorCode.DATABASE_UNREACHABLE
-        ? first(causes, AuthenticationException.class::isInstance).isEmpty()
+        ? first(causes, AuthenticationException.class::isInstance)
+            .filter(
+                refusal -> !Refusals.OUTAGE.matcher(String.valueOf(refusal.getMessage())).find())
+            .isEmpty()
         : first(causes, QueryExecutionException.class::isInstance).isPresent();
   }
 

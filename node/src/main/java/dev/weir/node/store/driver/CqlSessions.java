@@ -157,6 +157,7 @@ public final class CqlSessions implements AutoCloseable {
   @Override
   public void close() {
     each.forEach(CqlSession::close);
+    opener.forgetMetrics();
     sockets.close();
     loops.close();
   }

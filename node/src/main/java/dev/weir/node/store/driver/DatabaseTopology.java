@@ -72,6 +72,7 @@ public final class DatabaseTopology {
 
   private Stream<String> refusals() {
     return database.metadata().getNodes().values().stream()
+        .filter(node -> connection().localDatacenter().equals(node.getDatacenter()))
         .flatMap(node -> database.sessions().refusals().of(node).stream());
   }
 

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,10 @@ import org.jspecify.annotations.Nullable;
 final class Refusals {
   private static final Set<Integer> CODES =
       Set.of(ErrorCode.AUTH_ERROR, ErrorCode.UNAUTHORIZED, ErrorCode.INVALID);
+
+  /** A database also fails a login if it lacks the replicas of its roles. */
+  static final Pattern OUTAGE =
+      Pattern.compile("Unable to perform authentication|Cannot achieve consistency|timed out");
 
   /** The error that has ended the latest connection to each node. */
   private final Map<SocketAddress, String> errors = new ConcurrentHashMap<>();
@@ -59,6 +64,7 @@ final class Refusals {
           ((Frame) message).message
                       instanceof com.datastax.oss.protocol.internal.response.Error refusal
                   && CODES.contains(refusal.code)
+                  && !OUTAGE.matcher(refusal.message).find()
                   && context.pipeline().get(ChannelFactory.INIT_HANDLER_NAME) != null
               ? refusal.message
               : null;

@@ -116,8 +116,8 @@ final class SessionOpener {
     }
   }
 
-  /** A session that failed to open leaves stale gauges. */
-  private void forgetMetrics() {
+  /** The driver leaves a closed session's gauges, which keep the whole session in memory. */
+  void forgetMetrics() {
     registry.getMeters().stream()
         .filter(meter -> meter.getId().getName().startsWith(METRIC_PREFIX))
         .forEach(registry::remove);

@@ -187,7 +187,7 @@ class RulesTest {
           10.0.0.5 (shop),     '',                     app,  true
           10.0.0.5 (shop),     '',                     shop, false
           10.0.0.5 (x) as b),  '',                     b),   false
-          10.0.0.5 (shop),     app,                    '',   true
+          10.0.0.5 (shop),     app,                    '',   false
           10.0.0.5 (shop),     10.0.0.5 (shop),        '',   true
           10.0.0.5 (shop),     10.0.0.5 (shop) as app, '',   true
           10.0.0.5 (cafe/1.2), cafe/1.2,               '',   true

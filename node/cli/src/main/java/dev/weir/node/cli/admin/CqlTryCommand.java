@@ -82,7 +82,7 @@ final class CqlTryCommand implements CliCommand {
     if (live) {
       output.line("Point your driver at %s. Ctrl-C stops.".formatted(trial.address()));
       output.line(
-          "Statements: weir cql statements --admin %1$s, or http://%1$s/"
+          "Open %1$s in a browser, or run weir cql statements --admin %1$s"
               .formatted(trial.adminAddress()));
     }
     output.line("");

@@ -95,9 +95,9 @@ public final class RegionCommands extends CommandGroup {
     }
     if (!result.kept()) {
       output.note(
-          "weir: the override is active and sent to the other regions, but the database does not"
-              + " answer. It is stored when the database returns; until then, a restart of all"
-              + " nodes loses it.");
+          "weir: the override is active and sent to the other regions, but is not stored yet. That"
+              + " happens when the database answers; until then, a restart of all nodes loses it."
+              + " Proxies store it only with cql.failover: auto or region.");
     }
   }
 

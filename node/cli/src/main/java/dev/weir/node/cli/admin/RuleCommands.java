@@ -71,8 +71,7 @@ final class RuleCommands extends CommandGroup {
     @Option(
         names = "--caller",
         paramLabel = "NAME",
-        description =
-            "Statements from this IP address, subnet (10.0.0.0/24), application or login.")
+        description = "Statements from this IP address, subnet (10.0.0.0/24) or application.")
     private @Nullable String caller;
 
     @Option(

@@ -27,7 +27,7 @@ final class TrialOptions {
   private static final int ADMIN_PORT = 7480;
 
   private static final Pattern SETTABLE =
-      Pattern.compile("(cql|auth|server\\.tls|database\\.tls)\\..+|insecure");
+      Pattern.compile("(cql|auth|server\\.tls|database\\.tls)\\..+|insecure|admin\\.listen");
 
   @Parameters(
       paramLabel = "DATABASE[:PORT]",
@@ -48,7 +48,9 @@ final class TrialOptions {
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
-      description = "Set a key of cql, auth, server.tls or database.tls, or insecure. Repeatable.")
+      description =
+          "Set a key of cql, auth, server.tls or database.tls, or admin.listen or insecure."
+              + " Repeatable.")
   private Map<String, String> settings = new LinkedHashMap<>();
 
   String database() {
@@ -99,7 +101,7 @@ final class TrialOptions {
     flags.putIfAbsent("cql.protect", CqlView.MEASURE);
     // This port stays closed, so its default must not collide with --listen.
     flags.put("listen", "127.0.0.1:0");
-    flags.put("admin.listen", "127.0.0.1:" + (isAdminPortFree() ? ADMIN_PORT : 0));
+    flags.putIfAbsent("admin.listen", "127.0.0.1:" + (isAdminPortFree() ? ADMIN_PORT : 0));
     return flags;
   }
 

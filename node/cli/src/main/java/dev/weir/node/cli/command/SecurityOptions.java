@@ -84,12 +84,11 @@ public final class SecurityOptions {
     Optional<Tls> trusting = path(context, authorities, AUTHORITIES).map(Tls::trusting);
     return certificateFile.isPresent()
         ? trusting.map(tls -> tls.withCertificate(certificateFile.get(), keyFile.orElseThrow()))
-        : trusting.or(() -> secretFile(context, null).map(Tls::ofSecret));
+        : trusting.or(() -> secretFile(context).map(Tls::ofSecret));
   }
 
-  /** Returns the given secret file, or else that of the environment. */
-  public static Optional<Path> secretFile(CommandContext context, @Nullable Path given) {
-    return path(context, given, SECRET).filter(file -> !file.toString().isEmpty());
+  private static Optional<Path> secretFile(CommandContext context) {
+    return path(context, null, SECRET).filter(file -> !file.toString().isEmpty());
   }
 
   private static Optional<Path> path(

@@ -13,7 +13,7 @@ class CqlTryCommandTest {
   @CsvSource({
     "127.0.0.1:x, the address '127.0.0.1:x'",
     "127.0.0.1:0 --listen 9142, --listen '9142'",
-    "127.0.0.1:0 --listen 0.0.0.0:0, --set insecure=true",
+    "127.0.0.1:0 --listen 0.0.0.0:0, --set cql.plaintext=true",
     "127.0.0.1:0 -u reader, add --password-file",
     "127.0.0.1:0 --password-file missing, needs --username",
     "127.0.0.1:0 -u reader --password-file missing, --password-file 'missing'",

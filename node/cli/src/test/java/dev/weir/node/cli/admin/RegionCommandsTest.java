@@ -176,7 +176,7 @@ class RegionCommandsTest {
     assertThat(status).isZero();
     assertThat(region.node("eu-1").asked.getFirst())
         .startsWith("us evacuate by force for 90 s in steps [5, 50] of 500 ms");
-    assertThat(fixture.err()).contains("the database does not answer");
+    assertThat(fixture.err()).contains("not stored yet");
     fixture.run("region", "evacuate", "us", "--expires", "90s", "-o", "json");
     assertThat(fixture.json().get("kept").asBoolean()).isFalse();
     assertThat(fixture.json().at("/order/steps")).hasSize(2);
