@@ -219,12 +219,16 @@ public final class Node implements AutoCloseable {
         awaitLease(core, store.isOpen() ? config.databaseWait() : FAILOVER_REGION_TIMEOUT);
       }
     }
-    // A proxy needs this port only for the health probes of other nodes.
-    if (!config.isProxy() || config.hasPeers()) {
+    if (opensNativePort()) {
       address = server.start();
     }
     started.add(() -> server.drain(config.drainTimeout()));
     return server;
+  }
+
+  /** A proxy needs that port only for the health probes of other nodes. */
+  private boolean opensNativePort() {
+    return !config.isProxy() || config.hasPeers();
   }
 
   private AdminServer startAdmin() {
@@ -307,6 +311,9 @@ public final class Node implements AutoCloseable {
     started.add(() -> endpoint.drain(config.drainTimeout()));
     factory.attach(endpoint, advertised);
     cqlAddress = Optional.of(advertised);
+    if (!opensNativePort()) {
+      address = advertised;
+    }
   }
 
   /**

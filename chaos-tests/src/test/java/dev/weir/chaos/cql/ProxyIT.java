@@ -64,6 +64,7 @@ class ProxyIT {
     testbed.close();
   }
 
+  @Tag("core")
   @Test
   void tier_needsNoPermission_andKeepsItsRulesThroughARollingRestart() throws Exception {
     Map<String, String> first = proxy("tier");
@@ -104,7 +105,7 @@ class ProxyIT {
       await().atMost(SOON).ignoreExceptions().until(() -> read(proxy).equals("[tea]"));
       assertThat(get(proxy, "/readyz").statusCode()).isEqualTo(200);
 
-      Files.writeString(directory.resolve("rotated"), "second");
+      Files.writeString(directory.resolve("rotated"), "\uFEFFsecond\r\n");
       await()
           .atMost(SOON)
           .until(() ->

@@ -145,8 +145,8 @@ class RunningNodesIT {
               "22bf973dfda8107e66bf2dbdd040a848b7a0a698fca9bbaffed5de37d069381d"),
           new Seal(
               "2027-01-01, proxy",
-              647,
-              "f7048eeda4a40243101abdd4ca5b83fb02b2b9b1620d53f271f36a6a932e0a6b"));
+              677,
+              "bc02be4aa3a654af31cbb91e697df853d9ae780726e870851d48669cce6d7325"));
   private static final ReleasedList METRICS =
       ReleasedList.named(
           "metrics.txt",

@@ -48,14 +48,14 @@ final class NodeCommand implements CliCommand {
       description = "Data directory of the embedded Cassandra.")
   private @Nullable Path data;
 
-  @Mixin private NodeProcess process = new NodeProcess();
+  @Mixin private NodeRunner runner = new NodeRunner();
 
   @Override
   public int run(CommandContext context) throws InterruptedException {
     if (embedded == (data == null)) {
       throw WeirException.invalid("--embedded and --data DIR must be given together");
     }
-    return process.run(context, "weir node", () -> configure(context), data);
+    return runner.run(context, "weir node", () -> configure(context), data);
   }
 
   private NodeConfig configure(CommandContext context) {

@@ -5,15 +5,20 @@ import dev.weir.node.cli.command.CliCommand;
 import dev.weir.node.cli.command.CommandContext;
 import dev.weir.node.cli.command.DatabaseOptions;
 import dev.weir.node.cli.command.KeyOptions;
+import dev.weir.node.cluster.ClusterConfig;
 import dev.weir.node.config.DerivedDefaults;
 import dev.weir.node.config.NodeConfig;
+import dev.weir.node.foundation.auth.SecurityConfig;
+import dev.weir.node.foundation.config.ConfigException;
 import dev.weir.node.foundation.config.ConfigKey;
+import dev.weir.node.foundation.config.ConfigProblem;
 import dev.weir.node.foundation.config.DnsNames;
 import dev.weir.node.store.driver.StoreConnection;
 import dev.weir.topology.NodeAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,6 +34,12 @@ import picocli.CommandLine.Parameters;
       "",
       "Prints a line that begins with 'ready' once it serves. On Ctrl-C or SIGTERM it sends its"
           + " drivers to the other proxies, completes the requests in flight and exits.",
+    },
+    exitCodeList = {
+      " 0:stopped",
+      " 1:failed",
+      " 2:invalid command line",
+      "69:the database did not accept the connection or the login",
     },
     footer = {
       "  weir proxy db1.example.org -u weir     a proxy for this machine",
@@ -83,12 +94,12 @@ final class ProxyCommand implements CliCommand {
 
   @Mixin private DatabaseOptions login = new DatabaseOptions();
   @Mixin private ConfigOptions configOptions = new ConfigOptions();
-  @Mixin private NodeProcess process = new NodeProcess();
+  @Mixin private NodeRunner runner = new NodeRunner();
 
   @Override
   public int run(CommandContext context) throws InterruptedException {
     try {
-      return process.run(context, "weir proxy", () -> configure(context), null);
+      return runner.run(context, "weir proxy", () -> configure(context), null);
     } catch (WeirException e) {
       throw configOptions.hasFile() ? e : OPTIONS.translate(e);
     }
@@ -111,11 +122,34 @@ final class ProxyCommand implements CliCommand {
         && !context.environment().containsKey(contacts.variable())) {
       throw WeirException.invalid("name a database node, as in: weir proxy db1.example.org");
     }
-    return NodeConfig.read(
-        configOptions.file(),
-        context.environment(),
-        flags,
-        () -> DatabaseOptions.askPassword(context));
+    try {
+      return NodeConfig.read(
+          configOptions.file(),
+          context.environment(),
+          flags,
+          () -> DatabaseOptions.askPassword(context));
+    } catch (ConfigException e) {
+      throw configOptions.hasFile()
+          ? e
+          : WeirException.invalid(
+              e.problems().stream()
+                  .map(this::describe)
+                  .distinct()
+                  .collect(Collectors.joining(". ")));
+    }
+  }
+
+  /** Names the missing option, in place of the ports that follow from it. */
+  private String describe(ConfigProblem problem) {
+    if (problem.allowed().contains(SecurityConfig.SECRET_ADVICE)) {
+      return "--secret is missing: run weir secret create FILE once, and copy the file to each"
+          + " host";
+    }
+    boolean lacksHost =
+        listen.isEmpty()
+            && problem.key().equals(ClusterConfig.LISTEN.name())
+            && problem.value().equals(ClusterConfig.LISTEN.defaultText());
+    return lacksHost ? "--join needs --listen with this host's address" : OPTIONS.describe(problem);
   }
 
   private NodeAddress address() {

@@ -63,6 +63,7 @@ record ReadyLines(NodeConfig config, Node node) {
     }
     return config.isProtected()
         ? "protected by TLS and authentication"
-        : "reachable only from this machine (loopback); see docs/operations/security.md";
+        : "reachable only from this machine (loopback); see "
+            + (config.isProxy() ? "docs/proxy.md" : "docs/operations/security.md");
   }
 }

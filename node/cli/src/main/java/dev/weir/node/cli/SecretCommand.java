@@ -42,7 +42,7 @@ final class SecretCommand extends CommandGroup {
         context.output().json(Map.of("file", file.toString(), "fingerprint", fingerprint));
       }
       context.output().line("created " + file);
-      context.output().line("SHA-256 fingerprint, as browsers show it: " + fingerprint);
+      context.output().line("SHA-256 fingerprint of the console's certificate: " + fingerprint);
       context
           .output()
           .line("Copy it to each node's host, and name it with --secret or $WEIR_SECRET_FILE.");

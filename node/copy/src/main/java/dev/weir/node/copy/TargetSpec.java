@@ -3,12 +3,12 @@ package dev.weir.node.copy;
 import dev.weir.client.tls.Tls;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.foundation.config.Settings;
 import dev.weir.node.store.driver.DatabaseTls;
 import dev.weir.node.store.driver.StoreConnection;
 import dev.weir.node.store.driver.StoreConnection.Login;
 import dev.weir.topology.NodeAddress;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -110,7 +110,7 @@ record TargetSpec(
 
   private static String firstLine(Path file) {
     try {
-      return Files.readAllLines(file).getFirst();
+      return Settings.firstLineOf(file);
     } catch (IOException | NoSuchElementException e) {
       throw new WeirException(
           ErrorCode.FILE_UNREADABLE, "cannot read a password from the first line of " + file, e);

@@ -1,6 +1,7 @@
 package dev.weir.node.foundation.config;
 
 import dev.weir.messages.WeirException;
+import dev.weir.node.foundation.text.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,11 +86,23 @@ public final class Settings {
   /** Returns the first line of the file that a key names, or else records a problem. */
   public Optional<String> password(ConfigKey<Optional<Path>> key) {
     try {
-      return Optional.of(Files.readAllLines(get(key).orElseThrow()).getFirst());
+      return Optional.of(firstLineOf(get(key).orElseThrow()));
     } catch (IOException | NoSuchElementException e) {
-      reject(key, "name a readable file with the password on its first line");
+      reject(
+          key,
+          (e instanceof IOException ? FileErrors.reason(e) + "; " : "")
+              + "name a readable file with the password on its first line");
       return Optional.empty();
     }
+  }
+
+  /**
+   * Reads a password file, without the byte order mark that some editors add.
+   *
+   * @throws NoSuchElementException if the file is empty
+   */
+  public static String firstLineOf(Path file) throws IOException {
+    return Files.readAllLines(file).getFirst().replaceFirst("^\uFEFF", "");
   }
 
   /** Records a problem and returns false if only one of two keys is set. */

@@ -65,6 +65,7 @@ final class PageTables {
 
   private record RuleRow(String region, RuleState rule) {}
 
+  /** A statement's totals since the start. */
   record TotalRow(String region, StatementTotal statement) {}
 
   PageTables(Console.Sources sources) {

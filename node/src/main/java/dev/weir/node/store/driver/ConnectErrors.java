@@ -185,7 +185,10 @@ public final class ConnectErrors {
             ErrorCode.DATABASE_UNREACHABLE,
             "the database at %s refuses %s: %s".formatted(addresses(), user(), cause.getMessage()),
             error)
-        .withAdvice("Check database.username and database.password-file.");
+        .withAdvice(
+            connection.login().isEmpty()
+                ? "The database needs a login: set database.username and database.password-file."
+                : "Check database.username and database.password-file.");
   }
 
   /**

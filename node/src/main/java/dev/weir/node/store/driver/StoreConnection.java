@@ -132,7 +132,7 @@ public record StoreConnection(
       try {
         return file.filter(Files::isRegularFile).isEmpty()
             ? password
-            : Files.readAllLines(file.orElseThrow()).getFirst();
+            : Settings.firstLineOf(file.orElseThrow());
       } catch (IOException | NoSuchElementException _) {
         return password;
       }

@@ -163,7 +163,10 @@ public final class AdminClient implements AutoCloseable {
   private WeirException unreachable(NodeAddress node, Throwable cause) {
     if (cause instanceof ConnectException) {
       return new WeirException(
-          ErrorCode.NOT_CONNECTED, "cannot connect to admin port " + node, cause);
+              ErrorCode.NOT_CONNECTED, "cannot connect to admin port " + node, cause)
+          .withAdvice(
+              "Name a running node with --admin HOST or $WEIR_ADMIN. For local nodes, run weir"
+                  + " demo.");
     }
     if (cause instanceof IOException) {
       var failure =

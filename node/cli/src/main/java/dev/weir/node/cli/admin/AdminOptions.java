@@ -6,6 +6,7 @@ import dev.weir.node.cli.command.CommandContext;
 import dev.weir.node.cli.command.NodeOptions;
 import dev.weir.node.cli.command.SecurityOptions;
 import dev.weir.node.cli.command.TimeoutOption;
+import dev.weir.node.foundation.config.DnsNames;
 import dev.weir.node.foundation.text.ShellQuoting;
 import dev.weir.topology.NodeAddress;
 import java.time.Duration;
@@ -41,7 +42,8 @@ public final class AdminOptions {
 
   private List<NodeAddress> contacts(CommandContext context) {
     String given = admin != null ? admin : context.environment().getOrDefault(ENVIRONMENT, DEFAULT);
-    return NodeOptions.parseAddresses("admin", given);
+    return NodeOptions.parseAddresses(
+        "admin", given, text -> DnsNames.withDefaultPort(text, DEFAULT_PORT));
   }
 
   /** Returns the given options for use in a suggested command, each with a leading space. */

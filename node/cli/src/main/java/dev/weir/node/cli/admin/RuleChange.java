@@ -129,7 +129,9 @@ record RuleChange(RuleView rule, boolean added, boolean stored, RuleList confirm
 
   private void printNotes(Output output) {
     if (idle) {
-      output.note("the target fits no recent call in weir cql statements; check its spelling");
+      output.note(
+          "the target fits no recent call in weir cql statements; check its spelling, and use"
+              + " --login for a login");
     }
     if (confirmed.isMemoryOnly()) {
       output.note(RuleList.MEMORY_ONLY);

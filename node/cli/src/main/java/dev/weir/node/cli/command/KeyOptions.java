@@ -57,7 +57,7 @@ public final class KeyOptions {
             .withAdvice(inOptions(error.advice()));
   }
 
-  private String describe(ConfigProblem problem) {
+  public String describe(ConfigProblem problem) {
     return "%s '%s': %s"
         .formatted(inOptions(problem.key()), problem.value(), inOptions(problem.allowed()));
   }

@@ -5,6 +5,7 @@ import dev.weir.topology.NodeAddress;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -49,8 +50,14 @@ public final class NodeOptions {
 
   /** Parses comma-separated addresses; an error begins with {@code option}. */
   public static List<NodeAddress> parseAddresses(String option, String text) {
+    return parseAddresses(option, text, NodeAddress::parse);
+  }
+
+  /** Parses a list whose addresses have another form. */
+  public static List<NodeAddress> parseAddresses(
+      String option, String text, Function<String, NodeAddress> parser) {
     try {
-      return Arrays.stream(text.split(",")).map(String::strip).map(NodeAddress::parse).toList();
+      return Arrays.stream(text.split(",")).map(String::strip).map(parser).toList();
     } catch (IllegalArgumentException e) {
       throw WeirException.invalid(option + " " + e.getMessage());
     }

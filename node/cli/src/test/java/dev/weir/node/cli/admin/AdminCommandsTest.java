@@ -139,7 +139,7 @@ class AdminCommandsTest {
 
   @Test
   void wrongAddresses_areErrors() {
-    assertThat(fixture.run("top", "--admin", "nowhere")).isEqualTo(ExitStatus.USAGE);
+    assertThat(fixture.run("top", "--admin", "no:where")).isEqualTo(ExitStatus.USAGE);
     assertThat(fixture.run("top", "--limit", "0")).isEqualTo(ExitStatus.USAGE);
     assertThat(fixture.run("ranges", "ls", "--limit", "0")).isEqualTo(ExitStatus.USAGE);
     assertThat(fixture.run("ranges")).isEqualTo(ExitStatus.USAGE);

@@ -22,11 +22,11 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Option;
 
 /** Mixin that runs a node in this process until a signal stops it. */
-final class NodeProcess {
+final class NodeRunner {
   /** Exceeds the maximum of {@link NodeConfig#longestDrain}, 20 minutes. */
   private static final Duration LONGEST_STOP = Duration.ofMinutes(25);
 
-  private static final Logger log = LoggerFactory.getLogger(NodeProcess.class);
+  private static final Logger log = LoggerFactory.getLogger(NodeRunner.class);
 
   private static final String DNS_CACHE_SECONDS = "1";
 
@@ -112,6 +112,7 @@ final class NodeProcess {
         "serving clients at "
             + (config.isProxy() ? node.cqlAddress().orElseThrow() : node.address()));
     stop.await();
+    log.info("stopping, after the requests in flight");
     systemd.stopping(config.longestDrain());
   }
 
