@@ -131,13 +131,16 @@ class RegionUnderFaultsIT {
             "freeze",
             () -> trial.cluster().faults().freeze(trial.cluster().pid(victim.id())),
             trial.without(victim.id())));
-    long told = tables(victim.id()).count();
+    long told = logOf(victim.id()).count();
     assertUnnoticed(
         trial.disturb("thaw", trial.cluster().faults()::thawAll, trial.region().nodes()));
     // The node used no range table of its own making before it rejoined.
-    assertThat(tables(victim.id()).skip(told).limit(1))
-        .isNotEmpty()
-        .noneMatch(line -> line.contains("@" + victim.id() + ":"));
+    // Afterwards it may, because a merge can choose any member as the coordinator.
+    String rejoined = "new cluster view with 3 members";
+    assertThat(logOf(victim.id()).skip(told)).anyMatch(line -> line.contains(rejoined));
+    assertThat(logOf(victim.id()).skip(told).takeWhile(line -> !line.contains(rejoined)))
+        .noneMatch(
+            line -> line.contains("adopted range table") && line.contains("@" + victim.id() + ":"));
   }
 
   @Test
@@ -213,8 +216,8 @@ class RegionUnderFaultsIT {
     assertThat(impact.calls()).as("calls of " + impact).isGreaterThan(PER_SECOND);
   }
 
-  private static Stream<String> tables(NodeId node) throws IOException {
+  private static Stream<String> logOf(NodeId node) throws IOException {
     Path log = trial.cluster().directory().resolve("logs").resolve(node + ".log");
-    return Files.readAllLines(log).stream().filter(line -> line.contains("adopted range table"));
+    return Files.readAllLines(log).stream();
   }
 }
