@@ -66,6 +66,17 @@ class StatusCommandTest {
   }
 
   @Test
+  void proxies_showTheirCqlAddresses_andNoRanges() {
+    region.node("eu-1").proxy = Optional.of("eu-1:9142");
+
+    assertThat(status()).isZero();
+    assertThat(fixture.out())
+        .startsWith("region eu: 3 of 3 members healthy")
+        .contains("eu-1:9142")
+        .doesNotContain("eu-1:7400", "OWNED");
+  }
+
+  @Test
   void healthyRegion_isShown() {
     assertThat(status()).isZero();
     assertThat(fixture.out())

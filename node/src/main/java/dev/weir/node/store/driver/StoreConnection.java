@@ -162,7 +162,7 @@ public record StoreConnection(
    * Reads the {@link #KEYS} and those of {@link DatabaseTls}. Blocks while it reads files.
    *
    * @param isOnlyRegion false if the database's only data centre may belong to another region
-   * @param prompt asks for a password that has no file; gives nothing if nobody can be asked
+   * @param prompt asks for a password that has no file; may return empty
    */
   public static StoreConnection read(
       Settings settings, Region region, boolean isOnlyRegion, Supplier<Optional<String>> prompt) {

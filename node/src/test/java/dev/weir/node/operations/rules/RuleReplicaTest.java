@@ -171,13 +171,13 @@ class RuleReplicaTest {
         {"horizon":0,"later":1,"entries":{
         "r02b7c6e97ca3":{"revision":1,"options":{"caller":"bot","limit":"3"},
                          "until":"2030-01-01T00:00:00Z","by":"anna"},
-        "r1":{"revision":2,"options":{"caller":"x","block":"true","login":"y"},"until":null,"by":""},
+        "r1":{"revision":2,"options":{"caller":"x","block":"true","phase":"y"},"until":null,"by":""},
         "r2":{"revision":3,"options":{},"until":null,"by":""}}}
         """);
     var _ = map.put("{".getBytes(UTF_8));
     RuleReplica node = node(map);
     node.store(database);
     assertThat(rules(node)).extracting(Rule::id).containsExactly("r02b7c6e97ca3");
-    assertThat(new String(map.get(), UTF_8)).contains("login");
+    assertThat(new String(map.get(), UTF_8)).contains("phase");
   }
 }
