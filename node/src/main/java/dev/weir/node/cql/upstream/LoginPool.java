@@ -246,8 +246,13 @@ public final class LoginPool {
             && (pools.leadToPeers() || connections().anyMatch(PooledConnection::isReady)));
   }
 
-  /** Returns any open connection to an accepted node, even if it has to change its keyspace. */
-  @Nullable PooledConnection any(UpstreamRequest request, Predicate<Coordinator> accepted) {
+  /**
+   * Returns any open connection to an accepted node, even if it has to change its keyspace. It
+   * takes the lock, because {@link #open} leaves the pool empty for a moment while it moves or
+   * replaces the only connection.
+   */
+  synchronized @Nullable PooledConnection any(
+      UpstreamRequest request, Predicate<Coordinator> accepted) {
     return connections()
         .filter(each -> accepted.test(each.node))
         .min(
