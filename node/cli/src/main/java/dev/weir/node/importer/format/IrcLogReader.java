@@ -48,7 +48,6 @@ final class IrcLogReader {
   private final List<Notice> heldNotices = new ArrayList<>();
 
   private final DraftConverter converter;
-  private final TextFile file;
   private final String channel;
   private String day;
   private boolean isDayAssumed;
@@ -56,7 +55,6 @@ final class IrcLogReader {
   /** The channel is the one in the title, else the first one joined, else the title. */
   private IrcLogReader(DraftConverter converter, TextFile file, String title, String assumedDay) {
     this.converter = converter;
-    this.file = file;
     this.day = assumedDay;
     this.isDayAssumed = !assumedDay.isEmpty();
     String stem = SUFFIXES.matcher(title).replaceFirst("");
