@@ -16,6 +16,7 @@ import dev.weir.node.embedded.SharedCassandra;
 import dev.weir.node.foundation.config.ConfigFile;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -88,7 +89,9 @@ class RuleCommandsIT {
         .isEqualTo(2);
     assertThat(weir.err()).contains("no table a.b");
 
-    NodeConfig config = config(1, ENDPOINT);
+    Map<String, String> proxy = new HashMap<>(ENDPOINT);
+    proxy.put("messages", "false");
+    NodeConfig config = config(1, proxy);
     try (var trial = new CqlTrial(config)) {
       readOften();
       RuleSavings savings = trial.report().reads().byRules();
