@@ -109,7 +109,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   private boolean decodeScheduled;
   private long backlogBytes;
   private long writerBytes;
-  private long sentBytes;
+  private long writerProgress;
   private long nextWarningNanos;
 
   /** When the driver last read, or had nothing to read. */
@@ -437,8 +437,8 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   }
 
   private void onBacklog(long bytes) {
-    if (writer.overheadBytes() > 0 && (writerBytes == 0 || writer.sentBytes() != sentBytes)) {
-      sentBytes = writer.sentBytes();
+    if (writer.overheadBytes() > 0 && (writerBytes == 0 || writer.progress() != writerProgress)) {
+      writerProgress = writer.progress();
       readNanos = context.ticker().nanos();
     }
     context.buffers().holdWriterBytes(writer.overheadBytes() - writerBytes);

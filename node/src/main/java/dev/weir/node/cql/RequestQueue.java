@@ -192,7 +192,7 @@ final class RequestQueue {
     running--;
     runningWrites -= route.kind().isRepeatable() ? 0 : 1;
     blocked &= !route.kind().isExclusive();
-    int bytes = answer.body().length;
+    int bytes = answer.heldBytes();
     if (route.kind() == RequestKind.READ
         && !abandoned
         && !buffers.hasRoom(bytes, writer.backlogBytes())

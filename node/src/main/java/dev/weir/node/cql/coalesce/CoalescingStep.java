@@ -226,7 +226,7 @@ public final class CoalescingStep {
         }
       }
       elsewhere.forEach((loop, some) ->
-          loop.execute(() -> some.forEach(waiter -> waiter.deliver(coalesced, answer))));
+          answer.lendTo(loop, lent -> some.forEach(waiter -> waiter.deliver(coalesced, lent))));
     }
 
     private void deliver(CoalescedQuery coalesced, Frame answer) {

@@ -244,7 +244,7 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
   /** Keeps a query's rows for reads with {@code max-age}. Call it before {@link #complete}. */
   void keep(Flight<R> flight, Frame answer, int keyBytes) {
     var kept =
-        new Kept(answer, flight.startedNanos(), KEPT_BYTES + keyBytes + answer.body().length);
+        new Kept(answer.onHeap(), flight.startedNanos(), KEPT_BYTES + keyBytes + answer.length());
     lastAnswers
         .asMap()
         .merge(

@@ -1,5 +1,6 @@
 package dev.weir.node.cql.frontend;
 
+import dev.weir.node.cql.protocol.Frame;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -69,9 +70,10 @@ public final class BufferBudget {
   }
 
   /** Counts one holder of an answer more (+1) or less (-1). */
-  public void holdAnswer(byte[] body, int change) {
-    if (body.length <= SMALL_ANSWER_BYTES || isFirstOrLastHolder(body, change)) {
-      answerBytes.add((long) change * body.length);
+  public void holdAnswer(Frame answer, int change) {
+    int bytes = answer.heldBytes();
+    if (bytes <= SMALL_ANSWER_BYTES || isFirstOrLastHolder(answer.body(), change)) {
+      answerBytes.add((long) change * bytes);
     }
   }
 

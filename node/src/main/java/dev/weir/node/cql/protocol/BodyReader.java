@@ -25,7 +25,20 @@ public final class BodyReader {
   private int position;
 
   BodyReader(byte[] body) {
+    this(body, 0);
+  }
+
+  BodyReader(byte[] body, int position) {
     this.body = body;
+    this.position = position;
+  }
+
+  static int intAt(byte[] body, int at) {
+    return (int) INTS.get(body, checked(body, at, Integer.BYTES));
+  }
+
+  static int shortAt(byte[] body, int at) {
+    return (char) SHORTS.get(body, checked(body, at, Short.BYTES));
   }
 
   /** Copies a view, so that the frame's body need not stay in memory. */
@@ -76,6 +89,10 @@ public final class BodyReader {
     return read(Math.max(0, readInt()));
   }
 
+  void skipValue() {
+    skip(Math.max(0, readInt()));
+  }
+
   public String readString() {
     return readText(readShort());
   }
@@ -115,14 +132,18 @@ public final class BodyReader {
   }
 
   private int advance(int length) {
-    if (length < 0 || length > body.length - position) {
-      throw truncated(length);
-    }
-    position += length;
+    position = checked(body, position, length) + length;
     return position - length;
   }
 
-  private MalformedFrameException truncated(int length) {
+  private static int checked(byte[] body, int position, int length) {
+    if (length < 0 || length > body.length - position) {
+      throw truncated(body, position, length);
+    }
+    return position;
+  }
+
+  private static MalformedFrameException truncated(byte[] body, int position, int length) {
     return new MalformedFrameException(
         "a field of %d bytes at offset %d does not fit into a body of %d bytes"
             .formatted(length, position, body.length));

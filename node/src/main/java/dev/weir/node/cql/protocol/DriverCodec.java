@@ -61,7 +61,7 @@ public final class DriverCodec {
   private @Nullable SegmentDecoder segments;
 
   /** The latest translation. Weak, because an idle connection must hold no answer. */
-  private WeakReference<OutgoingFrame> translated = new WeakReference<>(null);
+  private WeakReference<Version5Answer.Translation> translated = new WeakReference<>(null);
 
   private Optional<KnownColumns> translatedFor = Optional.empty();
 
@@ -125,7 +125,9 @@ public final class DriverCodec {
     send(
         frame.stream(),
         answer,
-        request.columns().map(known -> alterable ? new KnownColumns(known.id(), false) : known));
+        alterable
+            ? request.columns().map(known -> new KnownColumns(known.id(), false))
+            : request.columns());
     if (frame.opcode() == Opcode.STARTUP && answer.opcode() != Opcode.ERROR) {
       compression = compressionOf(frame);
       if (version == Version.V5) {
@@ -146,7 +148,7 @@ public final class DriverCodec {
       return;
     }
     try {
-      writer.write(stream, toVersion5(frame, known), framing);
+      writer.write(new OutgoingFrame(stream, frame, toVersion5(frame, known), framing));
     } catch (MalformedFrameException e) {
       // The request may have run, and no driver repeats after INVALID.
       send(
@@ -157,10 +159,10 @@ public final class DriverCodec {
     }
   }
 
-  /** The waiters of one answer come in a row, and share its translation. */
-  private OutgoingFrame toVersion5(Frame frame, Optional<KnownColumns> known) {
-    OutgoingFrame latest = translated.get();
-    if (latest == null || latest.frame() != frame || !known.equals(translatedFor)) {
+  /** The waiters of one answer come in a row, as do many answers to one statement. */
+  private Version5Answer.Translation toVersion5(Frame frame, Optional<KnownColumns> known) {
+    Version5Answer.Translation latest = translated.get();
+    if (latest == null || !latest.fits(frame) || !known.equals(translatedFor)) {
       latest = Version5Answer.of(frame, known);
       translated = new WeakReference<>(latest);
       translatedFor = known;
@@ -250,7 +252,9 @@ public final class DriverCodec {
 
     private Frame inner(Frame frame) {
       int flags = frame.flags() & ~(COMPRESSED | BETA);
-      return new Frame(innerVersion(), flags, frame.stream(), frame.opcode(), frame.body());
+      return flags == frame.flags() && innerVersion() == frame.versionByte()
+          ? frame
+          : new Frame(innerVersion(), flags, frame.stream(), frame.opcode(), frame.body());
     }
 
     private void refuseVersion(Frame header, Frame error) {

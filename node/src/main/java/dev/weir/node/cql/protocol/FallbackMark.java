@@ -35,12 +35,7 @@ public final class FallbackMark {
             old.length + 2 * Short.BYTES + KEY.length() + Integer.BYTES + name.length);
     body.put(old, 0, start).putShort((short) 1).putShort((short) KEY.length());
     body.put(KEY.getBytes(UTF_8)).putInt(name.length).put(name).put(old, start, old.length - start);
-    return new Frame(
-        answer.versionByte(),
-        answer.flags() | Frame.CUSTOM_PAYLOAD,
-        answer.stream(),
-        answer.opcode(),
-        body.array());
+    return answer.with(answer.flags() | Frame.CUSTOM_PAYLOAD, body.array());
   }
 
   public static boolean isOn(Frame answer) {

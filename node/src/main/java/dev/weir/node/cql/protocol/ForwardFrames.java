@@ -98,7 +98,7 @@ public final class ForwardFrames {
     body.put((byte) 1).put((byte) (caller.regional() ? 1 : 0));
     body.putInt(Math.clamp(left.toMillis(), 0, Integer.MAX_VALUE));
     body.put((byte) (caller.throttled() ? 1 : 0));
-    return with(request, request.flags() | Frame.CUSTOM_PAYLOAD, body.put(rest).array());
+    return request.with(request.flags() | Frame.CUSTOM_PAYLOAD, body.put(rest).array());
   }
 
   /**
@@ -155,7 +155,7 @@ public final class ForwardFrames {
 
   /** Tells the entry node to count the read as saved. */
   public static Frame joined(Frame answer) {
-    return with(answer, answer.flags() | JOINED, answer.body());
+    return answer.with(answer.flags() | JOINED, answer.body());
   }
 
   public static boolean isJoined(Frame answer) {
@@ -167,7 +167,7 @@ public final class ForwardFrames {
    * must not get this flag, because it would pass the flag on to its driver.
    */
   public static Frame throttled(Frame answer) {
-    return with(answer, answer.flags() | THROTTLED, answer.body());
+    return answer.with(answer.flags() | THROTTLED, answer.body());
   }
 
   public static boolean isThrottled(Frame answer) {
@@ -176,11 +176,6 @@ public final class ForwardFrames {
 
   /** Returns the owner's answer as the entry node's own. */
   public static Frame forDriver(Frame answer) {
-    return ErrorFrames.received(
-        with(answer, answer.flags() & ~(JOINED | THROTTLED), answer.body()));
-  }
-
-  private static Frame with(Frame frame, int flags, byte[] body) {
-    return new Frame(frame.versionByte(), flags, frame.stream(), frame.opcode(), body);
+    return ErrorFrames.received(answer.with(answer.flags() & ~(JOINED | THROTTLED), answer.body()));
   }
 }

@@ -3,19 +3,31 @@ package dev.weir.node.cql.protocol;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ResultKind;
 import dev.weir.messages.TraceContext;
+import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A decoded header and an undecoded body. Nothing changes a body, so one answer can go to many
  * connections.
  *
+ * <p>The answer to a driver's read has its rows in a network buffer. <b>A callback only borrows
+ * such an answer.</b> To use it later, it takes {@link #onHeap}, and to use it on another event
+ * loop, {@link #lendTo}.
+ *
  * @param versionByte the protocol version; the high bit marks a response
+ * @param body with {@code rows}, only the part before them, which ends with their number
+ * @param rows null if the body is whole
  */
 @SuppressWarnings("ArrayRecordComponent") // Frames are never compared.
-public record Frame(int versionByte, int flags, int stream, int opcode, byte[] body) {
+public record Frame(
+    int versionByte, int flags, int stream, int opcode, byte[] body, @Nullable RowBuffer rows) {
   public static final int HEADER_BYTES = 9;
   public static final int LOWEST_VERSION = 3;
 
@@ -35,12 +47,65 @@ public record Frame(int versionByte, int flags, int stream, int opcode, byte[] b
   private static final int HAS_MORE_PAGES = 0x02;
   private static final int TRACING_ID_BYTES = 16;
 
+  public Frame(int versionByte, int flags, int stream, int opcode, byte[] body) {
+    this(versionByte, flags, stream, opcode, body, null);
+  }
+
+  /** The size of the body, with its rows. */
+  public int length() {
+    return body.length + (rows == null ? 0 : rows.length());
+  }
+
+  /** The memory that it takes while it waits for a slow driver. */
+  public int heldBytes() {
+    return body.length + (rows == null ? 0 : rows.heldBytes());
+  }
+
+  /** Returns the frame with a whole body, which any thread may keep. */
+  public Frame onHeap() {
+    if (rows == null) {
+      return this;
+    }
+    byte[] whole = Arrays.copyOf(body, length());
+    rows.copyTo(Unpooled.wrappedBuffer(whole).writerIndex(body.length), 0, rows.length());
+    return new Frame(versionByte, flags, stream, opcode, whole);
+  }
+
+  /** Calls {@code borrower} on another event loop, unless that has stopped. */
+  public void lendTo(Executor loop, Consumer<Frame> borrower) {
+    Frame shared =
+        rows == null ? this : new Frame(versionByte, flags, stream, opcode, body, rows.share());
+    try {
+      loop.execute(() -> {
+        try {
+          borrower.accept(shared);
+        } finally {
+          shared.release();
+        }
+      });
+    } catch (RejectedExecutionException _) {
+      shared.release();
+    }
+  }
+
+  void retain() {
+    if (rows != null) {
+      rows.retain();
+    }
+  }
+
+  void release() {
+    if (rows != null) {
+      rows.release();
+    }
+  }
+
   public int version() {
     return versionByte & ~RESPONSE;
   }
 
   public int resultKind() {
-    return opcode == Opcode.RESULT ? message().readInt() : NONE;
+    return opcode == Opcode.RESULT ? BodyReader.intAt(body, messageAt()) : NONE;
   }
 
   /** Whether this is a result with rows, and no further page follows. */
@@ -55,11 +120,8 @@ public record Frame(int versionByte, int flags, int stream, int opcode, byte[] b
 
   /** The rows of a result; 0 for any other or a malformed frame. */
   public int rowCount() {
-    try {
-      return opcode == Opcode.RESULT ? Version5Answer.rowCount(this) : 0;
-    } catch (MalformedFrameException _) {
-      return 0;
-    }
+    int rowsAt = rows == null ? Version5Answer.rowsAt(this) : body.length;
+    return rowsAt == NONE ? 0 : BodyReader.intAt(body, rowsAt - Integer.BYTES);
   }
 
   /** Whether one of a response's warnings contains a word. */
@@ -152,7 +214,7 @@ public record Frame(int versionByte, int flags, int stream, int opcode, byte[] b
     rest.put(body, 0, start).put(body, end, body.length - end);
     return others > 0
         ? withBody(rest.putShort(countAt, (short) others).array())
-        : new Frame(versionByte, flags & ~CUSTOM_PAYLOAD, stream, opcode, rest.array());
+        : with(flags & ~CUSTOM_PAYLOAD, rest.array());
   }
 
   /** Whether a request has no flags, or only a custom payload that holds nothing but a trace. */
@@ -165,7 +227,12 @@ public record Frame(int versionByte, int flags, int stream, int opcode, byte[] b
   }
 
   public Frame withBody(byte[] other) {
-    return new Frame(versionByte, flags, stream, opcode, other);
+    return with(flags, other);
+  }
+
+  /** Keeps the {@link #rows}. */
+  Frame with(int otherFlags, byte[] otherBody) {
+    return new Frame(versionByte, otherFlags, stream, opcode, otherBody, rows);
   }
 
   /**
@@ -196,12 +263,19 @@ public record Frame(int versionByte, int flags, int stream, int opcode, byte[] b
         .putShort((short) (others + 1))
         .putShort((short) text.length)
         .put(text);
-    return new Frame(versionByte, flags | WARNINGS, stream, opcode, bytes.put(rest).array());
+    return with(flags | WARNINGS, bytes.put(rest).array());
   }
 
   /** Returns a reader that stands after the tracing id, the warnings and the custom payload. */
   public BodyReader message() {
-    BodyReader reader = new BodyReader(body);
+    return new BodyReader(body, messageAt());
+  }
+
+  int messageAt() {
+    return flags == 0 ? 0 : skipToMessage(new BodyReader(body));
+  }
+
+  private int skipToMessage(BodyReader reader) {
     boolean response = (versionByte & RESPONSE) != 0;
     if (response && (flags & TRACING) != 0) {
       reader.read(TRACING_ID_BYTES);
@@ -215,6 +289,6 @@ public record Frame(int versionByte, int flags, int stream, int opcode, byte[] b
         reader.readValue();
       }
     }
-    return reader;
+    return reader.position();
   }
 }

@@ -1,5 +1,8 @@
 package dev.weir.node.cql.protocol;
 
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import com.datastax.oss.protocol.internal.ProtocolConstants.ResultKind;
+import com.datastax.oss.protocol.internal.ProtocolConstants.RowsFlag;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +14,18 @@ import org.jspecify.annotations.Nullable;
 public final class FrameDecoder {
   private static final byte[] EMPTY = {};
 
+  /** Up to this size, a copy costs less than a count of its holders. */
+  private static final int TINY_BYTES = 256;
+
+  /** An answer with more bytes before its rows goes to the heap. About 200 columns fit. */
+  private static final int MAX_METADATA_BYTES = 4_096;
+
+  /** The bytes before the rows, if the driver skips the columns and no page follows. */
+  private static final int LEAST_METADATA_BYTES = 4 * Integer.BYTES;
+
+  private static final ThreadLocal<byte[]> SCRATCH =
+      ThreadLocal.withInitial(() -> new byte[MAX_METADATA_BYTES]);
+
   /** Receives the frames of one connection, in order. */
   public interface Listener {
     /**
@@ -21,6 +36,11 @@ public final class FrameDecoder {
      */
     boolean onHeader(Frame header, long length);
 
+    /** Whether the listener takes this frame with its rows in a {@link RowBuffer}. */
+    default boolean borrowsRows(int stream) {
+      return false;
+    }
+
     void onFrame(Frame frame);
   }
 
@@ -29,6 +49,9 @@ public final class FrameDecoder {
 
   /** The frame whose body is arriving; null between frames and while a body is skipped. */
   private @Nullable Frame partial;
+
+  /** Takes that body in place of the frame, if the listener borrows its rows. */
+  private @Nullable ByteBuf gathered;
 
   private long missingBytes;
 
@@ -39,6 +62,10 @@ public final class FrameDecoder {
   /** Consumes and releases {@code bytes}. */
   public void decode(ByteBuf bytes) {
     try {
+      if (isGathered(bytes)) {
+        onBodyBytes(bytes.writableBytes());
+        return;
+      }
       while (bytes.isReadable()) {
         if (missingBytes == 0) {
           readHeader(bytes);
@@ -47,6 +74,28 @@ public final class FrameDecoder {
       }
     } finally {
       bytes.release();
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Buffers are equal by their content.
+  private boolean isGathered(ByteBuf bytes) {
+    return bytes == gathered;
+  }
+
+  /**
+   * Returns the buffer of a large answer that is arriving, for the socket to append to and pass to
+   * {@link #decode}; null if any buffer serves as well.
+   */
+  @Nullable ByteBuf nextBuffer() {
+    return gathered == null || missingBytes <= RowBuffer.SMALL_BYTES ? null : gathered.retain();
+  }
+
+  /** Frees the frame that is arriving, and skips its rest. */
+  public void discardPartial() {
+    partial = null;
+    if (gathered != null) {
+      gathered.release();
+      gathered = null;
     }
   }
 
@@ -80,8 +129,17 @@ public final class FrameDecoder {
             EMPTY);
     missingBytes = Integer.toUnsignedLong(header.getInt());
     header.clear();
-    if (listener.onHeader(frame, missingBytes)) {
-      partial = frame.withBody(new byte[Math.toIntExact(missingBytes)]);
+    if (!listener.onHeader(frame, missingBytes)) {
+      return;
+    }
+    int length = Math.toIntExact(missingBytes);
+    if (length <= TINY_BYTES || !listener.borrowsRows(frame.stream())) {
+      partial = frame.withBody(new byte[length]);
+    } else if (bytes.isReadable(length)) {
+      lend(frame, bytes, length);
+    } else {
+      partial = frame.withBody(EMPTY);
+      gathered = bytes.alloc().ioBuffer(length, length);
     }
   }
 
@@ -90,13 +148,68 @@ public final class FrameDecoder {
     Frame frame = partial;
     if (frame == null) {
       bytes.skipBytes(length);
+    } else if (gathered != null) {
+      gathered.writeBytes(bytes, length);
     } else {
       bytes.readBytes(frame.body(), (int) (frame.body().length - missingBytes), length);
     }
-    missingBytes -= length;
-    if (frame != null && missingBytes == 0) {
-      partial = null;
-      listener.onFrame(frame);
+    onBodyBytes(missingBytes - length);
+  }
+
+  private void onBodyBytes(long stillMissing) {
+    missingBytes = stillMissing;
+    Frame frame = partial;
+    ByteBuf body = gathered;
+    if (frame == null || missingBytes > 0) {
+      return;
     }
+    partial = null;
+    gathered = null;
+    if (body == null) {
+      listener.onFrame(frame);
+      return;
+    }
+    try {
+      lend(frame, body, body.readableBytes());
+    } finally {
+      body.release();
+    }
+  }
+
+  /** Delivers the body at the reader's index, and consumes nothing. */
+  private void lend(Frame header, ByteBuf bytes, int length) {
+    int start = bytes.readerIndex();
+    int rowsAt = rowsAt(header, bytes, length);
+    byte[] head = new byte[rowsAt];
+    bytes.getBytes(start, head);
+    var frame =
+        new Frame(
+            header.versionByte(),
+            header.flags(),
+            header.stream(),
+            header.opcode(),
+            head,
+            rowsAt == length ? null : new RowBuffer(bytes, start + rowsAt, length - rowsAt));
+    try {
+      listener.onFrame(frame);
+    } finally {
+      frame.release();
+    }
+  }
+
+  /** Returns {@code length} unless it finds rows. */
+  private static int rowsAt(Frame header, ByteBuf bytes, int length) {
+    int start = bytes.readerIndex();
+    if (header.opcode() == Opcode.RESULT
+        && header.flags() == 0
+        && bytes.getInt(start) == ResultKind.ROWS
+        && (bytes.getInt(start + Integer.BYTES) & ~RowsFlag.GLOBAL_TABLES_SPEC)
+            == RowsFlag.NO_METADATA) {
+      return LEAST_METADATA_BYTES;
+    }
+    byte[] scratch = SCRATCH.get();
+    bytes.getBytes(start, scratch, 0, Math.min(length, scratch.length));
+    int found = Version5Answer.rowsAt(header.withBody(scratch));
+    return found == Frame.NONE ? length : Math.min(found, length);
   }
 }

@@ -4,17 +4,28 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelProgressiveFuture;
+import io.netty.channel.ChannelProgressiveFutureListener;
+import io.netty.channel.ChannelProgressivePromise;
+import io.netty.handler.ssl.SslHandler;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
 import java.util.function.LongConsumer;
 import java.util.function.ObjIntConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a connection's frames, with one flush per turn of the event loop. Frames wait here while
  * the socket is full, so an answer that goes to many waiters is in memory once.
+ *
+ * <p>The socket gets large rows in the buffer that they have arrived in. All else is copied into
+ * chunks outside the heap: small rows, for which that is cheaper, and what TLS or a segment's
+ * checksum reads anyway.
  */
 public final class FrameWriter {
   /** With a segment's header and trailer, a chunk fits into a buffer of 64 KiB. */
@@ -26,34 +37,29 @@ public final class FrameWriter {
   /** The memory of one queue entry and its frame, without the body. */
   private static final int ENTRY_BYTES = 96;
 
-  private record Entry(int stream, OutgoingFrame frame, Framing framing) {
-    /**
-     * The Java driver leaves the contentions of a write timeout unread. In a self-contained segment
-     * it takes them for the next frame.
-     */
-    boolean needsOwnSegments() {
-      return frame.length() > CHUNK_BYTES
-          || (framing != Framing.BARE && frame.frame().errorCode() == ErrorCode.WRITE_TIMEOUT);
-    }
-
-    byte[] body() {
-      return frame.frame().body();
-    }
-  }
+  private static final int PASS = Integer.getInteger("pass", 16384);
+  private static final int BATCH = Integer.getInteger("batch", 32000);
 
   private final Channel channel;
-  private final ObjIntConsumer<byte[]> holdListener;
+  private final ObjIntConsumer<Frame> holdListener;
   private final LongConsumer backlogListener;
-  private final Deque<Entry> queue = new ArrayDeque<>();
+  private final Deque<OutgoingFrame> queue = new ArrayDeque<>();
+  private final Runnable flush = this::flush;
+
+  /** The frames whose rows the socket has yet to take. */
+  private final List<Frame> passed = new ArrayList<>();
+
+  /** The number of frames that have been queued since the latest flush. */
+  private int fresh;
 
   /** How much of the first entry has been sent. */
   private int offset;
 
   private long entryBytes;
   private long backlogBytes;
-  private long sentBytes;
+  private long progress;
 
-  /** The size of the one chunk that the socket has yet to take. */
+  /** The size of the chunks that the socket has yet to take. */
   private int pendingBytes;
 
   private boolean flushScheduled;
@@ -66,7 +72,7 @@ public final class FrameWriter {
    * @param backlogListener gets the memory that the queue still holds after each flush
    */
   public FrameWriter(
-      Channel channel, ObjIntConsumer<byte[]> holdListener, LongConsumer backlogListener) {
+      Channel channel, ObjIntConsumer<Frame> holdListener, LongConsumer backlogListener) {
     this.holdListener = holdListener;
     this.channel = channel;
     this.backlogListener = backlogListener;
@@ -74,13 +80,16 @@ public final class FrameWriter {
 
   /** Sends a frame under the given stream id. */
   public void write(int stream, Frame frame) {
-    write(stream, OutgoingFrame.of(frame.versionByte(), frame), Framing.BARE);
+    write(new OutgoingFrame(stream, frame, null, Framing.BARE));
   }
 
-  void write(int stream, OutgoingFrame frame, Framing framing) {
-    Entry entry = new Entry(stream, frame, framing);
-    account(entry, queue.peekLast(), 1);
-    queue.add(entry);
+  void write(OutgoingFrame entry) {
+    if (channel.isOpen()) {
+      entry.frame().retain();
+      account(entry, queue.peekLast(), 1);
+      queue.add(entry);
+      fresh++;
+    }
     flushSoon();
   }
 
@@ -94,9 +103,9 @@ public final class FrameWriter {
     return entryBytes + pendingBytes;
   }
 
-  /** The bytes that the socket has taken so far. */
-  public long sentBytes() {
-    return sentBytes;
+  /** A count that grows whenever the socket takes bytes. */
+  public long progress() {
+    return progress;
   }
 
   /** Closes the channel after the queued frames. */
@@ -108,18 +117,19 @@ public final class FrameWriter {
   public void flushSoon() {
     if (!flushScheduled) {
       flushScheduled = true;
-      channel.eventLoop().execute(this::flush);
+      channel.eventLoop().execute(flush);
     }
   }
 
   private void flush() {
     flushScheduled = false;
     while (!channel.isOpen() && !queue.isEmpty()) {
-      account(queue.remove(), queue.peek(), -1);
+      removeFirst();
     }
     for (int left = CHUNKS_PER_TURN; left > 0 && mayWrite(); left--) {
-      writeChunk();
+      writeBatch();
     }
+    compactFresh();
     if (mayWrite()) {
       flushSoon();
     }
@@ -133,71 +143,158 @@ public final class FrameWriter {
     return !queue.isEmpty() && pendingBytes == 0;
   }
 
-  private void writeChunk() {
-    ByteBuf chunk = nextChunk();
-    pendingBytes = chunk.readableBytes();
-    ChannelFuture written = channel.writeAndFlush(chunk);
-    if (written.isSuccess()) {
-      onWritten();
-      return;
+  private void compactFresh() {
+    if (!queue.isEmpty()) {
+      queue.reversed().stream()
+          .limit(fresh)
+          .flatMap(entry -> Stream.ofNullable(entry.frame().rows()))
+          .forEach(RowBuffer::compact);
     }
-    written.addListener(done -> {
+    fresh = 0;
+  }
+
+  /** Writes chunks and rows for one system call. */
+  private void writeBatch() {
+    ByteBuf part = nextPart();
+    long bytes = part.readableBytes();
+    while (!queue.isEmpty() && (bytes < BATCH || isAtPassedRows())) {
+      var _ = channel.write(part, channel.voidPromise());
+      part = nextPart();
+      bytes += part.readableBytes();
+    }
+    ChannelProgressivePromise written = channel.newProgressivePromise();
+    if (channel.writeAndFlush(part, written).isSuccess()) {
       onWritten();
-      if (!done.isSuccess() && channel.isOpen()) {
-        channel.pipeline().fireExceptionCaught(done.cause());
-      }
-      flushSoon();
-    });
+    } else {
+      holdPassed(1);
+      written.addListener(new SlowWrite());
+    }
   }
 
   private void onWritten() {
-    sentBytes += pendingBytes;
+    progress++;
     pendingBytes = 0;
+    passed.clear();
+  }
+
+  private void holdPassed(int change) {
+    for (int i = 0; i < passed.size(); i++) {
+      hold(passed.get(i), i == 0 ? null : passed.get(i - 1), change);
+    }
+  }
+
+  private ByteBuf nextPart() {
+    if (!isAtPassedRows()) {
+      ByteBuf chunk = nextChunk();
+      pendingBytes += chunk.readableBytes();
+      return chunk;
+    }
+    Frame frame = queue.element().frame();
+    ByteBuf rows = Objects.requireNonNull(frame.rows()).retainedSlice();
+    passed.add(frame);
+    removeFirst();
+    return rows;
+  }
+
+  private boolean isAtPassedRows() {
+    return offset > 0 && offset == copiedBytes(queue.element());
+  }
+
+  /** The part of a frame that goes into chunks. */
+  private int copiedBytes(OutgoingFrame entry) {
+    RowBuffer rows = entry.frame().rows();
+    boolean passes =
+        rows != null
+            && rows.length() > PASS
+            && entry.framing() == Framing.BARE
+            && !(channel.pipeline().first() instanceof SslHandler);
+    return passes ? entry.rowsAt() : entry.length();
   }
 
   /** Returns whole frames, or a part of one long frame, because a segment cannot hold both. */
   private ByteBuf nextChunk() {
-    Entry first = queue.element();
+    OutgoingFrame first = queue.element();
     Framing framing = first.framing();
-    boolean whole = !first.needsOwnSegments();
+    boolean whole = !needsOwnSegments(first);
     int left =
-        whole ? wholeFramesBytes(framing) : Math.min(first.frame().length() - offset, CHUNK_BYTES);
+        whole ? wholeFramesBytes(framing) : Math.min(copiedBytes(first) - offset, CHUNK_BYTES);
     ByteBuf chunk = framing.begin(channel.alloc(), left, whole);
     while (left > 0) {
-      Entry entry = queue.element();
-      int length = Math.min(entry.frame().length() - offset, left);
-      entry.frame().writeTo(chunk, entry.stream(), offset, offset + length);
+      OutgoingFrame entry = queue.element();
+      int length = Math.min(entry.length() - offset, left);
+      entry.writeTo(chunk, offset, offset + length);
       left -= length;
       offset += length;
-      if (offset == entry.frame().length()) {
-        account(queue.remove(), queue.peek(), -1);
-        offset = 0;
+      if (offset == entry.length()) {
+        removeFirst();
       }
     }
     return framing.finish(chunk);
   }
 
+  /**
+   * The Java driver leaves the contentions of a write timeout unread. In a self-contained segment
+   * it takes them for the next frame.
+   */
+  private boolean needsOwnSegments(OutgoingFrame entry) {
+    return copiedBytes(entry) > CHUNK_BYTES
+        || (entry.framing() != Framing.BARE
+            && entry.frame().errorCode() == ErrorCode.WRITE_TIMEOUT);
+  }
+
   private int wholeFramesBytes(Framing framing) {
     int bytes = 0;
-    for (Entry entry : queue) {
-      if (entry.framing() != framing
-          || entry.needsOwnSegments()
-          || entry.frame().length() > CHUNK_BYTES - bytes) {
+    for (OutgoingFrame entry : queue) {
+      int copied = copiedBytes(entry);
+      if (entry.framing() != framing || needsOwnSegments(entry) || copied > CHUNK_BYTES - bytes) {
         break;
       }
-      bytes += entry.frame().length();
+      bytes += copied;
+      if (copied < entry.length()) {
+        break;
+      }
     }
     return bytes;
   }
 
-  /** Consecutive entries with the same body count it once. */
-  private void account(Entry entry, @Nullable Entry neighbour, int change) {
-    long own = (long) change * (ENTRY_BYTES + entry.frame().head().length);
+  private void removeFirst() {
+    OutgoingFrame entry = queue.remove();
+    account(entry, queue.peek(), -1);
+    entry.frame().release();
+    offset = 0;
+  }
+
+  private void account(OutgoingFrame entry, @Nullable OutgoingFrame neighbour, int change) {
+    long own = (long) change * (ENTRY_BYTES + entry.head().length);
     entryBytes += own;
     backlogBytes += own;
-    if (neighbour == null || neighbour.body() != entry.body()) {
-      backlogBytes += (long) change * entry.body().length;
-      holdListener.accept(entry.body(), change);
+    hold(entry.frame(), neighbour == null ? null : neighbour.frame(), change);
+  }
+
+  /** Consecutive frames with the same body count it once. */
+  private void hold(Frame frame, @Nullable Frame neighbour, int change) {
+    if (neighbour == null || neighbour.body() != frame.body()) {
+      backlogBytes += (long) change * frame.heldBytes();
+      holdListener.accept(frame, change);
+    }
+  }
+
+  /** Follows a batch that the socket has not taken at once. */
+  private final class SlowWrite implements ChannelProgressiveFutureListener {
+    @Override
+    public void operationProgressed(ChannelProgressiveFuture write, long bytes, long total) {
+      progress++;
+      flushSoon();
+    }
+
+    @Override
+    public void operationComplete(ChannelProgressiveFuture write) {
+      holdPassed(-1);
+      onWritten();
+      if (!write.isSuccess() && channel.isOpen()) {
+        channel.pipeline().fireExceptionCaught(write.cause());
+      }
+      flushSoon();
     }
   }
 }

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +25,7 @@ import java.util.Optional;
 final class Version5Answer {
   static final int ID_BYTES = 16;
 
-  private static final int VERSION_BYTE = 0x85;
+  static final int VERSION_BYTE = 0x85;
   private static final String DURATION = "org.apache.cassandra.db.marshal.DurationType";
   private static final int MAX_TYPE_DEPTH = 256;
   private static final int MAX_FAILURES = 255;
@@ -43,6 +44,19 @@ final class Version5Answer {
   private static final ThreadLocal<MessageDigest> DIGEST =
       ThreadLocal.withInitial(Version5Answer::newDigest);
 
+  /**
+   * The bytes that version 5 has in place of the first {@code replaced} bytes of a frame's body.
+   */
+  @SuppressWarnings("ArrayRecordComponent") // Translations are never compared.
+  record Translation(Frame original, byte[] head, int replaced) {
+    /** Whether it also translates another frame, whose rows may differ. */
+    boolean fits(Frame frame) {
+      return frame.opcode() == original.opcode()
+          && frame.flags() == original.flags()
+          && Arrays.equals(frame.body(), original.body());
+    }
+  }
+
   /** Puts the whole array of {@code bytes} in place of a range of the body. */
   private record Edit(int start, int end, ByteBuffer bytes) {}
 
@@ -50,9 +64,9 @@ final class Version5Answer {
   private final BodyReader reader;
   private final List<Edit> edits = new ArrayList<>();
 
-  private Version5Answer(Frame frame) {
+  private Version5Answer(Frame frame, BodyReader reader) {
     this.frame = frame;
-    this.reader = frame.message();
+    this.reader = reader;
   }
 
   /**
@@ -60,8 +74,8 @@ final class Version5Answer {
    *
    * @throws MalformedFrameException if the body is truncated
    */
-  static OutgoingFrame of(Frame frame, Optional<KnownColumns> known) {
-    var answer = new Version5Answer(frame);
+  static Translation of(Frame frame, Optional<KnownColumns> known) {
+    var answer = new Version5Answer(frame, frame.message());
     if (frame.opcode() == Opcode.ERROR) {
       answer.error();
     } else if (frame.opcode() == Opcode.RESULT) {
@@ -75,20 +89,27 @@ final class Version5Answer {
     return answer.edited();
   }
 
-  /** See {@link Frame#rowCount}, which needs the same walk over the columns. */
-  static int rowCount(Frame result) {
-    var answer = new Version5Answer(result);
-    BodyReader reader = answer.reader;
-    if (reader.readInt() != ResultKind.ROWS) {
-      return 0;
+  /** Returns where a result's rows start; {@link Frame#NONE} for any other or a truncated frame. */
+  static int rowsAt(Frame result) {
+    try {
+      if (result.resultKind() != ResultKind.ROWS) {
+        return Frame.NONE;
+      }
+      BodyReader reader = result.message();
+      reader.skip(Integer.BYTES);
+      int flags = reader.readInt();
+      int count = reader.readInt();
+      if ((flags & RowsFlag.HAS_MORE_PAGES) != 0) {
+        reader.skipValue();
+      }
+      if ((flags & RowsFlag.NO_METADATA) == 0) {
+        new Version5Answer(result, reader).readColumns(flags, count);
+      }
+      reader.skip(Integer.BYTES);
+      return reader.position();
+    } catch (MalformedFrameException _) {
+      return Frame.NONE;
     }
-    int flags = reader.readInt();
-    int count = reader.readInt();
-    if ((flags & RowsFlag.HAS_MORE_PAGES) != 0) {
-      reader.readValue();
-    }
-    answer.readColumns(flags, count);
-    return reader.readInt();
   }
 
   private void rows(Optional<KnownColumns> known) {
@@ -218,9 +239,9 @@ final class Version5Answer {
   }
 
   /** Builds the head, which ends with the last edit. */
-  private OutgoingFrame edited() {
+  private Translation edited() {
     if (edits.isEmpty()) {
-      return OutgoingFrame.of(VERSION_BYTE, frame);
+      return new Translation(frame, new byte[0], 0);
     }
     edits.sort(Comparator.comparingInt(Edit::start));
     int length = edits.getLast().end();
@@ -233,7 +254,7 @@ final class Version5Answer {
       head.put(frame.body(), copied, edit.start() - copied).put(edit.bytes().clear());
       copied = edit.end();
     }
-    return new OutgoingFrame(VERSION_BYTE, frame, head.array(), copied);
+    return new Translation(frame, head.array(), copied);
   }
 
   private static MessageDigest newDigest() {

@@ -65,7 +65,7 @@ final class StatementStats {
       errors++;
     }
     rows += answer.rowCount();
-    bytes += answer.body().length;
+    bytes += answer.length();
     Source source = outcome.source();
     coalesced += source == Source.SHARED || source == Source.REUSED ? 1 : 0;
     reused += source == Source.REUSED ? 1 : 0;

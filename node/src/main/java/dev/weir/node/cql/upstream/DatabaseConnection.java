@@ -8,6 +8,7 @@ import dev.weir.node.cql.protocol.ForwardFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.FrameDecoder;
 import dev.weir.node.cql.protocol.FrameWriter;
+import dev.weir.node.cql.protocol.InPlaceReads;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.foundation.requests.Outcome;
@@ -119,6 +120,10 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
     this.loop = loop;
     this.version = version;
     this.listener = listener;
+  }
+
+  InPlaceReads inPlaceReads() {
+    return new InPlaceReads(decoder);
   }
 
   /** Starts the clock for the node's first byte. */
@@ -255,6 +260,7 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
     }
     closed = true;
     releaseReservation();
+    decoder.discardPartial();
     if (channel != null) {
       var _ = channel.close();
     }
@@ -317,6 +323,12 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
   }
 
   @Override
+  public boolean borrowsRows(int stream) {
+    Exchange exchange = inFlight.get(stream);
+    return exchange != null && exchange.borrowsRows;
+  }
+
+  @Override
   public void onFrame(Frame frame) {
     releaseReservation();
     listener.onFrame(frame);
@@ -329,7 +341,10 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
         // The database answers, so it may have dropped the heartbeat.
         dropHeartbeat();
       }
-      finish(frame.stream()).ifPresent(exchange -> exchange.answer(frame));
+      Exchange exchange = inFlight.remove(frame.stream());
+      if (exchange != null) {
+        exchange.answer(frame);
+      }
       return;
     }
     // The database may have shed the heartbeat, and is alive in any case.

@@ -176,6 +176,9 @@ final class DatabaseConnector implements AutoCloseable {
     private Bootstrap bootstrap(Duration limit) {
       return loops
           .bootstrap(loop)
+          .option(
+              ChannelOption.RECVBUF_ALLOCATOR,
+              database.tls().isEmpty() ? connection.inPlaceReads() : null)
           .option(ChannelOption.TCP_NODELAY, true)
           .option(ChannelOption.SO_KEEPALIVE, true)
           .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(limit.toMillis()))

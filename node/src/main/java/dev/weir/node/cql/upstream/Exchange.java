@@ -6,7 +6,7 @@ import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.requests.Outcome;
 import dev.weir.node.foundation.requests.Outcome.Cause;
 import io.netty.channel.EventLoop;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,16 +21,22 @@ final class Exchange {
 
   private static final Logger log = LoggerFactory.getLogger(Exchange.class);
 
+  private static final AtomicReferenceFieldUpdater<Exchange, UpstreamRequest> UNSENT =
+      AtomicReferenceFieldUpdater.newUpdater(Exchange.class, UpstreamRequest.class, "unsent");
+
   /** 0 until it is sent. Only the loop of its connection uses it. */
   int stream;
 
-  private final AtomicReference<@Nullable UpstreamRequest> unsent;
+  final boolean borrowsRows;
+
+  private volatile @Nullable UpstreamRequest unsent;
   private final RequestKind kind;
   private final EventLoop loop;
   private volatile @Nullable Consumer<Outcome<Frame>> callback;
 
   Exchange(UpstreamRequest request, EventLoop loop, Consumer<Outcome<Frame>> callback) {
-    this.unsent = new AtomicReference<>(request);
+    this.unsent = request;
+    this.borrowsRows = request.sender().borrowsRows();
     this.kind = request.kind();
     this.loop = loop;
     this.callback = callback;
@@ -42,12 +48,12 @@ final class Exchange {
 
   /** Returns null once the request is claimed. */
   @Nullable UpstreamRequest unsent() {
-    return unsent.get();
+    return unsent;
   }
 
   /** Returns true for the first caller: the connection that sends, or the sender that withdraws. */
   boolean claim() {
-    return unsent.getAndSet(null) != null;
+    return unsent != null && UNSENT.getAndSet(this, null) != null;
   }
 
   /** Gives up the outcome, and frees the request's memory. Call this on the sender's loop. */
@@ -62,7 +68,11 @@ final class Exchange {
 
   /** Ends the exchange with the frame that has arrived, which the sender then classifies. */
   void answer(Frame frame) {
-    end(new Outcome.Answered<>(frame));
+    if (loop.inEventLoop()) {
+      deliver(new Outcome.Answered<>(frame));
+    } else {
+      frame.lendTo(loop, this::answer);
+    }
   }
 
   void endUnsent(String reason) {

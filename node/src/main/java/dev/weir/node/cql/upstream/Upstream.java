@@ -270,6 +270,11 @@ public final class Upstream {
       public boolean mayHedge() {
         return !request.progress().isShardCongested();
       }
+
+      @Override
+      public boolean borrowsRows() {
+        return request.kind() == RequestKind.READ && request.isOnData();
+      }
     };
   }
 

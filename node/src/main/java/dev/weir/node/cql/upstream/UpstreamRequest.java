@@ -40,6 +40,11 @@ public record UpstreamRequest(
     default boolean mayHedge() {
       return true;
     }
+
+    /** Whether the sender only borrows the answer, as {@link Frame} describes. */
+    default boolean borrowsRows() {
+      return false;
+    }
   }
 
   /** Returns a request that concerns no user's data. */

@@ -2,6 +2,7 @@ package dev.weir.node.cql.frontend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.node.cql.protocol.Frame;
 import org.junit.jupiter.api.Test;
 
 class BufferBudgetTest {
@@ -9,7 +10,7 @@ class BufferBudgetTest {
 
   @Test
   void answerForManyConnections_countsOnce() {
-    byte[] shared = new byte[400_000];
+    Frame shared = answer(400_000);
     for (int i = 0; i < 10; i++) {
       budget.holdAnswer(shared, 1);
     }
@@ -18,10 +19,10 @@ class BufferBudgetTest {
 
   @Test
   void laggingConnections_andLargeAnswers_leaveRoomForTheOthers() {
-    budget.holdAnswer(new byte[500_000], 1);
+    budget.holdAnswer(answer(500_000), 1);
     assertThat(budget.hasRoom(100_000, 500_000)).isFalse();
     assertThat(budget.hasRoom(100_000, 0)).isTrue();
-    budget.holdAnswer(new byte[300_000], 1);
+    budget.holdAnswer(answer(300_000), 1);
     assertThat(budget.hasRoom(100_000, 0)).isFalse();
     assertThat(budget.hasRoom(10_000, 10_000)).isTrue();
   }
@@ -31,5 +32,9 @@ class BufferBudgetTest {
     assertThat(budget.tryReserve(700_000, true)).isTrue();
     assertThat(budget.tryReserve(100_000, true)).isFalse();
     assertThat(budget.tryReserve(100_000, false)).isTrue();
+  }
+
+  private static Frame answer(int bytes) {
+    return new Frame(4, 0, 0, 0, new byte[bytes]);
   }
 }

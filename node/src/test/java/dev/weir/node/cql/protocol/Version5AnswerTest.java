@@ -53,11 +53,12 @@ class Version5AnswerTest {
   }
 
   /** Writes the frame in two pieces, as a writer does with a long one. */
-  static Frame written(OutgoingFrame outgoing) {
+  static Frame written(Version5Answer.Translation translation) {
+    var outgoing = new OutgoingFrame(0, translation.original(), translation, Framing.SEGMENTS);
     ByteBuf bytes = Unpooled.wrappedBuffer(new byte[outgoing.length()]).clear();
     int cut = (Frame.HEADER_BYTES + outgoing.length()) / 2;
-    outgoing.writeTo(bytes, 0, 0, cut);
-    outgoing.writeTo(bytes, 0, cut, outgoing.length());
+    outgoing.writeTo(bytes, 0, cut);
+    outgoing.writeTo(bytes, cut, outgoing.length());
     assertThat(bytes.isWritable()).isFalse();
     return new Frame(
         bytes.getUnsignedByte(0),
@@ -79,10 +80,10 @@ class Version5AnswerTest {
   private static RowsMetadata execute(List<ColumnSpec> known, boolean skip) {
     ByteBuffer cell = ByteBuffer.allocate(100_000);
     Frame shared = MessageCodec.encode(4, rows(cell));
-    OutgoingFrame own =
+    Version5Answer.Translation own =
         Version5Answer.of(
             shared, Optional.of(new KnownColumns(ByteBuffer.wrap(idOf(known)), skip)));
-    assertThat(own.frame()).isSameAs(shared);
+    assertThat(own.original()).isSameAs(shared);
     assertThat(own.head()).hasSizeLessThan(100);
     Rows rows = MessageCodec.decode(written(own), Rows.class);
     assertThat(rows.getData()).containsExactly(List.of(cell));

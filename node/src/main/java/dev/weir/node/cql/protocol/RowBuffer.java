@@ -1,0 +1,84 @@
+package dev.weir.node.cql.protocol;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.util.IllegalReferenceCountException;
+
+/**
+ * The rows of an answer, in the network buffer that they were read into. The endpoint never looks
+ * at them.
+ *
+ * <p>It belongs to one event loop, and counts its holders there. After the last release every use
+ * throws, so a mistake cannot send another answer's bytes.
+ */
+public final class RowBuffer {
+  /** Up to this size, rows must not keep their whole network buffer in memory. */
+  public static final int SMALL_BYTES = 16 * 1024;
+
+  private final int length;
+  private final int heldBytes;
+  private ByteBuf buffer;
+  private int start;
+  private int holders = 1;
+
+  /** Retains {@code buffer}. */
+  RowBuffer(ByteBuf buffer, int start, int length) {
+    this.buffer = buffer.retain();
+    this.start = start;
+    this.length = length;
+    this.heldBytes = length <= SMALL_BYTES ? length : buffer.capacity();
+  }
+
+  int length() {
+    return length;
+  }
+
+  /** The memory that the rows take while they wait for a slow driver. See {@link #compact}. */
+  int heldBytes() {
+    return heldBytes;
+  }
+
+  /** Returns the same rows for another event loop, which releases them. */
+  RowBuffer share() {
+    return new RowBuffer(held(), start, length);
+  }
+
+  void retain() {
+    var _ = held();
+    holders++;
+  }
+
+  void release() {
+    ByteBuf last = held();
+    if (--holders == 0) {
+      last.release();
+    }
+  }
+
+  /** Moves small rows to the heap. Their network buffer can be 250 times their size. */
+  void compact() {
+    if (length <= SMALL_BYTES && length < buffer.capacity()) {
+      ByteBuf whole = held();
+      buffer = Unpooled.wrappedBuffer(ByteBufUtil.getBytes(whole, start, length));
+      start = 0;
+      whole.release();
+    }
+  }
+
+  void copyTo(ByteBuf target, int from, int bytes) {
+    target.writeBytes(held(), start + from, bytes);
+  }
+
+  /** Returns a view for a socket, which releases it. */
+  ByteBuf retainedSlice() {
+    return held().slice(start, length).retain();
+  }
+
+  private ByteBuf held() {
+    if (holders == 0) {
+      throw new IllegalReferenceCountException("an answer's rows are used after their release");
+    }
+    return buffer;
+  }
+}
