@@ -12,6 +12,7 @@ import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admission.AdmissionEvents.Reason;
 import dev.weir.node.foundation.requests.DatabaseShard;
+import dev.weir.node.foundation.requests.FrontCache;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -65,7 +66,8 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
   final NodeTotals node;
   final RetryAfterHint retryAfterHint;
   final LoadingCache<GateKey, Gate> gates;
-  private final LoadingCache<Long, Baseline> baselines;
+  private final FrontCache<GateKey, Gate> recentGates;
+  private final FrontCache<Long, Baseline> baselines;
   private final LoadingCache<Object, PendingResults> clients;
   private final Set<PendingResults> waitingClients = new CopyOnWriteArraySet<>();
 
@@ -87,7 +89,8 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
     this.retryAfterHint = new RetryAfterHint(dependencies.random(), ticker.nanos());
     var numbers = new AtomicInteger();
     this.gates = cache().build(key -> new Gate(numbers.incrementAndGet(), key, node));
-    this.baselines = cache().build(_ -> new Baseline());
+    this.recentGates = new FrontCache<>(gates::get);
+    this.baselines = new FrontCache<>(cache().build((Long _) -> new Baseline())::get);
     this.clients = cache().weakKeys().build(_ -> new PendingResults(node));
   }
 
@@ -171,10 +174,17 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
     long now = ticker.nanos();
     var request =
         new QueuedRequest<>(
-            work, rest, reply, gates.get(work.gate()), baselines.get(work.fingerprint()), now);
+            work,
+            rest,
+            reply,
+            recentGates.get(work.gate(), now),
+            baselines.get(work.fingerprint(), now),
+            now);
     request.client = work.port() == Port.NATIVE ? clients.get(work.caller()) : null;
     if (request.client == null || request.client.arrive()) {
-      request.gate.offer(request, now).forEach(this::dispatch);
+      if (request.gate.offer(request, now)) {
+        dispatch(request);
+      }
     } else {
       refuse(request, Reason.CLIENT);
     }
@@ -248,7 +258,8 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
 
   private <T> void send(QueuedRequest<T> request) {
     retryAfterHint.record(true);
-    long startedNanos = ticker.nanos();
+    boolean passed = request.position == 0 && request.client == null;
+    long startedNanos = passed ? request.arrivedNanos : ticker.nanos();
     request.work.onStarted(startedNanos, request.baseline.nanos(), request.gate.isCongested());
     request.rest.accept((answer, failure) -> {
       long now = ticker.nanos();

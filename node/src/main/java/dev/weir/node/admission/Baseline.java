@@ -23,16 +23,24 @@ final class Baseline {
   private volatile long nextNanos;
 
   private volatile long sinceNanos;
+  private volatile long medianNanos;
 
   /** Returns 0 before the first median. */
   long nanos() {
     return lowestNanos;
   }
 
+  /**
+   * After each median it takes no samples for a moment, so that busy event loops seldom write here.
+   */
   void add(long tookNanos, long nowNanos) {
+    if (lowestNanos != 0 && nowNanos - medianNanos < Sample.JITTER_NANOS) {
+      return;
+    }
     int index = Math.floorMod(count.getAndIncrement(), samples.length);
     samples[index] = tookNanos;
     if (index == samples.length - 1) {
+      medianNanos = nowNanos;
       long[] sorted = samples.clone();
       Arrays.sort(sorted);
       long median = sorted[sorted.length / 2];

@@ -15,7 +15,7 @@ final class Crowds {
   static final int SIZE = 8;
 
   /** Includes the priority, so that a crowd throttles no request of another priority. */
-  private record Key(long partition, Priority priority) {}
+  record Key(long partition, Priority priority) {}
 
   /** The requests of one partition and priority. */
   static final class Crowd {
@@ -32,10 +32,6 @@ final class Crowds {
   private final Map<Key, Crowd> crowds = new ConcurrentHashMap<>();
   private int requests;
 
-  private static Key keyOf(QueuedRequest<?> request) {
-    return new Key(request.key, request.priority);
-  }
-
   /**
    * Counts a request, unless it has to {@link #join} a crowd. Work that spreads over the database
    * never has to.
@@ -44,11 +40,13 @@ final class Crowds {
     if (!request.work.hasPartition()) {
       return true;
     }
-    Key key = keyOf(request);
+    Key key = request.crowdKey;
     if (crowds.containsKey(key)) {
       return false;
     }
-    boolean few = outside.merge(key, 1, Integer::sum) < (suspects.contains(request.key) ? 2 : SIZE);
+    boolean few =
+        outside.merge(key, 1, Integer::sum)
+            < (!suspects.isEmpty() && suspects.contains(request.key) ? 2 : SIZE);
     if (!few) {
       remove(request);
     }
@@ -57,7 +55,7 @@ final class Crowds {
 
   /** Returns whether the request has founded the crowd. */
   boolean join(QueuedRequest<?> request) {
-    request.crowd = crowds.computeIfAbsent(keyOf(request), _ -> new Crowd());
+    request.crowd = crowds.computeIfAbsent(request.crowdKey, _ -> new Crowd());
     requests++;
     return request.crowd.requests++ == 0;
   }
@@ -66,16 +64,16 @@ final class Crowds {
     if (request.crowd != null) {
       requests--;
       if (--request.crowd.requests == 0) {
-        crowds.remove(keyOf(request));
+        crowds.remove(request.crowdKey);
       }
     } else if (request.work.hasPartition()) {
-      outside.computeIfPresent(keyOf(request), (_, count) -> count == 1 ? null : count - 1);
+      outside.computeIfPresent(request.crowdKey, (_, count) -> count == 1 ? null : count - 1);
     }
   }
 
   /** The requests that were present when this one's crowd formed, and still are. */
   int before(QueuedRequest<?> request) {
-    return outside.getOrDefault(keyOf(request), 0);
+    return outside.getOrDefault(request.crowdKey, 0);
   }
 
   boolean isEmpty() {

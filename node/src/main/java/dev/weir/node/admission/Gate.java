@@ -93,13 +93,13 @@ final class Gate {
     return overload == null ? 0 : waiting;
   }
 
-  /** Takes an arriving request. */
-  List<QueuedRequest<?>> offer(QueuedRequest<?> request, long nowNanos) {
+  /** Takes an arriving request, and returns whether it is ready. */
+  boolean offer(QueuedRequest<?> request, long nowNanos) {
     boolean outside = crowds.tryAddOutside(request);
     if (outside && overload == null) {
       node.passed.increment();
       countRunning(request, 1);
-      return List.of(request);
+      return true;
     }
     request.work.onQueued();
     synchronized (this) {
@@ -108,7 +108,7 @@ final class Gate {
       }
       List<QueuedRequest<?>> ready = new ArrayList<>(1);
       startOrQueue(request, nowNanos, ready);
-      return ready;
+      return !ready.isEmpty();
     }
   }
 

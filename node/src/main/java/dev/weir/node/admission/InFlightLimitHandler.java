@@ -7,6 +7,7 @@ import dev.weir.messages.Request;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
+import dev.weir.node.foundation.metrics.StripedUsage;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,31 +26,35 @@ public final class InFlightLimitHandler implements RequestHandler, SharedStage {
   private final RequestHandler next;
   private final int max;
   private final AtomicInteger inFlight = new AtomicInteger();
-  private final AtomicInteger statements = new AtomicInteger();
+  private final StripedUsage statements;
   private final AtomicInteger reentered = new AtomicInteger();
 
   public InFlightLimitHandler(RequestHandler next, int max) {
     this.next = next;
     this.max = max;
+    this.statements = new StripedUsage(statementsBeside(0));
   }
 
   /** Requests in flight. */
   public int count() {
-    return inFlight.get() + statements.get();
+    return inFlight.get() + (int) statements.sum();
   }
 
   public boolean hasNativeRequests() {
     return inFlight.get() > 0;
   }
 
-  /** The requests of both ports, in native ones. */
-  private static int weighed(int requests, int statements) {
-    return requests + statements * Port.CQL.weight / Port.NATIVE.weight;
+  /**
+   * The most statements that fit beside a number of native requests. A part of a request does not
+   * count.
+   */
+  private long statementsBeside(int requests) {
+    return (max - requests + 1L) * Port.NATIVE.weight / Port.CQL.weight - 1;
   }
 
   /** Whether a re-entered request has returned to a full node, or a request is being refused. */
   public boolean isExceeded() {
-    return weighed(inFlight.get(), statements.get()) > max;
+    return statements.exceeds(statementsBeside(inFlight.get()));
   }
 
   @Override
@@ -68,17 +73,24 @@ public final class InFlightLimitHandler implements RequestHandler, SharedStage {
       return;
     }
     boolean isNative = work.port() == Port.NATIVE;
-    AtomicInteger count = isNative ? inFlight : statements;
-    int own = count.incrementAndGet();
-    if ((isNative ? weighed(own, statements.get()) : weighed(inFlight.get(), own)) > max) {
-      count.decrementAndGet();
+    if (statements.exceeds(statementsBeside(add(isNative, 1)))) {
+      add(isNative, -1);
       reply.accept(null, refusal());
       return;
     }
     rest.accept((answer, failure) -> {
-      count.decrementAndGet();
+      add(isNative, -1);
       reply.accept(answer, failure);
     });
+  }
+
+  /** Returns the number of native requests. */
+  private int add(boolean isNative, int change) {
+    if (isNative) {
+      return inFlight.addAndGet(change);
+    }
+    statements.add(change);
+    return inFlight.get();
   }
 
   private WeirException refusal() {

@@ -24,6 +24,7 @@ final class QueuedRequest<T> {
   final Baseline baseline;
   final long key;
   final Priority priority;
+  final Crowds.Key crowdKey;
   final long arrivedNanos;
 
   /** The time that its caller had left at its arrival. */
@@ -61,6 +62,7 @@ final class QueuedRequest<T> {
     this.baseline = baseline;
     this.key = work.key();
     this.priority = work.priority();
+    this.crowdKey = new Crowds.Key(key, priority);
     this.arrivedNanos = nowNanos;
     this.timeoutNanos = work.leftNanos(nowNanos);
   }

@@ -18,7 +18,7 @@ record Sample(
     boolean failed) {
 
   /** A smaller delay is jitter. */
-  private static final long JITTER_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  static final long JITTER_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   /** A quicker failure or missed deadline is no sign of load. */
   static final long LONG_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);

@@ -2,7 +2,6 @@ package dev.weir.node.cql;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ResultKind;
-import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
 import dev.weir.node.cql.coalesce.CoalescingStep;
 import dev.weir.node.cql.coalesce.ReadKey;
 import dev.weir.node.cql.config.CqlConfig;
@@ -27,7 +26,6 @@ import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.cql.statements.Statement;
 import dev.weir.node.cql.statistics.CqlFailures;
 import dev.weir.node.cql.statistics.CqlMetrics;
-import dev.weir.node.cql.statistics.HotPartitions;
 import dev.weir.node.cql.steps.CqlWork;
 import dev.weir.node.cql.steps.EndpointContext;
 import dev.weir.node.cql.steps.Preparation;
@@ -154,6 +152,12 @@ final class StatementRouter {
   private final RuleSteps rules;
   private final CqlWork.Origin origin;
   private final CqlHandler steps;
+  private final CoalescingStep.Origin ownReads;
+
+  /** Both databases' ids are MD5 hashes. */
+  private final ByteBuffer latestId = ByteBuffer.allocate(16);
+
+  private ReadKey.Scope latestScope = new ReadKey.Scope("", "", false, false, List.of());
   private boolean servesApplication;
 
   StatementRouter(
@@ -168,7 +172,8 @@ final class StatementRouter {
     this.mirror = new MirroredWrites(context.mirror());
     this.shiftedReads = new ShiftedReads(context.mirror(), loop, session::hasLogin);
     this.clock = new WriteClock(context);
-    this.origin = new CqlWork.Origin(context, upstream, loop, clock);
+    this.origin = new CqlWork.Origin(context, upstream, loop, clock, this::attempt);
+    this.ownReads = new CoalescingStep.Origin(loop, session, context.hotPartitions());
     this.rules = new RuleSteps(context, session, loop);
     this.steps = buildSteps();
   }
@@ -192,11 +197,11 @@ final class StatementRouter {
         yield statement(request, frame, Statement.of(text, request.keyspace()), Optional.empty());
       }
       case Opcode.EXECUTE -> {
-        ByteBuffer id = StatementFrame.preparedId(frame);
-        yield preparation
-            .find(id)
-            .map(entry -> statement(request, frame, entry.statement(), Optional.of(entry)))
-            .orElseGet(() -> unprepared(request, id));
+        ByteBuffer id = StatementFrame.preparedId(frame, latestId);
+        Optional<PreparedStatements.Entry> entry = preparation.find(id);
+        yield entry.isPresent()
+            ? statement(request, frame, entry.get().statement(), entry)
+            : unprepared(request, id);
       }
       case Opcode.BATCH -> batch(request, new RequestStatements(frame));
       case Opcode.PREPARE -> {
@@ -312,7 +317,6 @@ final class StatementRouter {
   }
 
   private void coalesceRead(CqlRequest request, CqlHandler next, Consumer<Frame> respond) {
-    Statement statement = request.statement();
     if (request.kind() == RequestKind.READ && request.isOnData()) {
       context.metrics().reads.increment();
     }
@@ -320,13 +324,7 @@ final class StatementRouter {
       next.handle(request, respond);
       return;
     }
-    StatementFrame parameters = request.parameters().orElseThrow();
-    List<ColumnSpec> variables =
-        request.prepared().map(PreparedStatements.Entry::partitionKey).orElse(List.of());
-    HotPartitions.Counts counts =
-        context
-            .hotPartitions()
-            .countRead(statement, variables, parameters.values(), session.caller());
+
     ReadKey key = keyOf(request, false, false);
     CqlHandler query = next;
     MatchedRules matchedRules = DriverRequest.of(request).matchedRules();
@@ -339,9 +337,7 @@ final class StatementRouter {
     }
     CqlRequest read =
         matchedRules.maxAgeNanos() > 0 ? context.pools().partitions().locate(request) : request;
-    context
-        .coalescing()
-        .coalesce(new CoalescingStep.Request(read, key, counts, loop, query, respond));
+    context.coalescing().coalesce(ownReads, read, key, query, respond);
   }
 
   private Step coalesceForwardedRead(boolean forwarded, boolean regional) {
@@ -350,7 +346,8 @@ final class StatementRouter {
         ReadKey key = keyOf(request, forwarded, regional);
         context
             .coalescing()
-            .coalesceForwarded(new CoalescingStep.Request(request, key, null, loop, next, respond));
+            .coalesceForwarded(
+                new CoalescingStep.Origin(loop, session, null), request, key, next, respond);
       } else {
         next.handle(request, respond);
       }
@@ -358,14 +355,14 @@ final class StatementRouter {
   }
 
   private ReadKey keyOf(CqlRequest read, boolean forwarded, boolean regional) {
-    return new ReadKey(
-        new ReadKey.Scope(
+    latestScope =
+        latestScope.with(
             upstream.loginKey(),
             read.keyspace(),
             forwarded,
             regional,
-            DriverRequest.of(read).matchedRules().scope()),
-        read.parameters().orElseThrow());
+            DriverRequest.of(read).matchedRules().scope());
+    return new ReadKey(latestScope, read.parameters().orElseThrow());
   }
 
   private boolean mayCoalesce(CqlRequest request) {
@@ -389,9 +386,9 @@ final class StatementRouter {
               ? RegionalStatement.of(origin, request, caller.get(), forwarded)
               : null;
       if (regional != null) {
-        regional.run(this::attempt, respond);
+        regional.run(respond);
       } else if (context.config().protect() != CqlConfig.Protect.OFF && request.isOnData()) {
-        new CqlWork(origin, request, caller.get(), forwarded).run(this::attempt, respond);
+        new CqlWork(origin, request, caller.get(), forwarded).run(respond);
       } else {
         next.handle(request, respond);
       }

@@ -88,8 +88,7 @@ public final class CoalescedQuery extends StatementProgress {
 
   /** Records that a read gets this query's answer. */
   void serve(RequestProgress read, boolean led) {
-    read.onCoalesced(
-        new Place(this, led ? Explanation.Role.LED : Explanation.Role.FOLLOWED, waiters));
+    read.onCoalesced(new Place(this, led));
   }
 
   @Override
@@ -102,8 +101,17 @@ public final class CoalescedQuery extends StatementProgress {
     return this;
   }
 
-  private record Place(RequestProgress flight, Explanation.Role role, int waiters)
-      implements FlightWaiter {
+  private record Place(CoalescedQuery flight, boolean led) implements FlightWaiter {
+    @Override
+    public Explanation.Role role() {
+      return led ? Explanation.Role.LED : Explanation.Role.FOLLOWED;
+    }
+
+    @Override
+    public int waiters() {
+      return flight.waiters;
+    }
+
     @Override
     public RequestProgress firstFlight() {
       return flight;
@@ -116,7 +124,7 @@ public final class CoalescedQuery extends StatementProgress {
 
     @Override
     public List<String> describe() {
-      return waiters > 1 ? List.of("one query served " + waiters + " reads") : List.of();
+      return waiters() > 1 ? List.of("one query served " + waiters() + " reads") : List.of();
     }
   }
 }

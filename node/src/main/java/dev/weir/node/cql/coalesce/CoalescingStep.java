@@ -4,6 +4,7 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import dev.weir.messages.Ticker;
 import dev.weir.node.cql.config.CqlConfig;
 import dev.weir.node.cql.frontend.DriverRequest;
+import dev.weir.node.cql.frontend.DriverSession;
 import dev.weir.node.cql.protocol.ForwardFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.rules.CoalescingMode;
@@ -34,19 +35,11 @@ import org.jspecify.annotations.Nullable;
 public final class CoalescingStep {
 
   /**
-   * A coalescable read. Its functions run on {@code loop}.
+   * What the reads of one connection have in common.
    *
-   * @param counts null for a peer's read, which that peer counts
-   * @param next runs the read in its login's pool
-   * @param respond answers the driver
+   * @param partitions null for a peer's reads, which that peer counts
    */
-  public record Request(
-      CqlRequest read,
-      ReadKey key,
-      HotPartitions.@Nullable Counts counts,
-      EventLoop loop,
-      CqlHandler next,
-      Consumer<Frame> respond) {}
+  public record Origin(EventLoop loop, DriverSession session, @Nullable HotPartitions partitions) {}
 
   /**
    * Answers cached for {@code max-age} rules take at most half of {@code cql.buffer}, on top of it.
@@ -74,31 +67,37 @@ public final class CoalescingStep {
     this.coalescer = new ReadCoalescer<>(ticker, config.bufferBytes() / KEPT_PARTS);
   }
 
-  /** Call this on the request's loop. */
-  public void coalesce(Request request) {
+  /**
+   * Answers a coalescable read. The call and both functions run on the origin's loop.
+   *
+   * @param next runs the read in its login's pool
+   */
+  public void coalesce(
+      Origin origin, CqlRequest read, ReadKey key, CqlHandler next, Consumer<Frame> respond) {
     metrics.coalescable.increment();
-    Waiter waiter = new Waiter(request);
-    if (isMeasured(request)) {
+    var waiter = new Waiter(origin, read, key, next, respond);
+    if (isMeasured(read)) {
       waiter.measure();
     } else {
-      coalescer.submit(request.key(), waiter);
+      coalescer.submit(key, waiter);
     }
   }
 
   /** Like {@link #coalesce}, for a peer's read. */
-  public void coalesceForwarded(Request request) {
-    if (isMeasured(request)) {
-      request.next().handle(request.read(), request.respond());
-    } else {
-      if (!request.key().isRegional()) {
-        forwarded.add(request.key());
-      }
-      coalescer.submit(request.key(), new Waiter(request));
+  public void coalesceForwarded(
+      Origin origin, CqlRequest read, ReadKey key, CqlHandler next, Consumer<Frame> respond) {
+    if (isMeasured(read)) {
+      next.handle(read, respond);
+      return;
     }
+    if (!key.isRegional()) {
+      forwarded.add(key);
+    }
+    coalescer.submit(key, new Waiter(origin, read, key, next, respond));
   }
 
-  private boolean isMeasured(Request request) {
-    return DriverRequest.of(request.read()).matchedRules().coalescing().orElse(setting)
+  private boolean isMeasured(CqlRequest read) {
+    return DriverRequest.of(read).matchedRules().coalescing().orElse(setting)
         == CoalescingMode.MEASURE;
   }
 
@@ -122,20 +121,42 @@ public final class CoalescingStep {
 
   /** The state of one read. Only its own event loop changes it. */
   private final class Waiter implements ReadCoalescer.Read<Waiter> {
-    private final Request request;
+    private final Origin origin;
+    private final CqlRequest read;
+    private final ReadKey key;
+    private final CqlHandler next;
+    private final Consumer<Frame> respond;
+    private final long partitionHash;
     private final Optional<SlowdownEstimate.Arrivals> arrivals;
     private final OptionalLong earliestStartNanos;
-    private final long maxAgeNanos;
+
     private boolean led;
 
-    Waiter(Request request) {
-      this.request = request;
-      this.arrivals = slowdown.map(some -> some.arrive(request.key()));
-      this.maxAgeNanos = DriverRequest.of(request.read()).matchedRules().maxAgeNanos();
+    Waiter(Origin origin, CqlRequest read, ReadKey key, CqlHandler next, Consumer<Frame> respond) {
+      this.origin = origin;
+      this.read = read;
+      this.key = key;
+      this.next = next;
+      this.respond = respond;
+      this.partitionHash =
+          origin.partitions() == null
+              ? 0
+              : origin
+                  .partitions()
+                  .countRead(
+                      read.statement(),
+                      read.prepared().isPresent()
+                          ? read.prepared().get().partitionKey()
+                          : List.of(),
+                      read.parameters().orElseThrow(),
+                      origin.session().caller());
+      this.arrivals =
+          slowdown.isEmpty() ? Optional.empty() : Optional.of(slowdown.get().arrive(key));
+      long maxAgeNanos = DriverRequest.of(read).matchedRules().maxAgeNanos();
       this.earliestStartNanos =
           maxAgeNanos == 0
               ? OptionalLong.empty()
-              : OptionalLong.of(writes.earliestStart(request.read(), maxAgeNanos));
+              : OptionalLong.of(writes.earliestStart(read, maxAgeNanos));
     }
 
     @Override
@@ -145,84 +166,86 @@ public final class CoalescingStep {
 
     @Override
     public long maxAgeNanos() {
-      return maxAgeNanos;
+      return DriverRequest.of(read).matchedRules().maxAgeNanos();
     }
 
     @Override
     public boolean isGone() {
-      return request.read().progress().isGone();
+      return read.progress().isGone();
     }
 
     @Override
     public void reuse(Frame answer) {
       countJoined(Source.REUSED);
-      request.respond().accept(answer);
+      respond.accept(answer);
     }
 
-    private void query(CqlRequest read, Consumer<Frame> callback) {
+    private void query(CqlRequest sent, Consumer<Frame> callback) {
       if (arrivals.isEmpty()) {
-        request.next().handle(read, callback);
+        next.handle(sent, callback);
         return;
       }
       long startedNanos = ticker.nanos();
-      request
-          .next()
-          .handle(
-              read,
-              answer -> {
-                arrivals.orElseThrow().queryTook(ticker.nanos() - startedNanos);
-                callback.accept(answer);
-              });
+      next.handle(
+          sent,
+          answer -> {
+            arrivals.orElseThrow().queryTook(ticker.nanos() - startedNanos);
+            callback.accept(answer);
+          });
     }
 
     void measure() {
-      if (estimate.start(request.key(), this)) {
+      if (estimate.start(key, this)) {
         countJoined(Source.MEASURED);
       }
       query(
-          request.read(),
+          read,
           answer -> {
-            estimate.end(request.key(), this);
-            request.respond().accept(answer);
+            estimate.end(key, this);
+            respond.accept(answer);
           });
     }
 
     @Override
     public void schedule(Runnable task, long delayNanos) {
-      var _ = request.loop().schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+      var _ = origin.loop().schedule(task, delayNanos, TimeUnit.NANOSECONDS);
     }
 
     @Override
     public void lead(ReadCoalescer.Flight<Waiter> flight) {
-      EventLoops.runOn(
-          request.loop(),
-          () -> {
-            led = true;
-            var coalesced =
-                new CoalescedQuery(DriverRequest.of(request.read()), flight, ticker.nanos());
-            query(
-                request.read().leading(coalesced),
-                answer -> {
-                  long endNanos = ticker.nanos();
-                  if (earliestStartNanos.isPresent() && answer.opcode() == Opcode.RESULT) {
-                    coalescer.keep(flight, answer, request.key().bytes());
-                  }
-                  List<Waiter> served =
-                      coalescer.complete(flight, answer.opcode() == Opcode.RESULT);
-                  coalesced.end(answer.errorCode(), served.size(), endNanos);
-                  fanOut(served, coalesced, answer);
-                });
-          });
+      if (!origin.loop().inEventLoop()) {
+        EventLoops.runOn(origin.loop(), () -> lead(flight));
+        return;
+      }
+      led = true;
+      var coalesced = new CoalescedQuery(DriverRequest.of(read), flight, flight.startedNanos());
+      query(read.leading(coalesced), answer -> onAnswer(flight, coalesced, answer));
+    }
+
+    private void onAnswer(
+        ReadCoalescer.Flight<Waiter> flight, CoalescedQuery coalesced, Frame answer) {
+      long endNanos = ticker.nanos();
+      boolean succeeded = answer.opcode() == Opcode.RESULT;
+      if (earliestStartNanos.isPresent() && succeeded) {
+        coalescer.keep(flight, answer, key.bytes());
+      }
+      List<Waiter> served = coalescer.complete(flight, succeeded, endNanos);
+      coalesced.end(answer.errorCode(), served.size(), endNanos);
+      if (served.size() == 1 && served.getFirst().equals(this)) {
+        deliver(coalesced, answer);
+      } else {
+        fanOut(served, coalesced, answer);
+      }
     }
 
     /** Wakes each other event loop once. */
     private void fanOut(List<Waiter> waiters, CoalescedQuery coalesced, Frame answer) {
       Map<EventLoop, List<Waiter>> elsewhere = new HashMap<>();
       for (Waiter waiter : waiters) {
-        if (waiter.request.loop().inEventLoop()) {
+        if (waiter.origin.loop().inEventLoop()) {
           waiter.deliver(coalesced, answer);
         } else {
-          elsewhere.computeIfAbsent(waiter.request.loop(), _ -> new ArrayList<>()).add(waiter);
+          elsewhere.computeIfAbsent(waiter.origin.loop(), _ -> new ArrayList<>()).add(waiter);
         }
       }
       elsewhere.forEach((loop, some) ->
@@ -231,27 +254,24 @@ public final class CoalescingStep {
 
     private void deliver(CoalescedQuery coalesced, Frame answer) {
       if (!led || coalesced.hasJoinedAtOwner()) {
-        boolean late =
-            earliestStartNanos.isPresent() && coalesced.startedBefore(request.read().progress());
+        boolean late = earliestStartNanos.isPresent() && coalesced.startedBefore(read.progress());
         countJoined(late ? Source.REUSED : Source.SHARED);
       }
-      coalesced.serve(request.read().progress(), led);
-      request
-          .respond()
-          .accept(led || request.counts() != null ? answer : ForwardFrames.joined(answer));
+      coalesced.serve(read.progress(), led);
+      respond.accept(led || origin.partitions() != null ? answer : ForwardFrames.joined(answer));
     }
 
     private void countJoined(Source source) {
-      DriverRequest.of(request.read()).onServedFrom(source);
+      DriverRequest.of(read).onServedFrom(source);
       if (source == Source.REUSED) {
         metrics.reused.increment();
       }
       // A rule's estimate must not enter a saving that the node reports as real.
-      if (request.counts() != null
+      if (origin.partitions() != null
           && (source != Source.MEASURED || setting == CoalescingMode.MEASURE)) {
         metrics.joined.increment();
         boolean byRule = source != Source.MEASURED && setting != CoalescingMode.ON;
-        request.counts().countJoined(byRule);
+        origin.partitions().countJoined(partitionHash, byRule);
         if (byRule) {
           savedByRules.increment();
         }

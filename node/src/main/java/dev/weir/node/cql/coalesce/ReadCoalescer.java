@@ -5,13 +5,15 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.weir.messages.Ticker;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.rules.Action;
+import dev.weir.node.foundation.metrics.Striped;
+import dev.weir.node.foundation.requests.ShortLists;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers identical reads with one query. The rule: <b>a read never joins a query that started
@@ -102,12 +104,13 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
   /** A running query. Only reads with {@code max-age} are added after its start. */
   static final class Flight<R extends Read<R>> {
     private final Group<R> group;
+
     private final R leader;
     private final int firstReads;
-    private long startedNanos;
+    private volatile long startedNanos;
     private boolean queued;
     private List<R> reads;
-    private final List<R> lateReads = new ArrayList<>(0);
+    private List<R> lateReads = List.of();
 
     private Flight(Group<R> group, R leader, long startedNanos) {
       this.group = group;
@@ -118,9 +121,7 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
     }
 
     long startedNanos() {
-      synchronized (group) {
-        return startedNanos;
-      }
+      return startedNanos;
     }
 
     int firstReads() {
@@ -145,7 +146,9 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
 
     /** Takes the statement's latency on an idle database; 0 if that is unknown. */
     void expect(long baselineNanos) {
-      group.baselineNanos = baselineNanos;
+      if (group.baselineNanos != baselineNanos) {
+        group.baselineNanos = baselineNanos;
+      }
     }
 
     /** Reports that the query is unsent. A successor's answer would be too old for later reads. */
@@ -161,8 +164,8 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
         startedNanos = nowNanos;
         if (queued) {
           queued = false;
-          reads.addAll(group.waiting);
-          group.waiting = new ArrayList<>();
+          reads = ShortLists.addAll(reads, group.waiting);
+          group.waiting = List.of();
         }
       }
     }
@@ -171,8 +174,8 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
   /** The queries and waiting reads of one key. Guarded by itself. */
   private static final class Group<R extends Read<R>> {
     private final Object key;
-    private final List<Flight<R>> running = new ArrayList<>(1);
-    private List<R> waiting = new ArrayList<>(1);
+    private List<Flight<R>> running = List.of();
+    private List<R> waiting = List.of();
     private long usualNanos;
     private OptionalLong timerNanos = OptionalLong.empty();
     private boolean removed;
@@ -188,10 +191,13 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
   }
 
   private final Ticker ticker;
-  private final Map<Object, Group<R>> groups = new ConcurrentHashMap<>();
 
-  /** The average over all keys, with which a new group starts. A race may lose a sample. */
-  private final AtomicLong usualNanos = new AtomicLong(FIRST_USUAL_NANOS);
+  /** Sparse, so that two event loops seldom write to one cache line. */
+  private final Map<Object, Group<R>> groups = new ConcurrentHashMap<>(4_096);
+
+  /** Each event loop's average over all keys, with which a new group starts. */
+  private final Striped<AtomicLong> usualNanos =
+      new Striped<>(() -> new AtomicLong(FIRST_USUAL_NANOS));
 
   private final Cache<Object, Kept> lastAnswers;
 
@@ -214,25 +220,52 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
       read.reuse(last.answer());
       return;
     }
-    Group<R> group;
-    do {
-      group = groups.computeIfAbsent(key, _ -> new Group<>(key, usualNanos.get()));
-    } while (!enqueue(group, read));
-    startIfDue(group);
+    long now = ticker.nanos();
+    boolean taken = false;
+    while (!taken) {
+      Group<R> group = groups.get(key);
+      taken = group == null ? tryFound(key, read, now) : tryJoin(group, read, now);
+    }
   }
 
-  private boolean enqueue(Group<R> group, R read) {
+  /** Starts a key's only query. The group needs no lock before it is in the map. */
+  private boolean tryFound(Object key, R read, long nowNanos) {
+    var group = new Group<R>(key, usualNanos.own().get());
+    group.waiting = List.of(read);
+    Flight<R> flight = start(group, nowNanos);
+    if (groups.putIfAbsent(key, group) != null) {
+      return false;
+    }
+    read.lead(flight);
+    return true;
+  }
+
+  private boolean tryJoin(Group<R> group, R read, long nowNanos) {
+    Flight<R> due;
     synchronized (group) {
-      Flight<R> last = group.running.isEmpty() ? null : group.running.getLast();
-      if (last != null
-          && !last.queued
-          && !last.reads.isEmpty()
-          && accepts(read, last.startedNanos)
-          && ticker.nanos() - last.startedNanos
-              < Math.max(Math.max(STUCK_NANOS, read.maxAgeNanos() / 2), 2 * group.usualNanos)) {
-        return last.lateReads.add(read);
+      if (group.removed) {
+        return false;
       }
-      return !group.removed && group.waiting.add(read);
+      enqueue(group, read, nowNanos);
+      due = takeDue(group, nowNanos);
+    }
+    if (due != null) {
+      due.leader.lead(due);
+    }
+    return true;
+  }
+
+  private void enqueue(Group<R> group, R read, long nowNanos) {
+    Flight<R> last = group.running.isEmpty() ? null : group.running.getLast();
+    if (last != null
+        && !last.queued
+        && !last.reads.isEmpty()
+        && accepts(read, last.startedNanos)
+        && nowNanos - last.startedNanos
+            < Math.max(Math.max(STUCK_NANOS, read.maxAgeNanos() / 2), 2 * group.usualNanos)) {
+      last.lateReads = ShortLists.add(last.lateReads, read);
+    } else {
+      group.waiting = ShortLists.add(group.waiting, read);
     }
   }
 
@@ -259,27 +292,22 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
   }
 
   /** Ends a query and starts the next one. Returns the reads that the query's outcome is for. */
-  List<R> complete(Flight<R> flight, boolean succeeded) {
+  List<R> complete(Flight<R> flight, boolean succeeded, long nowNanos) {
     Group<R> group = flight.group;
     List<R> served;
     synchronized (group) {
-      served = flight.reads;
-      if (!flight.lateReads.isEmpty()) {
-        (succeeded ? served : group.waiting).addAll(flight.lateReads);
-      }
       if (succeeded) {
-        for (Flight<R> earlier : group.running.subList(0, group.running.indexOf(flight))) {
-          served.addAll(earlier.reads);
-          served.addAll(earlier.lateReads);
-          earlier.reads = new ArrayList<>();
-          earlier.lateReads.clear();
-        }
-        long took = ticker.nanos() - flight.startedNanos;
+        takeEarlierReads(flight);
+        long took = nowNanos - flight.startedNanos;
         group.latestNanos = took;
         group.usualNanos = average(group.usualNanos, took);
-        usualNanos.setOpaque(average(usualNanos.get(), took));
+        AtomicLong usual = usualNanos.own();
+        usual.setOpaque(average(usual.get(), took));
+      } else {
+        group.waiting = ShortLists.addAll(group.waiting, flight.lateReads);
       }
-      group.running.remove(flight);
+      served = flight.reads;
+      group.running = ShortLists.remove(group.running, flight);
       if (group.running.isEmpty() && group.waiting.isEmpty()) {
         group.removed = true;
         groups.remove(group.key);
@@ -290,29 +318,52 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
     return served;
   }
 
+  private void takeEarlierReads(Flight<R> flight) {
+    flight.reads = ShortLists.addAll(flight.reads, flight.lateReads);
+    List<Flight<R>> running = flight.group.running;
+    for (int i = 0; !running.get(i).equals(flight); i++) {
+      Flight<R> earlier = running.get(i);
+      flight.reads =
+          ShortLists.addAll(ShortLists.addAll(flight.reads, earlier.reads), earlier.lateReads);
+      earlier.reads = List.of();
+      earlier.lateReads = List.of();
+    }
+  }
+
   /** The number of keys with a running query. */
   int keys() {
     return groups.size();
   }
 
   private void startIfDue(Group<R> group) {
-    Flight<R> flight;
+    Flight<R> due;
     synchronized (group) {
-      if (group.waiting.isEmpty() || (!group.running.isEmpty() && group.running.getLast().queued)) {
-        return;
-      }
-      long now = ticker.nanos();
-      long patience = patienceNanos(group, now);
-      long age = group.running.isEmpty() ? patience : now - group.running.getLast().startedNanos;
-      if (age < patience && !group.running.getLast().reads.isEmpty()) {
-        setTimer(group, now, patience - age);
-        return;
-      }
-      flight = new Flight<>(group, group.waiting.getFirst(), now);
-      group.waiting = new ArrayList<>();
-      group.running.add(flight);
+      due = takeDue(group, ticker.nanos());
     }
-    flight.leader.lead(flight);
+    if (due != null) {
+      due.leader.lead(due);
+    }
+  }
+
+  /** Returns the query that the caller has to start outside the group's lock, if any. */
+  private @Nullable Flight<R> takeDue(Group<R> group, long nowNanos) {
+    if (group.waiting.isEmpty() || (!group.running.isEmpty() && group.running.getLast().queued)) {
+      return null;
+    }
+    long patience = patienceNanos(group, nowNanos);
+    long age = group.running.isEmpty() ? patience : nowNanos - group.running.getLast().startedNanos;
+    if (age < patience && !group.running.getLast().reads.isEmpty()) {
+      setTimer(group, nowNanos, patience - age);
+      return null;
+    }
+    return start(group, nowNanos);
+  }
+
+  private Flight<R> start(Group<R> group, long nowNanos) {
+    var flight = new Flight<>(group, group.waiting.getFirst(), nowNanos);
+    group.waiting = List.of();
+    group.running = ShortLists.add(group.running, flight);
+    return flight;
   }
 
   /** The age at which the latest query gets a successor. */

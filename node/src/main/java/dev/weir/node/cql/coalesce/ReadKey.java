@@ -2,9 +2,8 @@ package dev.weir.node.cql.coalesce;
 
 import dev.weir.node.cql.protocol.StatementFrame;
 import dev.weir.node.cql.rules.ActiveRule;
-import java.util.Arrays;
 import java.util.List;
-import java.util.zip.CRC32C;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,24 +22,33 @@ public final class ReadKey {
    * @param rules the operators' rules that throttle its query or cache its answer
    */
   public record Scope(
-      String login, String keyspace, boolean forwarded, boolean regional, List<ActiveRule> rules) {}
+      String login, String keyspace, boolean forwarded, boolean regional, List<ActiveRule> rules) {
+    /** Returns the scope with these parts. A connection's reads mostly get the same instance. */
+    public Scope with(
+        String otherLogin,
+        String otherKeyspace,
+        boolean isForwarded,
+        boolean isRegional,
+        List<ActiveRule> otherRules) {
+      return login.equals(otherLogin)
+              && keyspace.equals(otherKeyspace)
+              && forwarded == isForwarded
+              && regional == isRegional
+              && Objects.equals(rules, otherRules)
+          ? this
+          : new Scope(otherLogin, otherKeyspace, isForwarded, isRegional, otherRules);
+    }
+  }
 
   private final Scope scope;
-  private final int version;
-  private final int opcode;
-  private final byte[] body;
+  private final StatementFrame read;
   private final int hash;
 
   public ReadKey(Scope scope, StatementFrame read) {
     this.scope = scope;
-    this.version = read.frame().version();
-    this.opcode = read.frame().opcode();
-    this.body = read.comparedBytes();
-    // Arrays.hashCode collides on consecutive binary numbers, which most keys are.
-    CRC32C checksum = new CRC32C();
-    checksum.update(body);
+    this.read = read;
     // ForwardedReads needs one hash for a read, whether it is forwarded or not.
-    this.hash = (int) checksum.getValue() ^ scope.login().hashCode() ^ scope.keyspace().hashCode();
+    this.hash = read.readHash() ^ scope.login().hashCode() ^ scope.keyspace().hashCode();
   }
 
   boolean isRegional() {
@@ -48,15 +56,14 @@ public final class ReadKey {
   }
 
   int bytes() {
-    return body.length;
+    return read.frame().length();
   }
 
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof ReadKey that
-        && version == that.version
-        && opcode == that.opcode
-        && Arrays.equals(body, that.body)
+        && hash == that.hash
+        && read.isSameRead(that.read)
         && scope.equals(that.scope);
   }
 

@@ -1,6 +1,7 @@
 package dev.weir.node.cql.frontend;
 
 import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.foundation.metrics.StripedUsage;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -22,8 +23,8 @@ public final class BufferBudget {
 
   private final long limit;
   private final AtomicLong segmentBytes = new AtomicLong();
-  private final AtomicLong requestBytes = new AtomicLong();
-  private final LongAdder answerBytes = new LongAdder();
+  private final StripedUsage requestBytes;
+  private final StripedUsage answerBytes;
   private final LongAdder writerBytes = new LongAdder();
 
   /** The number of holders of each large answer. An array is equal only to itself. */
@@ -31,6 +32,8 @@ public final class BufferBudget {
 
   public BufferBudget(long limit) {
     this.limit = limit;
+    this.answerBytes = new StripedUsage(limit / 2);
+    this.requestBytes = new StripedUsage(limit);
   }
 
   /**
@@ -39,8 +42,8 @@ public final class BufferBudget {
    * @param heavy whether the connection holds much already. The last quarter is kept for the others
    */
   public boolean tryReserve(long bodyBytes, boolean heavy) {
-    if (requestBytes.addAndGet(bodyBytes + REQUEST_OVERHEAD)
-        <= (heavy ? limit - limit / 4 : limit)) {
+    requestBytes.add(bodyBytes + REQUEST_OVERHEAD);
+    if (!requestBytes.exceeds(heavy ? limit - limit / 4 : limit)) {
       return true;
     }
     release(bodyBytes);
@@ -48,13 +51,13 @@ public final class BufferBudget {
   }
 
   public void release(long bodyBytes) {
-    requestBytes.addAndGet(-bodyBytes - REQUEST_OVERHEAD);
+    requestBytes.add(-bodyBytes - REQUEST_OVERHEAD);
   }
 
   /** Returns a part of a request's reservation. */
   public void shrink(long bytes) {
     if (bytes > 0) {
-      requestBytes.addAndGet(-bytes);
+      requestBytes.add(-bytes);
     }
   }
 
@@ -114,10 +117,10 @@ public final class BufferBudget {
       return true;
     }
     long ceiling = bytes > SMALL_ANSWER_BYTES ? limit - limit / 4 : limit;
-    return answerBytes.sum() < (isLagging(backlogBytes) ? limit / 2 : ceiling);
+    return !answerBytes.exceeds((isLagging(backlogBytes) ? limit / 2 : ceiling) - 1);
   }
 
   public long usedBytes() {
-    return segmentBytes.get() + requestBytes.get() + answerBytes.sum() + writerBytes.sum();
+    return segmentBytes.get() + requestBytes.sum() + answerBytes.sum() + writerBytes.sum();
   }
 }

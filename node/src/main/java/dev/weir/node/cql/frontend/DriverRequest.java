@@ -2,6 +2,7 @@ package dev.weir.node.cql.frontend;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import dev.weir.messages.ErrorCode;
+import dev.weir.messages.TraceContext;
 import dev.weir.messages.WeirException;
 import dev.weir.node.cql.config.CqlConfig;
 import dev.weir.node.cql.protocol.DecodedRequest;
@@ -36,7 +37,7 @@ public final class DriverRequest extends StatementProgress implements AnsweredRe
   private final CallerIdentity caller;
   private final DriverSession session;
   private final Channel connection;
-  private final long maxTimeoutNanos;
+  private final CqlConfig config;
   private volatile long timeoutNanos;
 
   /** The time that its driver had left, if the peer that has forwarded it has said so. */
@@ -71,12 +72,12 @@ public final class DriverRequest extends StatementProgress implements AnsweredRe
       CqlConfig config,
       long nowNanos) {
     super(nowNanos);
-    this.maxTimeoutNanos = config.requestTimeout().toNanos();
+    this.config = config;
     // An endpoint without protection applies the driver's default timeout only at a rule's limit.
     this.timeoutNanos =
         config.protect() == CqlConfig.Protect.ON
             ? session.driver().timeout().toNanos()
-            : maxTimeoutNanos;
+            : config.requestTimeout().toNanos();
     this.decoded = decoded;
     this.caller = session.identity();
     this.session = session;
@@ -123,7 +124,8 @@ public final class DriverRequest extends StatementProgress implements AnsweredRe
 
   @Override
   public long timeoutNanos() {
-    return Math.min(timeoutNanos, maxTimeoutNanos) - (isWrite() ? unreadNanos : 0);
+    return Math.min(timeoutNanos, config.requestTimeout().toNanos())
+        - (isWrite() ? unreadNanos : 0);
   }
 
   public void onServedFrom(Source served) {
@@ -176,7 +178,10 @@ public final class DriverRequest extends StatementProgress implements AnsweredRe
 
   /** Starts the span of a sampled request. */
   public void startSpan(RequestObservers observers) {
-    frame().trace().ifPresent(parent -> traceAs(observers.startSpan(parent)));
+    TraceContext parent = frame().trace().orElse(null);
+    if (parent != null) {
+      traceAs(observers.startSpan(parent));
+    }
   }
 
   /** Records that the request's turn has come. */

@@ -37,6 +37,11 @@ public final class BodyReader {
     return (int) INTS.get(body, checked(body, at, Integer.BYTES));
   }
 
+  static long longAt(byte[] body, int at) {
+    return ((long) intAt(body, at) << Integer.SIZE)
+        | Integer.toUnsignedLong(intAt(body, at + Integer.BYTES));
+  }
+
   static int shortAt(byte[] body, int at) {
     return (char) SHORTS.get(body, checked(body, at, Short.BYTES));
   }

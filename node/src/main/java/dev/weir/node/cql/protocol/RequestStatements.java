@@ -90,7 +90,7 @@ public final class RequestStatements {
   }
 
   public int consistency() {
-    return ByteBuffer.wrap(frame.body()).getChar(flagsAt - Short.BYTES);
+    return BodyReader.shortAt(frame.body(), flagsAt - Short.BYTES);
   }
 
   /** The serial consistency level, which LWTs use. */

@@ -5,7 +5,7 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.zip.CRC32C;
 
 /** A QUERY or EXECUTE frame, with the positions of its parameters. */
 public final class StatementFrame {
@@ -17,9 +17,6 @@ public final class StatementFrame {
   static final int TIMESTAMP = 0x20;
   private static final int NAMED_VALUES = 0x40;
   private static final int UNKNOWN_FLAGS = 0x80;
-
-  /** Bounds memory that {@code cql.buffer} does not count. */
-  private static final int MAX_KEPT_VALUES = 16;
 
   /**
    * A bound value.
@@ -38,12 +35,9 @@ public final class StatementFrame {
   }
 
   private final Frame frame;
-  private final int consistency;
+
   private final int flagsAt;
   private final int flags;
-
-  /** Null if there are too many to keep. */
-  private final @Nullable List<Value> values;
 
   private final int timestampAt;
 
@@ -56,22 +50,23 @@ public final class StatementFrame {
     this.frame = frame;
     BodyReader reader = frame.message();
     reader.skip(frame.opcode() == Opcode.QUERY ? reader.readInt() : reader.readShort());
-    consistency = reader.readShort();
+    reader.skip(Short.BYTES);
     flagsAt = reader.position();
     flags = reader.readByte();
-    List<Value> all = readValues(reader, flags);
-    values = all.size() <= MAX_KEPT_VALUES ? all : null;
-    timestampAt = skipParameters(reader, flags & ~VALUES);
+    timestampAt = skipParameters(reader, flags);
   }
 
   /**
    * Skips the parameters of version 4 that follow the flags, and returns the timestamp's position.
    */
   static int skipParameters(BodyReader reader, int flags) {
-    var _ = readValues(reader, flags);
+    for (int left = (flags & VALUES) == 0 ? 0 : reader.readShort(); left > 0; left--) {
+      reader.skip((flags & NAMED_VALUES) == 0 ? 0 : reader.readShort());
+      reader.skipValue();
+    }
     reader.skip((flags & PAGE_SIZE) != 0 ? Integer.BYTES : 0);
     if ((flags & PAGING_STATE) != 0) {
-      reader.readValue();
+      reader.skipValue();
     }
     reader.skip((flags & SERIAL_CONSISTENCY) != 0 ? Short.BYTES : 0);
     int timestampAt = reader.position();
@@ -79,10 +74,15 @@ public final class StatementFrame {
     return timestampAt;
   }
 
-  /** Returns the statement id of an EXECUTE frame. */
-  public static ByteBuffer preparedId(Frame execute) {
+  /** Returns the statement id of an EXECUTE frame, in {@code reused} if that has its size. */
+  public static ByteBuffer preparedId(Frame execute, ByteBuffer reused) {
     BodyReader reader = execute.message();
-    return reader.read(reader.readShort());
+    int length = reader.readShort();
+    if (length != reused.capacity()) {
+      return reader.read(length);
+    }
+    reader.skip(length);
+    return reused.put(0, execute.body(), reader.position() - length, length);
   }
 
   public Frame frame() {
@@ -102,11 +102,44 @@ public final class StatementFrame {
     return has(PAGING_STATE);
   }
 
-  public List<Value> values() {
+  public int consistency() {
+    return BodyReader.shortAt(frame.body(), flagsAt - Short.BYTES);
+  }
 
-    return values != null
-        ? values
-        : readValues(new BodyReader(frame.body()).at(flagsAt + 1), flags);
+  public List<Value> values() {
+    return has(VALUES)
+        ? new BoundValues(new BodyReader(frame.body(), flagsAt + 1), has(NAMED_VALUES))
+        : List.of();
+  }
+
+  public boolean hasNamedValues() {
+    return has(NAMED_VALUES);
+  }
+
+  public int valueCount() {
+    return has(VALUES) ? BodyReader.shortAt(frame.body(), flagsAt + 1) : 0;
+  }
+
+  /**
+   * Returns where a value's bytes start in the frame's body. Unlike {@link #values}, it allocates
+   * nothing.
+   */
+  public int valueAt(int index) {
+    int at = flagsAt + 1 + Short.BYTES;
+    for (int i = 0; ; i++) {
+      at +=
+          (has(NAMED_VALUES) ? Short.BYTES + BodyReader.shortAt(frame.body(), at) : 0)
+              + Integer.BYTES;
+      if (i == index) {
+        return at;
+      }
+      at += valueLength(at);
+    }
+  }
+
+  /** The length of the value that starts {@code at} a position; 0 if it is null or unset. */
+  public int valueLength(int at) {
+    return Math.max(0, BodyReader.intAt(frame.body(), at - Integer.BYTES));
   }
 
   /**
@@ -115,23 +148,48 @@ public final class StatementFrame {
    */
   public boolean allowsCoalescing() {
     return frame.isPlain()
-        && consistency != ConsistencyLevel.SERIAL
-        && consistency != ConsistencyLevel.LOCAL_SERIAL
+        && consistency() != ConsistencyLevel.SERIAL
+        && consistency() != ConsistencyLevel.LOCAL_SERIAL
         && !has(UNKNOWN_FLAGS)
         && timestampAt + timestampBytes() == frame.body().length
         // The databases refuse this timestamp, which the key of a read leaves out.
-        && !(has(TIMESTAMP)
-            && ByteBuffer.wrap(frame.body()).getLong(timestampAt) == Long.MIN_VALUE);
+        && !(has(TIMESTAMP) && BodyReader.longAt(frame.body(), timestampAt) == Long.MIN_VALUE);
   }
 
   /**
-   * Returns the body without the trace and the default timestamp, which change no read's answer.
+   * Whether two reads differ at most in their traces and default timestamps, which change no
+   * answer.
    */
-  public byte[] comparedBytes() {
-    int start = frame.message().position();
-    byte[] bytes = Arrays.copyOfRange(frame.body(), start, timestampAt);
-    bytes[flagsAt - start] = (byte) (flags & ~TIMESTAMP);
-    return bytes;
+  public boolean isSameRead(StatementFrame other) {
+    Frame theirs = other.frame;
+    return frame.version() == theirs.version()
+        && frame.opcode() == theirs.opcode()
+        && (flags & ~TIMESTAMP) == (other.flags & ~TIMESTAMP)
+        && Arrays.equals(
+            frame.body(),
+            frame.messageAt(),
+            flagsAt,
+            theirs.body(),
+            theirs.messageAt(),
+            other.flagsAt)
+        && Arrays.equals(
+            frame.body(),
+            flagsAt + 1,
+            timestampAt,
+            theirs.body(),
+            other.flagsAt + 1,
+            other.timestampAt);
+  }
+
+  /**
+   * A hash for {@link #isSameRead}. That of an array collides on consecutive binary numbers, which
+   * most keys are.
+   */
+  public int readHash() {
+    var checksum = new CRC32C();
+    checksum.update(frame.body(), frame.messageAt(), flagsAt - frame.messageAt());
+    checksum.update(frame.body(), flagsAt + 1, timestampAt - flagsAt - 1);
+    return (int) checksum.getValue();
   }
 
   /** Returns the same request, asking for the column definitions in the answer. */
@@ -142,10 +200,6 @@ public final class StatementFrame {
     byte[] bytes = frame.body().clone();
     bytes[flagsAt] = (byte) (flags & ~SKIP_METADATA);
     return new StatementFrame(frame.withBody(bytes));
-  }
-
-  private static List<Value> readValues(BodyReader reader, int flags) {
-    return (flags & VALUES) == 0 ? List.of() : new BoundValues(reader, (flags & NAMED_VALUES) != 0);
   }
 
   private int timestampBytes() {

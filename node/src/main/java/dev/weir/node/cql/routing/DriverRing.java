@@ -4,26 +4,46 @@ import com.datastax.oss.driver.api.core.CqlIdentifier;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.Version;
 import com.datastax.oss.driver.api.core.metadata.Metadata;
-import com.datastax.oss.driver.api.core.metadata.Node;
-import com.datastax.oss.driver.api.core.metadata.TokenMap;
 import com.datastax.oss.driver.api.core.metadata.schema.ColumnMetadata;
 import com.datastax.oss.driver.api.core.metadata.schema.KeyspaceMetadata;
 import com.datastax.oss.driver.api.core.metadata.schema.RelationMetadata;
 import dev.weir.node.cql.statements.Partition;
 import dev.weir.node.store.driver.DriverInternals;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the ring from a driver session's metadata, which follows the database's events. */
 public final class DriverRing implements Ring {
   private final Supplier<Optional<CqlSession>> session;
   private final String datacenter;
   private final TabletReader tablets = new TabletReader();
+  private volatile @Nullable CqlSession latestSession;
+  private volatile Snapshot snapshot = new Snapshot(DriverInternals.emptyMetadata());
+
+  /** What has been looked up in one version of the metadata. */
+  private static final class Snapshot {
+    final Metadata metadata;
+    final long[] rangeEnds;
+    final Map<String, KeyspaceRing> keyspaces = new ConcurrentHashMap<>();
+
+    Snapshot(Metadata metadata) {
+      this.metadata = metadata;
+      // The target database of a table copy may have another partitioner.
+      this.rangeEnds =
+          metadata.getTokenMap().stream()
+              .flatMap(map -> map.getTokenRanges().stream())
+              .flatMap(range -> DriverInternals.valueOf(range.getEnd()).stream())
+              .mapToLong(Long::longValue)
+              .sorted()
+              .toArray();
+    }
+  }
 
   public DriverRing(CqlSession session, String datacenter) {
     this(() -> Optional.of(session), datacenter);
@@ -36,41 +56,45 @@ public final class DriverRing implements Ring {
   }
 
   private Metadata metadata() {
-    return session.get().map(CqlSession::getMetadata).orElse(DriverInternals.emptyMetadata());
+    CqlSession open = latestSession;
+    if (open == null) {
+      open = session.get().orElse(null);
+      if (open == null) {
+        return DriverInternals.emptyMetadata();
+      }
+      latestSession = open;
+      var _ = open.closeFuture().whenComplete((_, _) -> latestSession = null);
+    }
+    return open.getMetadata();
+  }
+
+  private @Nullable KeyspaceRing keyspace(String name) {
+    Metadata metadata = metadata();
+    Snapshot current = snapshot;
+    if (!current.metadata.equals(metadata)) {
+      current = new Snapshot(metadata);
+      snapshot = current;
+    }
+    KeyspaceRing ring = current.keyspaces.get(name);
+    KeyspaceMetadata found =
+        ring == null ? metadata.getKeyspaces().get(CqlIdentifier.fromInternal(name)) : null;
+    if (found != null) {
+      ring = new KeyspaceRing(found, metadata.getTokenMap(), current.rangeEnds, datacenter);
+      current.keyspaces.put(name, ring);
+    }
+    return ring;
   }
 
   @Override
   public List<UUID> replicas(String keyspace, long token) {
-    Metadata metadata = metadata();
-    CqlIdentifier name = CqlIdentifier.fromInternal(keyspace);
-    // The target database of a table copy may have any partitioner.
-    Optional<TokenMap> tokens =
-        metadata
-            .getTokenMap()
-            .filter(map -> map.getPartitionerName().equals(DriverInternals.MURMUR3_PARTITIONER));
-    if (tokens.isEmpty()
-        || metadata.getKeyspace(name).filter(each -> !each.isUsingTablets()).isEmpty()) {
-      return List.of();
-    }
-    List<UUID> local = new ArrayList<>();
-    // The driver's set keeps the order of the ring.
-    for (Node node : tokens.orElseThrow().getReplicas(name, DriverInternals.token(token))) {
-      UUID hostId = node.getHostId();
-      if (hostId != null && datacenter.equals(node.getDatacenter())) {
-        local.add(hostId);
-      }
-    }
-    return local;
+    KeyspaceRing ring = keyspace(keyspace);
+    return ring == null ? List.of() : ring.replicas(token);
   }
 
   @Override
   public List<ColumnMetadata> partitionKey(String keyspace, String table) {
-    CqlIdentifier name = CqlIdentifier.fromInternal(table);
-    return metadata()
-        .getKeyspace(CqlIdentifier.fromInternal(keyspace))
-        .flatMap(known -> relationOf(known, name))
-        .map(RelationMetadata::getPartitionKey)
-        .orElse(List.of());
+    KeyspaceRing ring = keyspace(keyspace);
+    return ring == null ? List.of() : ring.partitionKey(table);
   }
 
   static Optional<RelationMetadata> relationOf(KeyspaceMetadata keyspace, CqlIdentifier name) {

@@ -8,6 +8,7 @@ import com.datastax.oss.driver.api.core.type.codec.TypeCodecs;
 import com.datastax.oss.protocol.internal.ProtocolConstants.DataType;
 import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
 import com.datastax.oss.protocol.internal.response.result.RawType;
+import dev.weir.node.cql.protocol.StatementFrame;
 import dev.weir.node.cql.protocol.StatementFrame.Value;
 import dev.weir.node.cql.statements.Effects;
 import dev.weir.node.cql.statements.PreparedStatements;
@@ -92,6 +93,14 @@ record KeyPlan(
     }
   }
 
+  /** A key column with a bind marker. */
+  private record Bound(Term.Marker marker) implements Component {
+    @Override
+    public Optional<ByteBuffer> in(List<Value> values) {
+      return marker.findIn(values).filter(value -> !value.isUnset()).map(Value::bytes);
+    }
+  }
+
   static KeyPlan of(
       String text, String usedKeyspace, Optional<PreparedStatements.Entry> prepared, Ring ring) {
     List<RowAccess> all = RowAccess.of(text, usedKeyspace).orElse(List.of());
@@ -148,6 +157,31 @@ record KeyPlan(
 
   Optional<Long> token(List<Value> values) {
     return key(values).flatMap(KeyPlan::tokenOf);
+  }
+
+  /**
+   * Writes the routing key of the usual statement, whose key columns are positional values that are
+   * not empty, and allocates nothing. Returns false for any other, or if the key does not fit.
+   */
+  boolean tryWriteKey(StatementFrame statement, ByteBuffer key) {
+    for (int i = 0; i < components.size(); i++) {
+      if (!(components.get(i) instanceof Bound(Term.Marker marker))
+          || marker.ambiguous()
+          || marker.index() >= statement.valueCount()) {
+        return false;
+      }
+      int at = statement.valueAt(marker.index());
+      int length = statement.valueLength(at);
+      if (length == 0 || length > key.remaining() - Short.BYTES - Byte.BYTES) {
+        return false;
+      }
+      if (components.size() == 1) {
+        key.put(statement.frame().body(), at, length);
+      } else {
+        key.putShort((short) length).put(statement.frame().body(), at, length).put((byte) 0);
+      }
+    }
+    return !components.isEmpty() && json.isEmpty() && !statement.hasNamedValues();
   }
 
   /**
@@ -299,7 +333,7 @@ record KeyPlan(
             .findFirst()
             .map(variable -> new Term.Marker(variable.index, name, false))
             .orElseGet(() -> new Term.Marker(marker.index(), name, marker.ambiguous()));
-    return values -> resolved.findIn(values).filter(value -> !value.isUnset()).map(Value::bytes);
+    return new Bound(resolved);
   }
 
   /**

@@ -1,8 +1,6 @@
 package dev.weir.node.cql.routing;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.DataType;
-import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
-import dev.weir.node.cql.protocol.StatementFrame;
 import dev.weir.node.cql.statements.Fingerprint;
 import dev.weir.node.cql.statements.Statement;
 import java.math.BigInteger;
@@ -23,11 +21,7 @@ import java.util.stream.Collectors;
  */
 public record PartitionKey(String table, String statement, List<Component> components) {
   private static final int MAX_TEXT = Statement.NAMED_TEXT;
-  private static final int MAX_VALUE_BYTES = 128;
-  private static final int MAX_VALUES = 8;
-
-  /** 2^64 divided by the golden ratio. */
-  private static final long MIXER = 0x9e3779b97f4a7c15L;
+  static final int MAX_VALUE_BYTES = 128;
 
   /**
    * A bound value.
@@ -68,73 +62,6 @@ public record PartitionKey(String table, String statement, List<Component> compo
         default -> hex;
       };
     }
-  }
-
-  /**
-   * Finds the key of a read.
-   *
-   * @param variables the partition key's variables; empty if unknown
-   */
-  public static PartitionKey of(
-      Statement statement, List<ColumnSpec> variables, List<StatementFrame.Value> values) {
-    if (isKeyBound(variables, values)) {
-      return new PartitionKey(
-          statement.table(),
-          "",
-          variables.stream()
-              .map(variable -> Component.of(variable.type.id, values.get(variable.index).bytes()))
-              .toList());
-    }
-    String text = statement.text();
-    return new PartitionKey(
-        statement.table(),
-        text.substring(0, Math.min(text.length(), MAX_TEXT)),
-        values.stream()
-            .limit(MAX_VALUES)
-            .map(value -> Component.of(DataType.BLOB, value.bytes()))
-            .toList());
-  }
-
-  /**
-   * Returns a hash of 64 bits, which stands for a coalescable read's {@link #of key} in a report's
-   * counts. It copies nothing, because every read pays for it.
-   */
-  public static long fingerprintOf(
-      Statement statement, List<ColumnSpec> variables, List<StatementFrame.Value> values) {
-    boolean bound = isKeyBound(variables, values);
-    long hash = bound ? Fingerprint.idOf(statement.table()) : statement.hash();
-    int count = bound ? variables.size() : Math.min(values.size(), MAX_VALUES);
-    for (int i = 0; i < count; i++) {
-      hash = mix(hash, values.get(bound ? variables.get(i).index : i).bytes());
-    }
-    return hash * MIXER;
-  }
-
-  private static boolean isKeyBound(List<ColumnSpec> variables, List<StatementFrame.Value> values) {
-    for (ColumnSpec variable : variables) {
-      if (variable.index >= values.size() || !values.get(variable.index).name().isEmpty()) {
-        return false;
-      }
-    }
-    return !variables.isEmpty();
-  }
-
-  private static long mix(long before, ByteBuffer value) {
-    int length = Math.min(value.remaining(), MAX_VALUE_BYTES);
-    int end = value.position() + length;
-    long hash = mix(before, length);
-    int at = value.position();
-    for (; at <= end - Integer.BYTES; at += Integer.BYTES) {
-      hash = mix(hash, value.getInt(at));
-    }
-    for (; at < end; at++) {
-      hash = mix(hash, value.get(at));
-    }
-    return hash;
-  }
-
-  private static long mix(long before, int value) {
-    return Long.rotateLeft((before ^ value) * MIXER, Integer.SIZE);
   }
 
   /** Names a statement whose partition key is unknown. */

@@ -17,14 +17,18 @@ import dev.weir.node.cql.statements.CqlTokenizer;
 import dev.weir.node.cql.statements.Effects;
 import dev.weir.node.cql.statements.Partition;
 import dev.weir.node.cql.statements.PreparedStatements;
+import dev.weir.node.store.driver.DriverInternals;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the partition of a request. A statement's text is parsed once, into a {@link KeyPlan}. */
 public final class Partitions {
@@ -33,6 +37,14 @@ public final class Partitions {
 
   /** A cache entry's weight, which covers the text and the literals that its plan keeps. */
   private static final int BYTES_PER_CHARACTER = 4;
+
+  private static final int RECENT_PLANS = 1_024;
+  private static final ThreadLocal<ByteBuffer> ROUTING_KEY =
+      ThreadLocal.withInitial(() -> ByteBuffer.allocate(1_024));
+
+  /** The references are weak, so that an evicted statement frees its memory. */
+  private record Recent(
+      WeakReference<PreparedStatements.Entry> entry, WeakReference<KeyPlan> plan) {}
 
   private record Simple(String keyspace, String text) {}
 
@@ -49,6 +61,10 @@ public final class Partitions {
   /** A plan lives as long as its entry, so {@link PreparedStatements} bounds this cache. */
   private final Cache<PreparedStatements.Entry, KeyPlan> preparedPlans =
       Caffeine.newBuilder().executor(Runnable::run).weakKeys().build();
+
+  /** Stands before that cache, whose lookups write to shared memory. */
+  private final AtomicReferenceArray<@Nullable Recent> recentPlans =
+      new AtomicReferenceArray<>(RECENT_PLANS);
 
   private final Cache<Simple, KeyPlan> simplePlans =
       Caffeine.newBuilder()
@@ -68,6 +84,18 @@ public final class Partitions {
    * several partitions, computed keys, system tables, CDC logs and malformed requests.
    */
   public Optional<Partition> of(CqlRequest request) {
+    if (request.prepared().isPresent()) {
+      KeyPlan plan = planOf(request.prepared().get());
+      ByteBuffer key = ROUTING_KEY.get().clear();
+      if (plan.tryWriteKey(request.parameters().orElseThrow(), key)) {
+        return Optional.of(
+            new Partition(
+                plan.keyspace(),
+                plan.table(),
+                DriverInternals.murmur3(key.flip()),
+                plan.conditional() || isSerial(request.consistency())));
+      }
+    }
     return statementsOf(request).flatMap(statements -> of(statements, request));
   }
 
@@ -80,7 +108,7 @@ public final class Partitions {
     }
     boolean conditional =
         plan.conditional()
-            || isSerial(statements)
+            || isSerial(statements.consistency())
             || (statements.parts().size() > 1 && hasLaterLwt(statements, request));
     return Optional.of(new Partition(plan.keyspace(), plan.table(), token, conditional));
   }
@@ -222,8 +250,7 @@ public final class Partitions {
         .orElse(part.text());
   }
 
-  private static boolean isSerial(RequestStatements statements) {
-    int level = statements.consistency();
+  private static boolean isSerial(int level) {
     return level == ConsistencyLevel.SERIAL || level == ConsistencyLevel.LOCAL_SERIAL;
   }
 
@@ -246,13 +273,22 @@ public final class Partitions {
   private Optional<KeyPlan> planOf(
       Part part, Optional<PreparedStatements.Entry> known, String keyspace) {
     if (part.id().isPresent()) {
-      return known
-          .or(() -> part.id().flatMap(prepared::find))
-          .map(entry -> cached(preparedPlans, entry, this::planPrepared));
+      return known.or(() -> part.id().flatMap(prepared::find)).map(this::planOf);
     }
     return part.text().length() > KeyPlan.MAX_TEXT
         ? Optional.empty()
         : Optional.of(cached(simplePlans, new Simple(keyspace, part.text()), this::planSimple));
+  }
+
+  private KeyPlan planOf(PreparedStatements.Entry entry) {
+    int slot = (entry.text().hashCode() ^ entry.keyspace().hashCode()) & (RECENT_PLANS - 1);
+    Recent recent = recentPlans.get(slot);
+    KeyPlan plan = recent != null && recent.entry().refersTo(entry) ? recent.plan().get() : null;
+    if (plan == null || !plan.fits(ring)) {
+      plan = cached(preparedPlans, entry, this::planPrepared);
+      recentPlans.set(slot, new Recent(new WeakReference<>(entry), new WeakReference<>(plan)));
+    }
+    return plan;
   }
 
   private KeyPlan planPrepared(PreparedStatements.Entry entry) {

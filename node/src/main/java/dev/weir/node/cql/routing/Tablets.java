@@ -18,6 +18,7 @@ import java.util.SequencedSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Caches the tablets of one ScyllaDB cluster, so that requests go straight to a replica. A tablet
@@ -43,7 +44,12 @@ public final class Tablets {
     }
   }
 
-  private record Tablet(Table table, long after, long last, List<Replica> replicas) {
+  private record Tablet(
+      Table table, long after, long last, List<Replica> replicas, List<UUID> hostIds) {
+    Tablet(Table table, long after, long last, List<Replica> replicas) {
+      this(table, after, last, replicas, replicas.stream().map(Replica::hostId).toList());
+    }
+
     boolean holds(long token) {
       return after < token && token <= last;
     }
@@ -70,11 +76,21 @@ public final class Tablets {
 
   /** Returns the replicas in all data centres, in the database's order; empty if unknown. */
   public List<Replica> replicas(Partition partition) {
-    NavigableMap<Long, Tablet> tablets = byLastToken.get(new Table(partition));
+    Tablet tablet = find(partition);
+    return tablet == null ? List.of() : tablet.replicas();
+  }
+
+  /** The nodes of {@link #replicas}. */
+  public List<UUID> hostIds(Partition partition) {
+    Tablet tablet = find(partition);
+    return tablet == null ? List.of() : tablet.hostIds();
+  }
+
+  private @Nullable Tablet find(Partition partition) {
+    NavigableMap<Long, Tablet> tablets =
+        byLastToken.isEmpty() ? null : byLastToken.get(new Table(partition));
     Map.Entry<Long, Tablet> next = tablets == null ? null : tablets.ceilingEntry(partition.token());
-    return next != null && next.getValue().holds(partition.token())
-        ? next.getValue().replicas()
-        : List.of();
+    return next != null && next.getValue().holds(partition.token()) ? next.getValue() : null;
   }
 
   /**

@@ -73,6 +73,13 @@ public record CqlRequest(
     return new CqlRequest(frame, statement, keyspace, Optional.empty(), Optional.empty(), progress);
   }
 
+  /** The consistency level of a QUERY, EXECUTE or BATCH. */
+  public int consistency() {
+    return parameters.isPresent()
+        ? parameters.get().consistency()
+        : new RequestStatements(frame).consistency();
+  }
+
   public RequestKind kind() {
     return statement.kind();
   }

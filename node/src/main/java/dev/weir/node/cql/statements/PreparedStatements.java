@@ -68,10 +68,15 @@ public final class PreparedStatements {
 
   private static final class Cached {
     final Entry entry;
+
+    /** The same, so that a lookup allocates nothing. */
+    final Optional<Entry> found;
+
     volatile boolean used = true;
 
     Cached(Entry entry) {
       this.entry = entry;
+      this.found = Optional.of(entry);
     }
   }
 
@@ -97,7 +102,7 @@ public final class PreparedStatements {
     if (!cached.used) {
       cached.used = true;
     }
-    return Optional.of(cached.entry);
+    return cached.found;
   }
 
   /** Records the database's answer to a PREPARE. */

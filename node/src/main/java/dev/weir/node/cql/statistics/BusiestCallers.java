@@ -26,6 +26,7 @@ public final class BusiestCallers {
 
   private final int most;
   private final List<Entry> entries = new ArrayList<>(1);
+  private int used;
 
   public BusiestCallers(int most) {
     this.most = most;
@@ -38,20 +39,34 @@ public final class BusiestCallers {
   }
 
   private Entry entryOf(String name) {
-    for (Entry entry : entries) {
-      if (entry.name.equals(name)) {
-        return entry;
+    for (int i = 0; i < used; i++) {
+      if (entries.get(i).name.equals(name)) {
+        return entries.get(i);
       }
     }
-    if (entries.size() < most) {
-      entries.add(new Entry());
-    }
-    Entry lowest = Collections.min(entries, Comparator.comparingLong(each -> each.rank));
+    Entry lowest =
+        used < most
+            ? unused()
+            : Collections.min(entries, Comparator.comparingLong(each -> each.rank));
     lowest.name = name;
     lowest.calls = 0;
     lowest.callsAtWindowEnd = 0;
     lowest.window = 0;
     return lowest;
+  }
+
+  private Entry unused() {
+    if (used == entries.size()) {
+      entries.add(new Entry());
+    }
+    Entry entry = entries.get(used++);
+    entry.rank = 0;
+    return entry;
+  }
+
+  /** Forgets all callers, and keeps their memory for the next. */
+  void clear() {
+    used = 0;
   }
 
   public void endWindow() {
@@ -72,7 +87,7 @@ public final class BusiestCallers {
 
   private Map<String, Long> byName(ToLongFunction<Entry> count) {
     Map<String, Long> counts = new TreeMap<>();
-    entries.forEach(entry -> counts.put(entry.name, count.applyAsLong(entry)));
+    entries.subList(0, used).forEach(entry -> counts.put(entry.name, count.applyAsLong(entry)));
     return counts;
   }
 }

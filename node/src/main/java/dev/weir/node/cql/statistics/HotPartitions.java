@@ -3,8 +3,11 @@ package dev.weir.node.cql.statistics;
 import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
 import dev.weir.node.cql.protocol.StatementFrame;
 import dev.weir.node.cql.routing.PartitionKey;
+import dev.weir.node.cql.routing.ReadPartition;
 import dev.weir.node.cql.routing.Ring;
 import dev.weir.node.cql.statements.Statement;
+import dev.weir.node.foundation.metrics.Striped;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -19,14 +22,7 @@ import java.util.stream.Stream;
  */
 public final class HotPartitions {
 
-  private static final int MAX_CALLERS = 16;
-
-  /** Names the counts of a read that no report shows. */
-  private static final PartitionKey UNLISTED = new PartitionKey("", "", List.of());
-
-  private record Ranked(Counts counts, long reads) {}
-
-  private final FrequentKeys<Counts> partitions = new FrequentKeys<>();
+  private final Striped<PartitionCounts> stripes = new Striped<>(PartitionCounts::new);
 
   private final Ring ring;
 
@@ -35,22 +31,20 @@ public final class HotPartitions {
   }
 
   /**
-   * Counts a coalescable read, and returns its partition's counts.
+   * Counts a coalescable read, and returns its partition's hash.
    *
    * @param variables the partition key's variables; empty if unknown
    */
-  public Counts countRead(
-      Statement read,
-      List<ColumnSpec> variables,
-      List<StatementFrame.Value> values,
-      String caller) {
-    Counts listed =
-        partitions.use(
-            PartitionKey.fingerprintOf(read, variables, values),
-            () -> new Counts(PartitionKey.of(read, variables, values)));
-    Counts counts = listed == null ? new Counts(UNLISTED) : listed;
-    counts.countRead(caller);
-    return counts;
+  public long countRead(
+      Statement read, List<ColumnSpec> variables, StatementFrame values, String caller) {
+    long hash = ReadPartition.hashOf(read, variables, values);
+    stripes.own().countRead(hash, read, variables, values, caller);
+    return hash;
+  }
+
+  /** Counts that a read has needed no query. Call this on the thread that has counted the read. */
+  public void countJoined(long hash, boolean byRule) {
+    stripes.own().countJoined(hash, byRule);
   }
 
   /** Returns the partitions with the most reads since the start. */
@@ -60,11 +54,12 @@ public final class HotPartitions {
 
   /** Ranks first, because describing all keys costs as much as serving hundreds of reads. */
   private List<CqlReport.Partition> top(int limit, boolean window) {
-    var best = new PriorityQueue<>(Comparator.comparingLong(Ranked::reads));
-    for (Counts each : partitions.values()) {
-      long count = window ? each.endWindow() : each.total();
-      if (count > (best.size() < limit ? 0 : best.element().reads())) {
-        best.add(new Ranked(each, count));
+    Map<Long, Long> reads = new HashMap<>();
+    stripes.forEach(stripe -> stripe.addReadsTo(reads, window));
+    var best = new PriorityQueue<Map.Entry<Long, Long>>(Map.Entry.comparingByValue());
+    for (Map.Entry<Long, Long> each : reads.entrySet()) {
+      if (best.size() < limit || each.getValue() > best.element().getValue()) {
+        best.add(each);
       }
       if (best.size() > limit) {
         best.remove();
@@ -72,9 +67,13 @@ public final class HotPartitions {
     }
     // Texts that differ only in hidden values have one name.
     Map<PartitionKey, CqlReport.Partition> named = new HashMap<>();
-    for (Ranked each : best) {
-      PartitionKey name = each.counts().partition.withoutLiterals(ring);
-      named.merge(name, each.counts().report(name, window), HotPartitions::sum);
+    for (Map.Entry<Long, Long> each : best) {
+      List<PartitionCounts.Reading> parts = new ArrayList<>();
+      stripes.forEach(stripe -> stripe.read(each.getKey(), window).ifPresent(parts::add));
+      if (!parts.isEmpty()) {
+        PartitionKey name = parts.getFirst().name().withoutLiterals(ring);
+        parts.forEach(part -> named.merge(name, report(name, part), HotPartitions::sum));
+      }
     }
     return named.values().stream()
         .sorted(Comparator.comparingLong(CqlReport.Partition::reads).reversed())
@@ -103,65 +102,17 @@ public final class HotPartitions {
     return reads.entrySet().stream()
         .map(each -> new CqlReport.Caller(each.getKey(), each.getValue()))
         .sorted(Comparator.comparingLong(CqlReport.Caller::reads).reversed())
-        .limit(MAX_CALLERS)
+        .limit(PartitionCounts.MAX_CALLERS)
         .toList();
   }
 
-  /** The counts of one partition. */
-  public static final class Counts {
-    private final BusiestCallers callers = new BusiestCallers(MAX_CALLERS);
-    private final Count reads = new Count();
-    private final Count joined = new Count();
-
-    private final PartitionKey partition;
-    private boolean coalescedByRule;
-
-    private Counts(PartitionKey partition) {
-      this.partition = partition;
-    }
-
-    public synchronized void countJoined(boolean byRule) {
-      coalescedByRule = byRule;
-      joined.total++;
-    }
-
-    private synchronized void countRead(String caller) {
-      reads.total++;
-      callers.count(caller, 1);
-    }
-
-    private synchronized long total() {
-      return reads.total;
-    }
-
-    /** Returns the window's reads. */
-    private synchronized long endWindow() {
-      reads.endWindow();
-      joined.endWindow();
-      callers.endWindow();
-      return reads.window;
-    }
-
-    private synchronized CqlReport.Partition report(PartitionKey key, boolean window) {
-      return new CqlReport.Partition(
-          key.table(),
-          key.describe(),
-          window ? reads.window : reads.total,
-          window ? joined.window : joined.total,
-          coalescedByRule,
-          busiest(window ? callers.window() : callers.total()));
-    }
-  }
-
-  /** A total, and its growth in the window that ended last. */
-  private static final class Count {
-    private long total;
-    private long totalAtWindowEnd;
-    private long window;
-
-    void endWindow() {
-      window = total - totalAtWindowEnd;
-      totalAtWindowEnd = total;
-    }
+  private static CqlReport.Partition report(PartitionKey name, PartitionCounts.Reading part) {
+    return new CqlReport.Partition(
+        name.table(),
+        name.describe(),
+        part.reads(),
+        part.joined(),
+        part.coalescedByRule(),
+        busiest(part.callers()));
   }
 }

@@ -102,19 +102,19 @@ public final class StatementStatistics {
 
   private StatementStats statsOf(CqlRequest request) {
     Slice slice = current;
-    Long id = request.statement().fingerprint().id();
+    long id = request.statement().fingerprint().id();
     StripedStats known = slice.statements().get(id);
     return (known == null ? add(id, slice) : known).own();
   }
 
-  private StripedStats add(Long id, Slice slice) {
+  private StripedStats add(long id, Slice slice) {
     slice.trim();
     StripedStats fresh =
         history.slices().stream()
             .flatMap(each -> Stream.ofNullable(each.statements().get(id)))
             .findFirst()
             .map(StripedStats::successor)
-            .orElseGet(StripedStats::new);
+            .orElseGet(() -> new StripedStats(StatementStats::new));
     return slice.statements().computeIfAbsent(id, _ -> fresh);
   }
 

@@ -1,7 +1,7 @@
 package dev.weir.node.cql.statistics;
 
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import dev.weir.node.foundation.metrics.Striped;
+import java.util.function.Supplier;
 
 /**
  * One statement's counts, with a {@link StatementStats} for each thread that counts it. Event loops
@@ -9,29 +9,29 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class StripedStats {
 
-  private final Map<Long, StatementStats> stripes = new ConcurrentHashMap<>();
+  private final Striped<StatementStats> stripes;
+
+  StripedStats(Supplier<StatementStats> empty) {
+    this.stripes = new Striped<>(empty);
+  }
 
   /** Returns the current thread's counts. */
   StatementStats own() {
-    Long thread = Thread.currentThread().threadId();
-    StatementStats known = stripes.get(thread);
-    return known == null ? stripes.computeIfAbsent(thread, _ -> new StatementStats()) : known;
+    return stripes.own();
   }
 
   /** See {@link StatementStats#successor}. */
   StripedStats successor() {
     var sum = new StatementStats();
     addTo(sum);
-    var next = new StripedStats();
-    next.stripes.put(Thread.currentThread().threadId(), sum.successor());
-    return next;
+    return new StripedStats(sum.successor()::successor);
   }
 
   void addTo(StatementStats sum) {
-    stripes.values().forEach(stripe -> stripe.addTo(sum));
+    stripes.forEach(stripe -> stripe.addTo(sum));
   }
 
   long weight() {
-    return stripes.values().stream().mapToLong(StatementStats::weight).sum();
+    return stripes.sum(StatementStats::weight);
   }
 }

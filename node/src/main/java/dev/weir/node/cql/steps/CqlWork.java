@@ -66,7 +66,11 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
 
   /** The connection that a statement came over. */
   public record Origin(
-      EndpointContext context, Upstream upstream, EventLoop loop, WriteClock clock) {}
+      EndpointContext context,
+      Upstream upstream,
+      EventLoop loop,
+      WriteClock clock,
+      Sender database) {}
 
   private enum State {
     NEW,
@@ -89,7 +93,7 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
   private final long key;
   private final int level;
   private final GateKey gate;
-  private final CqlConfig.Protect protect;
+
   private volatile boolean reachedAdmission;
   private volatile boolean throttledAtOwner;
 
@@ -98,7 +102,7 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
   /** The node to which it may move from a local queue; null if there is none. */
   private volatile @Nullable NodeId owner;
 
-  private volatile LongPredicate hot = _ -> false;
+  private LongPredicate hot = _ -> false;
 
   /** Takes the outcome at the local database; null while the statement is not there. */
   private @Nullable Callback<Frame> localCallback;
@@ -110,31 +114,27 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
     this.origin = origin;
     this.request = request;
     this.key = origin.context().pools().partitions().hashOf(request);
-    var statements = new RequestStatements(request.frame(), request.parameters());
+
     boolean globalPaxos =
         isWrite()
             && request.partition().filter(Partition::conditional).isPresent()
-            && statements.serialConsistency() != ConsistencyLevel.LOCAL_SERIAL;
-    this.level = globalPaxos ? ConsistencyLevel.SERIAL : statements.consistency();
+            && new RequestStatements(request.frame(), request.parameters()).serialConsistency()
+                != ConsistencyLevel.LOCAL_SERIAL;
+    this.level = globalPaxos ? ConsistencyLevel.SERIAL : request.consistency();
     this.gate =
         new GateKey(
             origin.upstream().shardOf(request),
             origin.upstream().loginKey(),
             isWrite(),
             !LOCAL_LEVELS.contains(level));
-    this.protect = origin.context().config().protect();
   }
 
-  /** Runs the stages, and then {@code next} unless one of them answers. */
-  public void run(Sender next, Consumer<Frame> respond) {
+  /** Runs the stages, and sends the statement to the database unless one of them answers. */
+  public void run(Consumer<Frame> respond) {
     origin
         .context()
         .stages()
-        .run(
-            this,
-            reply -> EventLoops.runOn(origin.loop(), () -> send(next, reply)),
-            (answer, failure) ->
-                EventLoops.runOn(origin.loop(), () -> respond(answer, failure, respond)));
+        .run(this, this::send, (answer, failure) -> respond(answer, failure, respond));
     // Only here is it certain that no node has the statement yet, so that reads may still join it.
     if (reachedAdmission && state != State.LEFT) {
       state = State.QUEUED;
@@ -147,7 +147,11 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
     return request;
   }
 
-  private void send(Sender next, Callback<Frame> reply) {
+  private void send(Callback<Frame> reply) {
+    if (!origin.loop().inEventLoop()) {
+      EventLoops.runOn(origin.loop(), () -> send(reply));
+      return;
+    }
     if (movesToOwner()) {
       onSending();
       reply.accept(null, REDIRECT);
@@ -161,13 +165,15 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
     onSending();
     localCallback = reply;
     try {
-      next.send(
-          sent,
-          outcome -> {
-            if (tryEnd(reply)) {
-              complete(reply, outcome);
-            }
-          });
+      origin
+          .database()
+          .send(
+              sent,
+              outcome -> {
+                if (tryEnd(reply)) {
+                  complete(reply, outcome);
+                }
+              });
     } catch (RuntimeException e) {
       if (tryEnd(reply)) {
         reply.accept(null, e);
@@ -210,6 +216,11 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
 
   private void respond(
       @Nullable Frame answer, @Nullable Throwable failure, Consumer<Frame> respond) {
+    if (!origin.loop().inEventLoop()) {
+      // Borrowed rows never come this way, because they arrive on the connection's loop.
+      EventLoops.runOn(origin.loop(), () -> respond(answer, failure, respond));
+      return;
+    }
     state = State.LEFT;
     try {
       Frame frame =
@@ -397,12 +408,12 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
 
   @Override
   public boolean isDryRun() {
-    return protect != CqlConfig.Protect.ON;
+    return origin.context().config().protect() != CqlConfig.Protect.ON;
   }
 
   @Override
   public boolean isCounted() {
-    return protect != CqlConfig.Protect.OFF;
+    return origin.context().config().protect() != CqlConfig.Protect.OFF;
   }
 
   @Override

@@ -43,7 +43,10 @@ public final class Preparation {
 
   /** Returns empty if the driver must prepare the statement again: once after each change. */
   public Optional<PreparedStatements.Entry> find(ByteBuffer id) {
-    return prepared.find(id).filter(entry -> !entry.alteration().map(told::add).orElse(false));
+    Optional<PreparedStatements.Entry> found = prepared.find(id);
+    PreparedStatements.Alteration change =
+        found.isEmpty() ? null : found.get().alteration().orElse(null);
+    return change != null && told.add(change) ? Optional.empty() : found;
   }
 
   /** Returns the id of a batch's statement whose text this node has yet to learn. */

@@ -11,33 +11,39 @@ import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.requests.Outcome;
 import dev.weir.node.foundation.requests.Outcome.Cause;
+import dev.weir.node.foundation.requests.ShortLists;
 import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A request's try on one database node. If the node has forgotten a statement, the attempt prepares
  * it and sends the request again. Runs on the event loop of its {@link DatabaseCall}.
  */
-final class Attempt {
+final class Attempt implements Consumer<Outcome<Frame>> {
 
   /** A read whose answer was discarded for lack of buffer memory runs again after this time. */
   private static final Duration PAUSE = Duration.ofMillis(250);
+
+  /** Takes the end of an attempt that has not been stopped. */
+  interface Listener {
+    void onOutcome(Attempt attempt, Outcome<Frame> outcome);
+  }
 
   final PooledConnection connection;
 
   private final LoginPool pool;
   private final UpstreamRequest request;
   private final EventLoop loop;
-  private final BiConsumer<Attempt, Outcome<Frame>> callback;
+  private final Listener listener;
   private final boolean probe;
 
-  private final List<ByteBuffer> preparedAgain = new ArrayList<>();
+  private List<ByteBuffer> preparedAgain = List.of();
 
   /** Null while a statement is being prepared, and during a pause. */
   private @Nullable Exchange exchange;
@@ -52,13 +58,13 @@ final class Attempt {
       UpstreamRequest request,
       boolean probe,
       EventLoop loop,
-      BiConsumer<Attempt, Outcome<Frame>> callback) {
+      Listener listener) {
     this.pool = pool;
     this.connection = connection;
     this.request = request;
     this.probe = probe;
     this.loop = loop;
-    this.callback = callback;
+    this.listener = listener;
     this.startedNanos = pool.pools.nanos();
     connection.node.load.incrementAndGet();
   }
@@ -83,7 +89,7 @@ final class Attempt {
     if (!running) {
       return;
     }
-    exchange = new Exchange(node().ids.translate(request), loop, this::onOutcome);
+    exchange = new Exchange(node().ids.translate(request), loop, this);
     connection.send(exchange);
   }
 
@@ -123,7 +129,9 @@ final class Attempt {
     }
   }
 
-  private void onOutcome(Outcome<Frame> outcome) {
+  /** Takes the outcome of its exchange. */
+  @Override
+  public void accept(Outcome<Frame> outcome) {
     if (outcome instanceof Outcome.Answered<Frame>(Frame answer)
         && answer.errorCode() == ErrorCode.UNPREPARED
         && request.frame().hasStatements()) {
@@ -145,7 +153,7 @@ final class Attempt {
       leaveToDriver(id, error);
       return;
     }
-    preparedAgain.add(id);
+    preparedAgain = ShortLists.add(preparedAgain, id);
     var _ =
         pool.prepare(node(), id, entry)
             .thenAccept(
@@ -194,6 +202,6 @@ final class Attempt {
 
   private void end(Outcome<Frame> outcome) {
     stop();
-    callback.accept(this, outcome);
+    listener.onOutcome(this, outcome);
   }
 }

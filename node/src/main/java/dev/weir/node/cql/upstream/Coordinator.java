@@ -3,9 +3,12 @@ package dev.weir.node.cql.upstream;
 import dev.weir.messages.Ticker;
 import dev.weir.node.cql.routing.Sharding;
 import dev.weir.node.foundation.breaker.ProbingBreaker;
+import dev.weir.node.foundation.requests.DatabaseShard;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -53,6 +56,7 @@ final class Coordinator {
   private final String noun;
   private final Ticker ticker;
   private final ProbingBreaker breaker;
+  private final Map<Integer, DatabaseShard> shards = new ConcurrentHashMap<>();
   private final LongAdder timedNanos = new LongAdder();
   private final LongAdder timedCalls = new LongAdder();
   private final AtomicBoolean lacksSample = new AtomicBoolean(true);
@@ -98,6 +102,15 @@ final class Coordinator {
 
   void setSharding(Optional<Sharding> latest) {
     sharding = latest;
+  }
+
+  /** Names one of its shards, or with -1 the whole node. */
+  DatabaseShard shard(int number) {
+    DatabaseShard known = shards.get(number);
+    return known != null
+        ? known
+        : shards.computeIfAbsent(
+            number, _ -> new DatabaseShard(node.address().getHostString(), number));
   }
 
   boolean isReachable() {
@@ -170,7 +183,9 @@ final class Coordinator {
 
   void onBytes(long nowNanos) {
     heardNanos = nowNanos;
-    answers = true;
+    if (!answers) {
+      answers = true;
+    }
   }
 
   /**

@@ -6,6 +6,7 @@ import dev.weir.node.cql.routing.Sharding;
 import dev.weir.node.cql.routing.Tablets;
 import dev.weir.node.cql.statements.Partition;
 import dev.weir.node.foundation.requests.DatabaseShard;
+import dev.weir.node.foundation.requests.ShortLists;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -110,33 +111,37 @@ final class Coordinators {
   }
 
   DatabaseShard firstShardOf(Partition partition) {
-    List<Coordinator> replicas = replicasOf(partition);
-    if (replicas.isEmpty()) {
-      return DatabaseShard.UNKNOWN;
+    List<UUID> ids = replicaIds(partition);
+    for (int i = 0; i < ids.size(); i++) {
+      Coordinator first = byId.get(ids.get(i));
+      if (first != null) {
+        Sharding sharding = first.sharding().orElse(null);
+        return first.shard(sharding == null ? -1 : shardOf(partition, first, sharding));
+      }
     }
-    Coordinator first = replicas.getFirst();
-    return new DatabaseShard(
-        first.node().address().getHostString(),
-        first.sharding().map(sharding -> shardOf(partition, first, sharding)).orElse(-1));
+    return DatabaseShard.UNKNOWN;
   }
 
   private List<Coordinator> replicasOf(Partition partition) {
-    List<Replica> tablet = tablets.replicas(partition);
+    List<UUID> ids = replicaIds(partition);
+    List<Coordinator> replicas = List.of();
+    for (int i = 0; i < ids.size(); i++) {
+      Coordinator replica = byId.get(ids.get(i));
+      replicas = replica == null ? replicas : ShortLists.add(replicas, replica);
+    }
+    return replicas;
+  }
+
+  private List<UUID> replicaIds(Partition partition) {
+    List<UUID> tablet = tablets.hostIds(partition);
     List<UUID> ids =
         tablet.isEmpty()
             ? database.ring().replicas(partition.keyspace(), partition.token())
-            : tablet.stream().map(Replica::hostId).toList();
+            : tablet;
     if (ids.isEmpty() || !tablet.isEmpty()) {
       tablets.refresh(partition, database.ring(), ticker);
     }
-    List<Coordinator> replicas = new ArrayList<>(ids.size());
-    for (UUID id : ids) {
-      Coordinator replica = byId.get(id);
-      if (replica != null) {
-        replicas.add(replica);
-      }
-    }
-    return replicas;
+    return ids;
   }
 
   /**
@@ -183,24 +188,30 @@ final class Coordinators {
    */
   private @Nullable Coordinator best(
       List<Coordinator> nodes, boolean fixed, List<Coordinator> tried, RandomGenerator random) {
-    List<Coordinator> equal = new ArrayList<>(nodes.size());
+    Coordinator one = null;
+    Coordinator other = null;
     int fewest = Integer.MAX_VALUE;
-    for (Coordinator node : nodes) {
+    int equal = 0;
+    for (int i = 0; i < nodes.size(); i++) {
+      Coordinator node = nodes.get(i);
       int faults = faults(node, tried) + (fixed ? 0 : drawbacks(node, random));
       if (faults < fewest) {
         fewest = faults;
-        equal.clear();
-      }
-      if (faults == fewest) {
-        equal.add(node);
+        equal = 1;
+        one = node;
+        other = null;
+      } else if (faults == fewest && !fixed) {
+        // The first two places of a shuffle, in which the new node takes a random place.
+        int place = random.nextInt(++equal);
+        if (place == 0) {
+          other = one;
+          one = node;
+        } else if (place == 1) {
+          other = node;
+        }
       }
     }
-    if (fixed || equal.size() < 2) {
-      return equal.isEmpty() ? null : equal.getFirst();
-    }
-    Coordinator one = equal.remove(random.nextInt(equal.size()));
-    Coordinator other = equal.get(random.nextInt(equal.size()));
-    return other.load.get() < one.load.get() ? other : one;
+    return one != null && other != null && other.load.get() < one.load.get() ? other : one;
   }
 
   private static int faults(Coordinator node, List<Coordinator> tried) {

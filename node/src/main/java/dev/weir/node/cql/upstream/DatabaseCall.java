@@ -12,8 +12,8 @@ import dev.weir.node.cql.routing.Sharding;
 import dev.weir.node.cql.statements.TimeoutParser;
 import dev.weir.node.foundation.requests.Outcome;
 import dev.weir.node.foundation.requests.Outcome.Cause;
+import dev.weir.node.foundation.requests.ShortLists;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A repeated request counts against a node only if another node then serves it, because the
  * statement may be at fault. Runs on the event loop that creates it.
  */
-public final class DatabaseCall extends DatabasePools.Running {
+public final class DatabaseCall extends DatabasePools.Running implements Attempt.Listener {
 
   static final String NOT_TAKEN = "no database node took the request within its timeout";
 
@@ -99,8 +99,8 @@ public final class DatabaseCall extends DatabasePools.Running {
   private final DatabasePools.Local local;
   private final UpstreamRequest request;
   private final List<Coordinator> candidates;
-  private final List<Attempt> attempts = new ArrayList<>(1);
-  private Consumer<Outcome<Frame>> callback = _ -> {};
+  private List<Attempt> attempts = List.of();
+  private Ending ending = (_, _) -> {};
   private long startedNanos;
   private State state = State.FIRST_TRY;
 
@@ -128,12 +128,17 @@ public final class DatabaseCall extends DatabasePools.Running {
    * Sends the request. The callback gets exactly one outcome, possibly before this method returns.
    */
   public void start(Consumer<Outcome<Frame>> respond) {
+    start((_, outcome) -> respond.accept(outcome));
+  }
+
+  void start(Ending respond) {
     open(respond);
     if (shouldFailOver()) {
       giveUp(false, NONE_ANSWERS);
       return;
     }
-    for (Coordinator node : request.forControlNode() ? List.<Coordinator>of() : candidates) {
+    for (int i = 0; i < candidates.size() && !request.forControlNode(); i++) {
+      Coordinator node = candidates.get(i);
       if (node.tryProbe(request.kind().isRepeatable())) {
         sendOrFail(node, true, "");
         return;
@@ -152,7 +157,7 @@ public final class DatabaseCall extends DatabasePools.Running {
   /** Sends the request to one node, once. */
   void startAt(Coordinator node, boolean probe, Consumer<Outcome<Frame>> respond) {
     pinned = true;
-    open(respond);
+    open((_, outcome) -> respond.accept(outcome));
     sendOrFail(node, probe, "");
   }
 
@@ -170,8 +175,8 @@ public final class DatabaseCall extends DatabasePools.Running {
         && !pool.isDedicated();
   }
 
-  private void open(Consumer<Outcome<Frame>> respond) {
-    callback = respond;
+  private void open(Ending respond) {
+    ending = respond;
     local.calls().add(this);
     pools.retries().deposit();
   }
@@ -242,8 +247,8 @@ public final class DatabaseCall extends DatabasePools.Running {
     if (pools.isClosed() || pool.isClosed()) {
       refuse("the database connections are closed");
     } else if (connection != null) {
-      var attempt = new Attempt(pool, connection, request, probes, local.loop(), this::onOutcome);
-      attempts.add(attempt);
+      var attempt = new Attempt(pool, connection, request, probes, local.loop(), this);
+      attempts = ShortLists.add(attempts, attempt);
       attempt.send();
     } else if (!isWaiting()) {
       giveUp(node != null && pools.isFull(), lastFailure);
@@ -281,7 +286,8 @@ public final class DatabaseCall extends DatabasePools.Running {
     return attempts.stream().anyMatch(Attempt::isRunning);
   }
 
-  private void onOutcome(Attempt attempt, Outcome<Frame> outcome) {
+  @Override
+  public void onOutcome(Attempt attempt, Outcome<Frame> outcome) {
     switch (outcome) {
       case Outcome.Answered<Frame>(Frame frame) -> onAnswer(attempt, frame);
       case Outcome.NotRun<Frame> unsent -> onUnsent(attempt, unsent.reason());
@@ -525,10 +531,10 @@ public final class DatabaseCall extends DatabasePools.Running {
   private void finish(Outcome<Frame> outcome) {
     state = state.then(State.ENDED);
     local.calls().remove(this);
-    for (Attempt attempt : attempts) {
-      attempt.stop();
-      attempt.recordOutcome(Coordinator::onNoVerdict);
+    for (int i = 0; i < attempts.size(); i++) {
+      attempts.get(i).stop();
+      attempts.get(i).recordOutcome(Coordinator::onNoVerdict);
     }
-    callback.accept(outcome);
+    ending.accept(this, outcome);
   }
 }

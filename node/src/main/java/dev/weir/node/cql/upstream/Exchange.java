@@ -58,8 +58,10 @@ final class Exchange {
 
   /** Gives up the outcome, and frees the request's memory. Call this on the sender's loop. */
   void drop() {
-    claim();
-    callback = null;
+    if (callback != null) {
+      claim();
+      callback = null;
+    }
   }
 
   boolean isDropped() {

@@ -50,6 +50,9 @@ public final class LoginPool {
   private enum Purpose {
     /** Statements in the group's keyspace, on a connection for each lane. */
     STATEMENTS,
+    /** The same, on a further connection that spares a busy event loop the hand-over to another. */
+    OWN_LOOP,
+
     /** Requests that change the state of a connection, such as USE and REGISTER. */
     CONTROL,
     /** Connections that have checked a driver's login, until another group needs one. */
@@ -122,7 +125,7 @@ public final class LoginPool {
             : new Group(node, request.keyspace(), Purpose.STATEMENTS);
     for (PooledConnection each : groups.getOrDefault(group, List.of())) {
       if ((control || each.lane() == lane) && each.isReady() && suits(each, group)) {
-        return each;
+        return control || each.isOn(loop) ? each : nearest(each, group, loop);
       }
     }
     // A forwarded request can go elsewhere. A database call without a connection would close its
@@ -188,6 +191,29 @@ public final class LoginPool {
             .orElse(usable.get(lane % usable.size()));
   }
 
+  /** Returns this event loop's own connection to the lane of {@code shared}, or else that one. */
+  private PooledConnection nearest(PooledConnection shared, Group group, EventLoop loop) {
+    PooledConnection own = shared.siblings.get(loop);
+    if (own != null && !own.isRetired()) {
+      return own.isReady() && own.lane() == shared.lane() && suits(own, group) ? own : shared;
+    }
+    if (shared.tryRelieve()) {
+      openSibling(shared, new Group(group.node(), group.keyspace(), Purpose.OWN_LOOP), loop);
+    }
+    return shared;
+  }
+
+  /** Half of the connections stay free for lanes that have none. */
+  private synchronized void openSibling(PooledConnection shared, Group group, EventLoop loop) {
+    if (pools.connections() < pools.limits().connections() / 2 && mayLogIn()) {
+      logIn(group, shared.lane(), loop, false)
+          .ifPresent(opened -> {
+            add(group, opened);
+            shared.siblings.put(loop, opened);
+          });
+    }
+  }
+
   /**
    * Saves a login: takes a spare connection, or the one on which a driver's USE has just chosen the
    * group's keyspace.
@@ -231,9 +257,11 @@ public final class LoginPool {
 
   /** The connections whose group has another one. Takes no lock. */
   Stream<PooledConnection> furtherLanes() {
-    return groups.values().stream()
-        .filter(group -> group.size() > 1)
-        .flatMap(group -> group.stream().filter(each -> !each.isRetired()).skip(1));
+    return groups.entrySet().stream()
+        .flatMap(group ->
+            group.getValue().stream()
+                .filter(each -> !each.isRetired())
+                .skip(group.getKey().purpose() == Purpose.OWN_LOOP ? 0 : 1));
   }
 
   private boolean mayLogIn() {
@@ -347,9 +375,11 @@ public final class LoginPool {
       Set<Integer> lanes = new HashSet<>();
       for (PooledConnection each : connections) {
         boolean inKeyspace = !group.keyspace().isEmpty();
-        boolean surplus = inKeyspace || (suits(each, group) && !lanes.add(each.lane()));
+        boolean sibling = group.purpose() == Purpose.OWN_LOOP;
+        boolean surplus = sibling || inKeyspace || (suits(each, group) && !lanes.add(each.lane()));
         boolean last =
-            inKeyspace
+            !sibling
+                && inKeyspace
                 && each.keyspace().equals(group.keyspace())
                 && each.equals(connections.getFirst());
         if (surplus && each.idleNanos() > (last ? LAST_CONNECTION_TIME : SURPLUS_TIME).toNanos()) {

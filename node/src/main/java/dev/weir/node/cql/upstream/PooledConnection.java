@@ -10,10 +10,12 @@ import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -35,10 +37,16 @@ final class PooledConnection implements DatabaseConnection.Listener, Handshake.L
   /** A connection with more streams than this whose senders have given up is replaced. */
   private static final int MAX_ORPHANS = 8_192;
 
+  /** This many requests of other event loops in one tick are 1,000 a second. */
+  private static final int CONTENDED_REQUESTS = Integer.getInteger("cont", 250);
+
   final Coordinator node;
 
   /** They get the database's events, on this connection's loop. */
   final Set<Consumer<Frame>> subscribers = ConcurrentHashMap.newKeySet();
+
+  /** The connections to the same lane that other event loops have opened for themselves. */
+  final Map<EventLoop, PooledConnection> siblings = new ConcurrentHashMap<>();
 
   private final DatabasePools pools;
   private final Login login;
@@ -51,6 +59,11 @@ final class PooledConnection implements DatabaseConnection.Listener, Handshake.L
       new AtomicReference<>(ConnectionState.QUEUED);
 
   private volatile boolean idle;
+  private final AtomicBoolean contended = new AtomicBoolean();
+
+  /** The requests of other event loops since the latest tick. */
+  private int handedOver;
+
   private volatile long usedNanos;
   private volatile Optional<String> rejection = Optional.empty();
   private @Nullable PeriodicTask timer;
@@ -135,17 +148,35 @@ final class PooledConnection implements DatabaseConnection.Listener, Handshake.L
   }
 
   void send(Exchange exchange) {
-    EventLoops.runOn(
-        loop,
-        () -> {
-          if (socket.isClosed()) {
-            exchange.endUnsent(failure);
-          } else {
-            idle = false;
-            queue.add(exchange);
-            onRoom();
-          }
-        });
+    if (!loop.inEventLoop()) {
+      EventLoops.runOn(
+          loop,
+          () -> {
+            handedOver++;
+            send(exchange);
+          });
+    } else if (socket.isClosed()) {
+      exchange.endUnsent(failure);
+    } else {
+      if (idle) {
+        idle = false;
+      }
+      queue.add(exchange);
+      onRoom();
+    }
+  }
+
+  /** Whether the connection runs on this event loop. */
+  boolean isOn(EventLoop other) {
+    return loop.equals(other);
+  }
+
+  /**
+   * Returns true once a tick while other event loops hand it so many requests that one of them
+   * should get a connection of its own.
+   */
+  boolean tryRelieve() {
+    return contended.get() && contended.getAndSet(false);
   }
 
   void withdrawAtPeer(Exchange sent) {
@@ -223,6 +254,8 @@ final class PooledConnection implements DatabaseConnection.Listener, Handshake.L
   }
 
   private void tick() {
+    contended.set(handedOver >= CONTENDED_REQUESTS && !pools.leadToPeers());
+    handedOver = 0;
     queue.removeDropped();
     onRoom();
     long orphans = socket.orphans();

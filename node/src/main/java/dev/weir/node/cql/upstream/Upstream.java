@@ -17,11 +17,10 @@ import dev.weir.topology.Region;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -91,7 +90,7 @@ public final class Upstream {
   private final EventSubscription events;
   private State state = State.SERVING;
   private boolean checking;
-  private Optional<PooledConnection> latest = Optional.empty();
+  private @Nullable PooledConnection latest;
 
   public Upstream(DatabasePools pools, OtherRegions regions, EventLoop loop, Owner owner) {
     this.pools = pools;
@@ -136,6 +135,7 @@ public final class Upstream {
 
   /** Statements on data leave the region only through {@link #sendTo}, and schema changes never. */
   private void sendStatement(CqlRequest statement, Consumer<Outcome<Frame>> callback) {
+    var sender = new LocalSender(statement, callback);
     var request =
         new UpstreamRequest(
             statement.frame(),
@@ -143,29 +143,12 @@ public final class Upstream {
             pools.keyspaceFor(statement, statement.keyspace()),
             statement.partition(),
             !statement.isOnData(),
-            senderOf(statement, () -> false));
+            sender);
     if (request.forControlNode() && request.kind().isRepeatable()) {
       callAnywhere(request, (_, outcome) -> callback.accept(outcome));
       return;
     }
-    start(
-        login.pool(),
-        request,
-        (call, outcome) -> {
-          call.laterAttemptNanos().ifPresent(statement.progress()::onLaterAttempt);
-          boolean mayUseOtherRegion =
-              call.hasNoConnection()
-                  && call.rejection().isEmpty()
-                  && mayForward()
-                  && !regions.failoverRegions().isEmpty();
-          if (!mayUseOtherRegion) {
-            updateState(call);
-          } else if (!owner.isPeer()) {
-            // A peer hears of the loss, and closes its connection by itself.
-            checkConnected(request.keyspace());
-          }
-          callback.accept(outcome);
-        });
+    new DatabaseCall(login.pool(), request).start(sender);
   }
 
   /** Whether the login can be replayed at a peer. */
@@ -236,7 +219,12 @@ public final class Upstream {
         request.keyspace(),
         request.partition(),
         false,
-        senderOf(request, answer::isDone));
+        new StatementSender(request) {
+          @Override
+          public boolean isGone() {
+            return super.isGone() || answer.isDone();
+          }
+        });
   }
 
   /**
@@ -250,32 +238,6 @@ public final class Upstream {
     LoginPool held = peers.join(login.pool().login);
     var _ = answer.whenComplete((_, _) -> held.pools.leave(held));
     return held;
-  }
-
-  private UpstreamRequest.Sender senderOf(CqlRequest request, BooleanSupplier withdrawn) {
-    return new UpstreamRequest.Sender() {
-      @Override
-      public boolean isGone() {
-        return request.progress().isGone() || withdrawn.getAsBoolean();
-      }
-
-      /** A write's time counts from its arrival, wherever it has waited since. */
-      @Override
-      public boolean isOverdue() {
-        return request.kind() == RequestKind.WRITE
-            && request.progress().leftNanos(pools.nanos()) <= 0;
-      }
-
-      @Override
-      public boolean mayHedge() {
-        return !request.progress().isShardCongested();
-      }
-
-      @Override
-      public boolean borrowsRows() {
-        return request.kind() == RequestKind.READ && request.isOnData();
-      }
-    };
   }
 
   /** Sends a read that names its keyspace to the control node. */
@@ -360,11 +322,15 @@ public final class Upstream {
   }
 
   private void start(LoginPool pool, UpstreamRequest request, DatabaseCall.Ending ending) {
-    var call = new DatabaseCall(pool, request);
-    call.start(outcome -> {
-      latest = call.connection();
-      ending.accept(call, outcome);
-    });
+    new DatabaseCall(pool, request)
+        .start((call, outcome) -> {
+          noteCoordinator(call);
+          ending.accept(call, outcome);
+        });
+  }
+
+  private void noteCoordinator(DatabaseCall ended) {
+    latest = ended.connection().orElse(null);
   }
 
   private List<PeerPools> failoverRegions() {
@@ -442,7 +408,7 @@ public final class Upstream {
 
   /** The host that gave the latest answer; empty if the endpoint itself gave it. */
   public String latestCoordinator() {
-    return latest.map(connection -> connection.node.node().address().getHostString()).orElse("");
+    return latest == null ? "" : latest.node.node().address().getHostString();
   }
 
   /** Whether {@link Owner#onNoDatabaseNode} has been called. */
@@ -460,5 +426,64 @@ public final class Upstream {
     state = State.CLOSED;
     events.close();
     login.close();
+  }
+
+  /** Answers for the driver's statement. */
+  private class StatementSender implements UpstreamRequest.Sender {
+    final CqlRequest statement;
+
+    StatementSender(CqlRequest statement) {
+      this.statement = statement;
+    }
+
+    @Override
+    public boolean isGone() {
+      return statement.progress().isGone();
+    }
+
+    /** A write's time counts from its arrival, wherever it has waited since. */
+    @Override
+    public boolean isOverdue() {
+      return statement.kind() == RequestKind.WRITE
+          && statement.progress().leftNanos(pools.nanos()) <= 0;
+    }
+
+    @Override
+    public boolean mayHedge() {
+      return !statement.progress().isShardCongested();
+    }
+
+    @Override
+    public boolean borrowsRows() {
+      return statement.kind() == RequestKind.READ && statement.isOnData();
+    }
+  }
+
+  /** Also takes the end of the statement's call to the local database. */
+  private final class LocalSender extends StatementSender implements DatabaseCall.Ending {
+    private final Consumer<Outcome<Frame>> callback;
+
+    LocalSender(CqlRequest statement, Consumer<Outcome<Frame>> callback) {
+      super(statement);
+      this.callback = callback;
+    }
+
+    @Override
+    public void accept(DatabaseCall call, Outcome<Frame> outcome) {
+      noteCoordinator(call);
+      call.laterAttemptNanos().ifPresent(statement.progress()::onLaterAttempt);
+      boolean mayUseOtherRegion =
+          call.hasNoConnection()
+              && call.rejection().isEmpty()
+              && mayForward()
+              && !regions.failoverRegions().isEmpty();
+      if (!mayUseOtherRegion) {
+        updateState(call);
+      } else if (!owner.isPeer()) {
+        // A peer hears of the loss, and closes its connection by itself.
+        checkConnected(pools.keyspaceFor(statement, statement.keyspace()));
+      }
+      callback.accept(outcome);
+    }
   }
 }

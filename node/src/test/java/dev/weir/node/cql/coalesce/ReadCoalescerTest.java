@@ -206,7 +206,7 @@ class ReadCoalescerTest {
   }
 
   private List<FakeRead> complete(int index, boolean succeeded) {
-    return coalescer.complete(running.remove(index).flight(), succeeded);
+    return coalescer.complete(running.remove(index).flight(), succeeded, now);
   }
 
   private void pass(int millis) {

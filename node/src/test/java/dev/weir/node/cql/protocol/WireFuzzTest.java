@@ -158,7 +158,12 @@ class WireFuzzTest {
       assertThat(statement.withMetadata().values()).isEqualTo(statement.values());
       assertThat(statement.withMetadata().allowsCoalescing())
           .isEqualTo(statement.allowsCoalescing());
-      assertThat(statement.comparedBytes()).isNotEmpty();
+      assertThat(statement.isSameRead(statement)).isTrue();
+      for (int i = 0; i < statement.valueCount(); i++) {
+        int at = statement.valueAt(i);
+        assertThat(ByteBuffer.wrap(statement.frame().body(), at, statement.valueLength(at)))
+            .isEqualTo(statement.values().get(i).bytes());
+      }
     }
     return true;
   }

@@ -2,28 +2,26 @@ package dev.weir.node.cql.statistics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.node.cql.protocol.StatementFrame.Value;
-import dev.weir.node.cql.routing.PartitionKey;
+import dev.weir.node.cql.routing.ReadPartition;
 import dev.weir.node.cql.statements.Statement;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class FrequentKeysTest {
   private static final Statement READ = Statement.of("SELECT v FROM t WHERE id = ?", "k");
 
-  private final FrequentKeys<AtomicLong> keys = new FrequentKeys<>();
+  private final FrequentKeys keys = new FrequentKeys();
 
   private long use(long key) {
-    AtomicLong uses = keys.use(key, AtomicLong::new);
-    return uses == null ? 0 : uses.incrementAndGet();
+    int slot = keys.use(key);
+    return slot == FrequentKeys.NONE ? 0 : keys.uses(slot);
   }
 
   private static long fingerprint(long channel) {
     ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES).putLong(0, channel);
-    return PartitionKey.fingerprintOf(READ, List.of(), List.of(new Value("", bytes, false)));
+    return ReadPartition.hashOf(READ, List.of(), HotPartitionsTest.withValues(List.of(bytes)));
   }
 
   @Test
@@ -35,7 +33,8 @@ class FrequentKeysTest {
       }
     }
     assertThat(use(fingerprint(-1))).isEqualTo(1_001);
-    assertThat(keys.values()).hasSize(2_048);
+    assertThat(IntStream.range(0, FrequentKeys.SLOTS).filter(slot -> keys.uses(slot) > 0))
+        .hasSize(2_048);
   }
 
   @Test

@@ -9,8 +9,9 @@ import com.datastax.oss.driver.internal.core.metadata.schema.DefaultColumnMetada
 import com.datastax.oss.protocol.internal.ProtocolConstants;
 import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
 import com.datastax.oss.protocol.internal.response.result.RawType;
+import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.RequestKind;
-import dev.weir.node.cql.protocol.StatementFrame.Value;
+import dev.weir.node.cql.protocol.StatementFrame;
 import dev.weir.node.cql.routing.Ring;
 import dev.weir.node.cql.statements.Fingerprint;
 import dev.weir.node.cql.statements.Statement;
@@ -45,9 +46,9 @@ class HotPartitionsTest {
         new Statement(
             key, RequestKind.READ, "k.t", true, false, Fingerprint.NONE, Fingerprint.idOf(key));
     for (int i = 0; i < times; i++) {
-      var counts = partitions.countRead(read, List.of(), List.of(), "shop");
+      long hash = partitions.countRead(read, List.of(), withValues(List.of()), "shop");
       if (i % 2 == 1) {
-        counts.countJoined(false);
+        partitions.countJoined(hash, false);
       }
     }
   }
@@ -109,22 +110,20 @@ class HotPartitionsTest {
   void textsThatDifferBeyondTheirName_haveOneCount() {
     String start = "SELECT v FROM t WHERE id = 1" + " ".repeat(Statement.NAMED_TEXT) + "AND c < ";
     for (int cursor = 0; cursor < 5; cursor++) {
-      partitions.countRead(Statement.of(start + cursor, "k"), List.of(), List.of(), "shop");
+      partitions.countRead(
+          Statement.of(start + cursor, "k"), List.of(), withValues(List.of()), "shop");
     }
 
     assertThat(partitions.top(1).getFirst().reads()).isEqualTo(5);
   }
 
-  /** The second value is the partition key. Each value lies within a longer frame. */
+  /** The second value is the partition key. */
   private void readBound(String text, String... bound) {
     var key =
         new ColumnSpec(
             "k", "t", "id", 1, RawType.PRIMITIVES.get(ProtocolConstants.DataType.VARCHAR));
-    List<Value> values =
-        Stream.of(bound)
-            .map(each -> (text + each).getBytes(StandardCharsets.UTF_8))
-            .map(frame -> new Value("", ByteBuffer.wrap(frame).position(text.length()), false))
-            .toList();
+    StatementFrame values =
+        withValues(Stream.of(bound).map(StandardCharsets.UTF_8::encode).toList());
     partitions.countRead(Statement.of(text, "k"), List.of(key), values, "shop");
   }
 
@@ -136,5 +135,36 @@ class HotPartitionsTest {
     read("second", 4);
 
     assertThat(partitions.endWindow(1)).containsExactly(counted("second", 4));
+  }
+
+  static StatementFrame withValues(List<ByteBuffer> values) {
+    ByteBuffer body =
+        ByteBuffer.allocate(100).putInt(0).put((byte) 1).putShort((short) values.size());
+    values.forEach(value -> body.putInt(value.remaining()).put(value));
+    return new StatementFrame(new Frame(4, 0, 0, ProtocolConstants.Opcode.EXECUTE, body.array()));
+  }
+
+  @Test
+  void readsOfSeveralThreads_areSummedBeforeTheyAreRanked() throws InterruptedException {
+    read("on_one", 30);
+    for (int i = 0; i < 4; i++) {
+      Thread.ofPlatform().start(() -> read("on_all", 10)).join();
+    }
+
+    assertThat(partitions.endWindow(1)).containsExactly(counted("on_all", 40));
+  }
+
+  @Test
+  void reusedSlot_keepsNothingOfItsFormerPartition() {
+    for (int i = 0; i < 20_000; i++) {
+      read("key" + i, 2);
+    }
+
+    assertThat(partitions.top(3_000))
+        .hasSize(FrequentKeys.SLOTS)
+        .allSatisfy(each -> {
+          assertThat(each.joined()).isOne();
+          assertThat(each.callers()).containsExactly(new Caller("shop", each.reads()));
+        });
   }
 }
