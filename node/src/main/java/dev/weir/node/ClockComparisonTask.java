@@ -20,14 +20,22 @@ final class ClockComparisonTask {
 
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
+  private Optional<Duration> databaseLead = Optional.empty();
+
   private ClockComparisonTask() {}
 
   static PeriodicTask start(NodeCore core, NodeStore store, Ground ground) {
+    var task = new ClockComparisonTask();
     return PeriodicTask.start(
-        "weir-clocks",
-        Duration.ZERO,
-        INTERVAL,
-        () -> core.compareClocks(store.topology().flatMap(known -> databaseLead(known, ground))));
+        "weir-clocks", Duration.ZERO, INTERVAL, () -> task.compare(core, store, ground));
+  }
+
+  private void compare(NodeCore core, NodeStore store, Ground ground) {
+    // The database's clock alone cannot outvote this node's, so an idle node saves the query.
+    if (core.config().hasPeers() || !core.activity().isIdle()) {
+      databaseLead = store.topology().flatMap(known -> databaseLead(known, ground));
+    }
+    core.compareClocks(databaseLead);
   }
 
   /** Returns how far the database's clock is ahead of this node's; empty if it does not answer. */

@@ -108,7 +108,8 @@ public record CqlEndpointFactory(
                 endpoints,
                 token,
                 core.membership()::isCutOff));
-    var instruments = new CqlEndpoint.Instruments(registry, core.observers(), slowdown);
+    var instruments =
+        new CqlEndpoint.Instruments(registry, core.observers(), slowdown, core.activity());
     return new CqlEndpoint(
         config.cql().orElseThrow(),
         region,

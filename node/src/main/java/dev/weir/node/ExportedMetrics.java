@@ -8,7 +8,7 @@ import dev.weir.node.cql.statistics.CqlMetrics;
 import dev.weir.node.failover.FailoverMetrics;
 import dev.weir.node.failover.bridge.BridgeMetrics;
 import dev.weir.node.foundation.auth.TlsMetrics;
-import dev.weir.node.foundation.eventloops.PeriodicTask;
+import dev.weir.node.foundation.eventloops.Activity;
 import dev.weir.node.foundation.metrics.CommonLabels;
 import dev.weir.node.foundation.metrics.LatencyBuckets;
 import dev.weir.node.foundation.metrics.MetricGroup;
@@ -37,6 +37,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
 
 /** Lists the components' metrics, and registers those that only a real process has. */
 final class ExportedMetrics {
@@ -70,13 +71,15 @@ final class ExportedMetrics {
   }
 
   /** Exports the free worker numbers and the hot channels. Close the result to end its thread. */
-  static AutoCloseable registerSampled(NodePlatform platform, HotChannelTracker channels) {
+  static AutoCloseable registerSampled(NodePlatform platform, NodeCore core) {
+    HotChannelTracker channels = core.hotChannels();
     MeterRegistry registry = platform.registry();
     FreeWorkerNumbers.register(registry, platform.leases(), platform.wall(), platform.ticker());
     HotChannelMetrics metrics =
         new HotChannelMetrics(registry, channels.clientReads(), channels.databaseReads());
-    Duration second = Duration.ofSeconds(1);
-    return PeriodicTask.start("weir-metrics", second, second, metrics::refresh);
+    ScheduledExecutorService thread = platform.thread("weir-metrics");
+    core.activity().schedule(thread, Duration.ofSeconds(1), Activity.IDLE_SLEEP, metrics::refresh);
+    return thread::shutdownNow;
   }
 
   /** Close the result to remove its listener from the garbage collector. */

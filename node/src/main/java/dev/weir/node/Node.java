@@ -161,7 +161,9 @@ public final class Node implements AutoCloseable {
     NodeCore core = started.add(NodeCore.start(config, platform));
 
     RequestDiagnostics diagnostics =
-        started.add(new RequestDiagnostics(config, core.observers(), ground.wall(), registry));
+        started.add(
+            new RequestDiagnostics(
+                config, core.observers(), core.activity(), ground.wall(), registry));
     ProtocolServer server = startServer(admin, core, platform, store, loops);
     var failover = core.decision().map(each -> new NodeFailover(each, store, ground.ticker()));
     Supplier<List<ReadinessCheck>> checks =
@@ -213,7 +215,7 @@ public final class Node implements AutoCloseable {
     ServerMetrics.registerNetty(registry, loops);
     if (!config.isProxy()) {
       started.add(() -> endLease(core));
-      started.add(ExportedMetrics.registerSampled(platform, core.hotChannels()));
+      started.add(ExportedMetrics.registerSampled(platform, core));
       admin.starting("waiting for a worker number");
       if (store.isOpen() || !config.regions().isEmpty()) {
         awaitLease(core, store.isOpen() ? config.databaseWait() : FAILOVER_REGION_TIMEOUT);
@@ -249,7 +251,7 @@ public final class Node implements AutoCloseable {
       NodeAdvice advice,
       DatabaseWait wait,
       NodeCore core) {
-    started.add(advice.serve(admin, all));
+    advice.serve(admin);
     started.add(
         new NodeConsole(config, address, wait.store(), ground).serve(admin, all, advice::current));
     StorageOperations.refuse(admin, wait.store()::whyNoMessages);

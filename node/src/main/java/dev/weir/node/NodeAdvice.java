@@ -7,7 +7,6 @@ import dev.weir.node.config.NodeConfig;
 import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.failover.BreakerState;
 import dev.weir.node.failover.RegionStatus;
-import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.operations.advice.Advice;
 import dev.weir.node.operations.advice.AdviceReport;
 import dev.weir.node.operations.advice.evidence.CqlSavings;
@@ -23,10 +22,8 @@ import dev.weir.node.store.CqlStore;
 import dev.weir.node.store.NodeStore;
 import dev.weir.node.store.driver.DatabaseTopology;
 import dev.weir.topology.NodeAddress;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -37,8 +34,6 @@ import java.util.stream.Stream;
  * </pre>
  */
 final class NodeAdvice {
-
-  private static final Duration INTERVAL = Duration.ofMillis(500);
 
   /**
    * Divides the read rate at which a channel counts as hot. Its readers are spread over several
@@ -129,14 +124,14 @@ final class NodeAdvice {
     return findings.current();
   }
 
-  /** Adds {@code GET /advice}, and evaluates the newest snapshot until the result is closed. */
-  PeriodicTask serve(AdminServer admin, Supplier<DeploymentSnapshot> snapshots) {
+  /** Adds {@code GET /advice}. */
+  void serve(AdminServer admin) {
     admin.addJson("/advice", () -> AdviceReport.of(config.identity().node().name(), current()));
-    return PeriodicTask.start(
-        "weir-advice",
-        Duration.ZERO,
-        INTERVAL,
-        () -> advisor.update(snapshots.get(), ground.ticker().nanos()));
+  }
+
+  /** Evaluates a new snapshot. One thread calls this. */
+  void update(DeploymentSnapshot snapshot) {
+    advisor.update(snapshot, ground.ticker().nanos());
   }
 
   /** Returns the advice for the whole deployment, worst first. Does not block. */

@@ -24,6 +24,7 @@ import dev.weir.node.foundation.StopList;
 import dev.weir.node.foundation.auth.CertificateReloader;
 import dev.weir.node.foundation.auth.ServerSecurity;
 import dev.weir.node.foundation.auth.TlsMetrics;
+import dev.weir.node.foundation.eventloops.Activity;
 import dev.weir.node.foundation.requests.AnsweredRequest;
 import dev.weir.node.foundation.requests.InFlightSnapshot;
 import dev.weir.node.foundation.requests.NativeRequest;
@@ -110,6 +111,8 @@ public final class NodeCore implements AutoCloseable {
       this.pipeline = started.add(newPipeline(clock));
       this.requestMetrics = new RequestMetrics(platform.registry());
       observers.add(requestMetrics);
+      observers.add(_ -> activity().used());
+      membership.onChange(activity()::used);
       this.serverSecurity = serverSecurity();
       ScheduledExecutorService scheduler = platform.thread("weir-lease");
       started.add(scheduler::shutdownNow);
@@ -261,6 +264,11 @@ public final class NodeCore implements AutoCloseable {
   /** Returns the registry of listeners for the requests that this node answers. */
   public RequestObservers observers() {
     return observers;
+  }
+
+  /** Returns what slows the timers of an idle node down. */
+  Activity activity() {
+    return pipeline.activity();
   }
 
   /** Returns the first handler of the pipeline. */

@@ -15,8 +15,11 @@ import java.util.stream.Stream;
 
 /** The checks behind {@code /readyz}. */
 final class NodeReadiness {
-  /** An event loop that is unresponsive for this long makes the node not ready. */
-  private static final Duration BLOCKED = Duration.ofMillis(800);
+  /**
+   * An event loop that is unresponsive for this long makes the node not ready. Each tick of the
+   * telemetry runs the checks, and so starts a measurement.
+   */
+  private static final Duration BLOCKED = Duration.ofMillis(600);
 
   private NodeReadiness() {}
 

@@ -14,6 +14,7 @@ import dev.weir.node.failover.bridge.RequestRateMeter;
 import dev.weir.node.failover.catchup.CatchUpProgress;
 import dev.weir.node.failover.overrides.OverrideSet;
 import dev.weir.node.foundation.WeirVersion;
+import dev.weir.node.foundation.eventloops.Activity;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.foundation.metrics.Metric;
 import dev.weir.node.foundation.requests.SlowRequest;
@@ -58,6 +59,7 @@ final class NodeTelemetry implements AutoCloseable {
       NodeCopy copy) {}
 
   private final Telemetry telemetry;
+  private final Activity activity;
   private final Optional<PeerChannel> peers;
   private final ScheduledExecutorService thread = PeriodicTask.newThread("weir-telemetry");
 
@@ -68,6 +70,7 @@ final class NodeTelemetry implements AutoCloseable {
     RequestCounters counters = new RequestCounters();
     core.observers().add(counters);
     this.peers = links.peers();
+    this.activity = core.activity();
     this.telemetry =
         new Telemetry(
             new Telemetry.Identity(
@@ -80,20 +83,38 @@ final class NodeTelemetry implements AutoCloseable {
             links,
             ground.ticker(),
             ground.wall());
-    PeriodicTask.schedule(thread, Duration.ZERO, Telemetry.TICK, () -> tick(parts.store()));
+    Duration idlePause = config.hasPeers() ? Telemetry.INTERVAL : Activity.IDLE_POLL;
+    activity.schedule(thread, Telemetry.TICK, idlePause, () -> tick(parts));
   }
 
-  private void tick(NodeStore store) {
+  @SuppressWarnings("ReferenceEquality") // A new snapshot is a new object.
+  private void tick(Parts parts) {
+    DeploymentSnapshot before = telemetry.snapshot();
     telemetry.tick();
+    if (telemetry.snapshot() != before) {
+      onSnapshot(telemetry.snapshot(), parts.store());
+      parts.advice().update(telemetry.snapshot());
+    }
+  }
+
+  private void onSnapshot(DeploymentSnapshot snapshot, NodeStore store) {
+    // Nodes with traffic may rely on this one, for example as their collector.
+    if (snapshot.regions().stream().anyMatch(region -> region.rates().requests() > 0)) {
+      activity.used();
+    }
     store
         .opened()
         .ifPresent(open ->
             open.setLateWritesRecorded(
-                OlderNodes.allRecordLateWrites(snapshot(), open.format().dataCentres())));
+                OlderNodes.allRecordLateWrites(snapshot, open.format().dataCentres())));
   }
 
-  /** Returns the newest snapshot. It is the same object until there is a newer one. */
+  /**
+   * Returns the newest snapshot. It is the same object until there is a newer one. A reader, such
+   * as the console, keeps the node active.
+   */
   DeploymentSnapshot snapshot() {
+    activity.used();
     return telemetry.snapshot();
   }
 

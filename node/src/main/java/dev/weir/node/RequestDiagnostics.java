@@ -1,6 +1,7 @@
 package dev.weir.node;
 
 import dev.weir.node.config.NodeConfig;
+import dev.weir.node.foundation.eventloops.Activity;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.foundation.requests.RequestObservers;
 import dev.weir.node.foundation.requests.SlowRequests;
@@ -8,23 +9,27 @@ import dev.weir.node.operations.tracing.Tracing;
 import dev.weir.node.operations.tracing.TracingMetrics;
 import dev.weir.node.server.NodeIdentity;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
 
 /** Starts and stops the parts that describe single requests: the slow-request log and tracing. */
 final class RequestDiagnostics implements AutoCloseable {
 
   private final SlowRequests slow;
   private final Optional<Tracing> tracing;
-  private final PeriodicTask timer;
+  private final ScheduledExecutorService thread = PeriodicTask.newThread("weir-slow-requests");
 
   RequestDiagnostics(
-      NodeConfig config, RequestObservers observers, InstantSource wall, MeterRegistry registry) {
+      NodeConfig config,
+      RequestObservers observers,
+      Activity activity,
+      InstantSource wall,
+      MeterRegistry registry) {
+
     this.slow = new SlowRequests(config.slowRequest(), wall);
     observers.add(slow);
-    Duration interval = SlowRequests.INTERVAL;
-    this.timer = PeriodicTask.start("weir-slow-requests", interval, interval, slow::tick);
+    activity.schedule(thread, SlowRequests.INTERVAL, Activity.IDLE_SLEEP, slow::tick);
     TracingMetrics metrics = new TracingMetrics(registry);
     NodeIdentity self = config.identity();
     this.tracing =
@@ -40,7 +45,7 @@ final class RequestDiagnostics implements AutoCloseable {
 
   @Override
   public void close() {
-    timer.close();
+    thread.shutdownNow();
     slow.tick();
     if (tracing.isPresent()) {
       // A method reference would load the library's classes on a node without tracing.

@@ -35,6 +35,7 @@ import dev.weir.node.failover.RegionClients;
 import dev.weir.node.failover.RegionTarget;
 import dev.weir.node.failover.decision.RegionDecision;
 import dev.weir.node.failover.overrides.RegionOverrides;
+import dev.weir.node.foundation.eventloops.Activity;
 import dev.weir.node.foundation.eventloops.PipelineTimer;
 import dev.weir.node.foundation.requests.InFlightSnapshot;
 import dev.weir.node.foundation.requests.RetryBudget;
@@ -121,6 +122,7 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
 
   private final List<RequestHandler> stages;
   private final SharedStage sharedStages;
+  private final Activity activity = new Activity();
   private final PipelineTimer timer;
 
   RequestPipeline(
@@ -154,20 +156,22 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
             .map(SharedStage.class::cast)
             .reduce(SharedStage::then)
             .orElseThrow();
-    this.timer = PipelineTimer.start(platform.thread("weir-flights"), ticks(), this::idleNanos);
+    this.timer =
+        PipelineTimer.start(platform.thread("weir-flights"), ticks(), this::idleNanos, activity);
   }
 
   @Override
   public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
     hotChannels.countClientRead(request, call);
     CompletionStage<Served<A>> answer = stages.getFirst().handle(request, call);
+    activity.used();
     timer.used();
     return answer;
   }
 
   /**
-   * Returns the stages that a CQL statement takes. A statement does not wake the timer, because its
-   * timeouts are far longer than the timer's sleep.
+   * Returns the stages that a CQL statement takes. A statement wakes the timer only on an idle
+   * node, because its timeouts are far longer than the timer's usual sleep.
    */
   SharedStage sharedStages() {
     return sharedStages;
@@ -312,22 +316,38 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
       }
     }
     ticks.add(stage(CrossRegionReads.class)::tick);
+    ticks.add(this::stayActive);
     return ticks;
+  }
+
+  /**
+   * A node with remote regions is never idle, because its first request relies on the breaker to
+   * pick a region.
+   */
+  private void stayActive() {
+    if (!singleRegion || stage(Failover.class).suspectsLocal() || hasWork()) {
+      activity.used();
+    }
   }
 
   /** Returns 0 while a stage has work. Failover counts the requests of all later stages. */
   private long idleNanos() {
+    return hasWork() ? 0 : stage(Failover.class).idleNanos();
+  }
+
+  private boolean hasWork() {
     for (RequestHandler stage : stages) {
       if (stage instanceof Coalescer coalescer && !coalescer.isIdle()) {
-        return 0;
+        return true;
       }
     }
-    if (stage(InFlightLimitHandler.class).hasNativeRequests()
+    return stage(InFlightLimitHandler.class).hasNativeRequests()
         || stage(AdmissionControl.class).waiting() > 0
-        || !stage(CatchUpRepair.class).isIdle()) {
-      return 0;
-    }
-    return stage(Failover.class).idleNanos();
+        || !stage(CatchUpRepair.class).isIdle();
+  }
+
+  Activity activity() {
+    return activity;
   }
 
   private BreakerState localBreaker() {

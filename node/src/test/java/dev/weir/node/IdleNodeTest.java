@@ -8,15 +8,22 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.History;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
+import dev.weir.node.config.NodeConfig;
+import dev.weir.node.config.NodePlatform;
 import dev.weir.node.failover.BreakerState;
+import dev.weir.node.foundation.eventloops.Activity;
 import dev.weir.node.foundation.eventloops.PipelineTimer;
+import dev.weir.node.ownership.SharedMap;
 import dev.weir.node.store.Store;
 import dev.weir.node.store.memory.InMemoryStore;
 import dev.weir.topology.ChannelId;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
@@ -113,6 +120,73 @@ class IdleNodeTest {
     assertThat(readNanos).hasSize(50);
     assertThat(Duration.ofNanos(readNanos.getLast() - readNanos.getFirst()))
         .isEqualTo(PipelineTimer.TICK.multipliedBy(49));
+  }
+
+  private void untilIdle() {
+    time.advance(Activity.PERIOD.multipliedBy(4));
+    assertThat(node.core().activity().isIdle()).isTrue();
+    probeNanos.clear();
+  }
+
+  /** The probes and the polls of the overrides take 30 firings each. */
+  @Test
+  void anIdleNodeWithoutPeers_firesAboutOneTimerASecond() {
+    var clock = new VirtualTime();
+    var region = new VirtualRegion();
+    NodeConfig config = NodeConfig.read(Optional.empty(), Map.of(), Map.of());
+    SharedMap map =
+        SharedMap.join(config.cluster(), config.identity().region(), config.identity().node());
+    var platform =
+        new NodePlatform(
+            new VirtualNetwork(clock, 1),
+            _ -> clock.scheduler(),
+            new InMemoryStore(clock, clock, Duration.ofSeconds(60)),
+            region,
+            region,
+            map,
+            new SimpleMeterRegistry());
+    NodeCore alone = NodeCore.start(config, platform);
+    alone.announce(config.server().listen(), config.adminListen());
+    clock.advance(Duration.ofMinutes(1));
+    long before = clock.firings();
+
+    clock.advance(Duration.ofMinutes(1));
+
+    assertThat(clock.firings() - before).isBetween(60L, 80L);
+    alone.drain(true);
+    clock.advance(Duration.ZERO);
+    assertThat(alone.membership().isDraining()).isTrue();
+  }
+
+  @Test
+  void theFirstRequestAfterIdleness_timesOutInTime_andRestoresTheProbes() {
+    untilIdle();
+
+    aRequestThatEndsTheSleep_timesOutWithinOneTick(0);
+    pass(1_500);
+
+    assertThat(probeNanos).hasSizeGreaterThanOrEqualTo(10);
+  }
+
+  @Test
+  void anIdleNode_findsAFrozenDatabase_andStaysActiveMeanwhile() {
+    untilIdle();
+    hanging = Set.of("probe");
+
+    pass(4_500);
+    assertThat(breaker()).isEqualTo(BreakerState.OPEN);
+    pass(60_000);
+    assertThat(node.core().activity().isIdle()).isFalse();
+  }
+
+  @Test
+  void aChangeOfTheMembers_endsTheIdleness() {
+    untilIdle();
+
+    node.core().drain(true);
+    pass(200);
+
+    assertThat(node.core().activity().isIdle()).isFalse();
   }
 
   private BreakerState breaker() {

@@ -11,6 +11,7 @@ import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Slice;
 import dev.weir.messages.TraceContext;
 import dev.weir.node.config.NodeConfig;
+import dev.weir.node.foundation.eventloops.Activity;
 import dev.weir.node.foundation.requests.RequestObservers;
 import dev.weir.node.operations.tracing.OtlpReceiver;
 import dev.weir.node.operations.tracing.OtlpReceiver.Received;
@@ -198,6 +199,7 @@ class TracedFlightsTest {
           new RequestDiagnostics(
               NodeConfig.read(Optional.empty(), Map.of(), Map.of("tracing.endpoint", endpoint)),
               observers,
+              new Activity(),
               InstantSource.system(),
               new SimpleMeterRegistry());
       observers.startSpan(new TraceContext(1, 2, 3)).startFlight().startStatement("SELECT", "ONE");
@@ -241,7 +243,8 @@ class TracedFlightsTest {
     Map<String, String> settings =
         Map.of("id", id, "tracing.endpoint", endpoint, "tracing.queue", "16");
     NodeConfig config = NodeConfig.read(Optional.empty(), Map.of(), settings);
-    started.add(new RequestDiagnostics(config, node.core().observers(), time, registry));
+    started.add(
+        new RequestDiagnostics(config, node.core().observers(), new Activity(), time, registry));
   }
 
   private double spans(String outcome) {

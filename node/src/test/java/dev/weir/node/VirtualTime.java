@@ -28,6 +28,7 @@ public final class VirtualTime implements Ticker, InstantSource {
               .thenComparingLong(task -> task.number));
 
   private long nowNanos = ORIGIN;
+  private long firings;
   private long number;
 
   @Override
@@ -62,6 +63,11 @@ public final class VirtualTime implements Ticker, InstantSource {
     nowNanos = untilNanos;
   }
 
+  /** How often any task has run. */
+  public long firings() {
+    return firings;
+  }
+
   public ScheduledExecutorService scheduler() {
     return new Scheduler();
   }
@@ -85,6 +91,7 @@ public final class VirtualTime implements Ticker, InstantSource {
       if (scheduler.over || isCancelled()) {
         return;
       }
+      firings++;
       if (pauseNanos == 0) {
         run();
       } else {

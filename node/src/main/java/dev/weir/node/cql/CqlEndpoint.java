@@ -31,8 +31,9 @@ import dev.weir.node.cql.upstream.DatabasePools;
 import dev.weir.node.cql.upstream.OtherRegions;
 import dev.weir.node.cql.upstream.PeerPools;
 import dev.weir.node.foundation.auth.ServerSecurity;
+import dev.weir.node.foundation.eventloops.Activity;
+import dev.weir.node.foundation.eventloops.AdaptiveTimer;
 import dev.weir.node.foundation.eventloops.EventLoops;
-import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.foundation.eventloops.TlsHandshakePool;
 import dev.weir.node.foundation.metrics.Metric;
 import dev.weir.node.foundation.requests.RequestObservers;
@@ -99,11 +100,15 @@ public final class CqlEndpoint implements AutoCloseable {
    * @param slowdown hears of each coalescable read, which costs a lookup in a cache
    */
   public record Instruments(
-      MeterRegistry registry, RequestObservers observers, Optional<SlowdownEstimate> slowdown) {}
+      MeterRegistry registry,
+      RequestObservers observers,
+      Optional<SlowdownEstimate> slowdown,
+      Activity activity) {}
 
   private final RegionView region;
 
   private final EventLoops loops;
+  private final Activity activity;
   private final EndpointContext context;
   private final long startedNanos;
   private final Set<DriverConnection> connections = ConcurrentHashMap.newKeySet();
@@ -115,7 +120,7 @@ public final class CqlEndpoint implements AutoCloseable {
   private List<Object> topologySources = List.of();
   private volatile boolean stopping;
   private @Nullable Channel listener;
-  private @Nullable PeriodicTask refreshes;
+  private @Nullable AdaptiveTimer refreshes;
 
   /** Creates an endpoint that is not listening yet. The caller closes {@code loops}. */
   public CqlEndpoint(
@@ -131,6 +136,7 @@ public final class CqlEndpoint implements AutoCloseable {
     this.region = region;
 
     this.loops = loops;
+    this.activity = instruments.activity();
     this.startedNanos = ticker.nanos();
     this.connectionPermits = new Semaphore(config.connections());
     BufferBudget buffers = new BufferBudget(config.bufferBytes());
@@ -146,7 +152,7 @@ public final class CqlEndpoint implements AutoCloseable {
     var prepared = new PreparedStatements(config.preparedBytes(), metrics.evictions::increment);
     var counts =
         new DatabasePools.Counts(metrics.retries::increment, metrics.reconnects::increment);
-    var pools = new DatabasePools(database, limits, prepared, counts, loops, ticker);
+    var pools = new DatabasePools(database, limits, prepared, counts, loops, ticker, activity);
     CqlMetrics.POOLED.observe(instruments.registry(), pools::connections);
     CqlMetrics.NODES_LEFT.observe(instruments.registry(), pools::nodesEjected);
     var access = new DriverAccess(security, database);
@@ -240,7 +246,7 @@ public final class CqlEndpoint implements AutoCloseable {
 
   private void startRefreshes(InetSocketAddress address, EventLoop loop) {
     refresh(address);
-    refreshes = PeriodicTask.schedule(loop, Duration.ZERO, REFRESH, () -> refresh(address));
+    refreshes = activity.schedule(loop, REFRESH, Activity.IDLE_POLL, () -> refresh(address));
   }
 
   private InetSocketAddress advertised(InetSocketAddress bound) {

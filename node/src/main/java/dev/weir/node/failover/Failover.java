@@ -182,6 +182,11 @@ public final class Failover implements RequestHandler, SharedStage {
     return context.local().isHealthy();
   }
 
+  /** Whether the latest probe has failed, or the local breaker is not closed. */
+  public boolean suspectsLocal() {
+    return context.local().failsProbes() || localState() != BreakerState.CLOSED;
+  }
+
   public int inFlight() {
     return context.inFlight().size();
   }

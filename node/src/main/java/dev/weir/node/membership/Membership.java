@@ -156,6 +156,11 @@ public final class Membership implements AutoCloseable {
     return ownership.status();
   }
 
+  /** Sets the listener for changes of the {@link #status}. It must not block. */
+  public void onChange(Runnable listener) {
+    ownership.onChange(listener);
+  }
+
   /** Whether this node is draining or drained. */
   public boolean isDraining() {
     return status().member(self).filter(own -> own.phase() == MemberPhase.DRAINING).isPresent();

@@ -61,6 +61,7 @@ public final class Ownership implements AutoCloseable {
   private volatile String rack = "";
   private volatile String failover = "";
   private volatile Consumer<RangeTable> listener = adopted -> {};
+  private volatile Runnable statusListener = () -> {};
 
   private Ownership(OwnershipMachine machine, int weight, Dependencies dependencies) {
     this.machine = machine;
@@ -106,6 +107,9 @@ public final class Ownership implements AutoCloseable {
   }
 
   private void start() {
+    if (map.isShared()) {
+      PeriodicTask.schedule(thread, POLL_INTERVAL, POLL_INTERVAL, this::pollMap);
+    }
     thread.execute(this::pollMap);
     map.onView(view -> {
       metrics.viewChanged();
@@ -119,7 +123,6 @@ public final class Ownership implements AutoCloseable {
         handle(view);
       });
     });
-    PeriodicTask.schedule(thread, POLL_INTERVAL, POLL_INTERVAL, this::pollMap);
   }
 
   /**
@@ -202,6 +205,11 @@ public final class Ownership implements AutoCloseable {
     return status;
   }
 
+  /** Sets the listener for changes of the {@link #status}. It must not block. */
+  public void onChange(Runnable changed) {
+    statusListener = changed;
+  }
+
   /** Leaves the region. */
   @Override
   public void close() {
@@ -260,7 +268,11 @@ public final class Ownership implements AutoCloseable {
         }
       }
     }
-    status = OwnershipStatus.of(machine, rangeCounts);
+    OwnershipStatus latest = OwnershipStatus.of(machine, rangeCounts);
+    if (!latest.equals(status)) {
+      status = latest;
+      statusListener.run();
+    }
   }
 
   private void adopt(RangeTable newer) {
@@ -294,10 +306,13 @@ public final class Ownership implements AutoCloseable {
   }
 
   /** Writes only the latest value, skipping those replaced while an earlier write was blocked. */
-  private static <T> void attempt(AtomicReference<Optional<T>> latest, Consumer<T> put) {
+  private <T> void attempt(AtomicReference<Optional<T>> latest, Consumer<T> put) {
     Optional<T> value = latest.getAndSet(Optional.empty());
     try {
       value.ifPresent(put);
+      if (!map.isShared()) {
+        run(this::pollMap);
+      }
     } catch (RuntimeException e) {
       // The machine notices the missing entry and publishes it again.
       log.warn("cannot write to the region's map: {}", e.toString());

@@ -27,6 +27,11 @@ public interface SharedMap extends AutoCloseable {
         : InfinispanMap.join(config, region, node);
   }
 
+  /** Whether other nodes can change the map, so that this node has to poll it. */
+  default boolean isShared() {
+    return true;
+  }
+
   /** This node's address in views; in a cluster, it changes with each start. */
   UUID incarnation();
 

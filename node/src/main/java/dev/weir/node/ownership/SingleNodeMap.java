@@ -16,6 +16,11 @@ final class SingleNodeMap implements SharedMap {
   private volatile long plannedMicros;
 
   @Override
+  public boolean isShared() {
+    return false;
+  }
+
+  @Override
   public UUID incarnation() {
     return incarnation;
   }

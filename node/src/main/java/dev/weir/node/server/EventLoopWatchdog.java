@@ -1,41 +1,51 @@
 package dev.weir.node.server;
 
 import dev.weir.messages.Ticker;
-import dev.weir.node.foundation.eventloops.PeriodicTask;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.EventExecutorGroup;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Detects a blocked event loop, which serves no client while the process looks healthy.
+ * Detects a blocked event loop, which serves no client while the process looks healthy. It has no
+ * timer: each reading sends the loops a heartbeat, and a later reading finds those that still wait.
  * Thread-safe.
  */
 final class EventLoopWatchdog {
 
-  private static final Duration PAUSE = Duration.ofMillis(200);
+  /** When each waiting heartbeat was sent. */
+  private final Map<EventExecutor, Long> sentNanos = new ConcurrentHashMap<>();
 
-  private final Map<EventExecutor, Long> lastNanos = new ConcurrentHashMap<>();
+  private final EventExecutorGroup threads;
   private final Ticker ticker;
 
-  /** Schedules a heartbeat on each thread until the group shuts down. */
   EventLoopWatchdog(EventExecutorGroup threads, Ticker ticker) {
+    this.threads = threads;
     this.ticker = ticker;
-    for (EventExecutor thread : threads) {
-      heartbeat(thread);
-      PeriodicTask.schedule(thread, PAUSE, PAUSE, () -> heartbeat(thread));
-    }
   }
 
-  private void heartbeat(EventExecutor thread) {
-    lastNanos.put(thread, ticker.nanos());
-  }
-
-  /** The longest time since any thread's last heartbeat. */
+  /** The age of the oldest heartbeat that its thread has not run. */
   Duration longestStall() {
     long now = ticker.nanos();
-    return Duration.ofNanos(
-        lastNanos.values().stream().mapToLong(last -> now - last).max().orElse(0));
+    long longest = 0;
+    for (EventExecutor thread : threads) {
+      Long sent = sentNanos.putIfAbsent(thread, now);
+      if (sent == null) {
+        sendHeartbeat(thread);
+      } else {
+        longest = Math.max(longest, now - sent);
+      }
+    }
+    return Duration.ofNanos(longest);
+  }
+
+  private void sendHeartbeat(EventExecutor thread) {
+    try {
+      thread.execute(() -> sentNanos.remove(thread));
+    } catch (RejectedExecutionException _) {
+      // A thread that has ended counts as blocked.
+    }
   }
 }

@@ -21,6 +21,7 @@ import dev.weir.node.cql.upstream.UpstreamRequest;
 import dev.weir.node.embedded.SharedCassandra;
 import dev.weir.node.failover.RegionalWork;
 import dev.weir.node.foundation.auth.TestCertificateAuthority;
+import dev.weir.node.foundation.eventloops.Activity;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.foundation.requests.Outcome;
@@ -160,7 +161,7 @@ final class TestEndpoint implements AutoCloseable {
             routing().then(this::serve),
             config.security().load(InstantSource.system()),
             loops,
-            new CqlEndpoint.Instruments(registry, observers, Optional.empty()),
+            new CqlEndpoint.Instruments(registry, observers, Optional.empty(), new Activity()),
             nanos::get,
             InstantSource.system());
     address = endpoint.start();

@@ -37,6 +37,7 @@ class EventLoopWatchdogTest {
           awaitRelease();
         });
     blocked.await();
+    assertThat(signs.longestStall()).isZero();
     now.addAndGet(HOUR.toNanos());
     assertThat(signs.longestStall()).isEqualTo(HOUR);
     released.countDown();

@@ -36,6 +36,7 @@ final class Coordinators {
   private volatile Map<UUID, Coordinator> byId = Map.of();
   private volatile List<Coordinator> all = List.of();
   private volatile boolean scylla;
+  private List<Database.Node> listed = List.of();
   private long secondNanos;
 
   /** Logs and errors put the {@code noun} before a node's host. */
@@ -65,8 +66,22 @@ final class Coordinators {
 
   /** Updates the list of database nodes, and compares their speed once a second. */
   synchronized void refresh() {
+    List<Database.Node> nodes = List.copyOf(database.nodes().get());
+    if (nodes.equals(listed)) {
+      all.forEach(each -> each.update(each.node()));
+    } else {
+      adopt(nodes);
+    }
+    if (ticker.nanos() - secondNanos >= TimeUnit.SECONDS.toNanos(1)) {
+      secondNanos = ticker.nanos();
+      tablets.tick(secondNanos);
+      all.forEach(node -> node.endSecond(node.mayBeSlow() ? medianBesides(node) : 0));
+    }
+  }
+
+  private void adopt(List<Database.Node> nodes) {
     Map<UUID, Coordinator> latest = new TreeMap<>();
-    for (Database.Node node : database.nodes().get()) {
+    for (Database.Node node : nodes) {
       if (database.datacenter().isEmpty() || node.datacenter().equals(database.datacenter())) {
         Coordinator known = byId.get(node.hostId());
         if (known == null || !known.node().address().equals(node.address())) {
@@ -76,13 +91,9 @@ final class Coordinators {
         latest.put(node.hostId(), known);
       }
     }
+    listed = nodes;
     byId = Map.copyOf(latest);
     all = List.copyOf(latest.values());
-    if (ticker.nanos() - secondNanos >= TimeUnit.SECONDS.toNanos(1)) {
-      secondNanos = ticker.nanos();
-      tablets.tick(secondNanos);
-      all.forEach(node -> node.endSecond(node.mayBeSlow() ? medianBesides(node) : 0));
-    }
   }
 
   /**

@@ -9,8 +9,9 @@ import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.routing.Partitions;
 import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.statements.PreparedStatements;
+import dev.weir.node.foundation.eventloops.Activity;
+import dev.weir.node.foundation.eventloops.AdaptiveTimer;
 import dev.weir.node.foundation.eventloops.EventLoops;
-import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.foundation.requests.Chain;
 import dev.weir.node.foundation.requests.RetryBudget;
 import io.netty.channel.EventLoop;
@@ -109,12 +110,13 @@ public final class DatabasePools implements AutoCloseable {
   private final Counts counts;
   private final EventLoops loops;
   private final Ticker ticker;
+  private final Activity activity;
   private final Semaphore arrivingBytes;
   private final Coordinators coordinators;
   private final DatabaseConnector connector;
   private final Partitions partitions;
   private final List<Local> locals = new ArrayList<>();
-  private final List<PeriodicTask> timers = new ArrayList<>();
+  private final List<AdaptiveTimer> timers = new ArrayList<>();
   private final AtomicLong privatePools = new AtomicLong();
 
   /** Changes are guarded by this. No pool's lock is taken under that lock. */
@@ -139,6 +141,7 @@ public final class DatabasePools implements AutoCloseable {
   private volatile boolean replaceable;
   private volatile boolean closed;
 
+  /** Creates pools whose timers never slow down. */
   public DatabasePools(
       Database database,
       Limits limits,
@@ -146,7 +149,18 @@ public final class DatabasePools implements AutoCloseable {
       Counts counts,
       EventLoops loops,
       Ticker ticker) {
-    this(database, Link.DATABASE, limits, prepared, counts, loops, ticker);
+    this(database, limits, prepared, counts, loops, ticker, new Activity());
+  }
+
+  public DatabasePools(
+      Database database,
+      Limits limits,
+      PreparedStatements prepared,
+      Counts counts,
+      EventLoops loops,
+      Ticker ticker,
+      Activity activity) {
+    this(database, Link.DATABASE, limits, prepared, counts, loops, ticker, activity);
   }
 
   private DatabasePools(
@@ -156,7 +170,8 @@ public final class DatabasePools implements AutoCloseable {
       PreparedStatements prepared,
       Counts counts,
       EventLoops loops,
-      Ticker ticker) {
+      Ticker ticker,
+      Activity activity) {
     this.database = database;
     this.link = link;
     this.limits = limits;
@@ -164,6 +179,7 @@ public final class DatabasePools implements AutoCloseable {
     this.counts = counts;
     this.loops = loops;
     this.ticker = ticker;
+    this.activity = activity;
     nextWarningNanos = ticker.nanos();
     arrivingBytes = new Semaphore(limits.answerBytes());
     coordinators = new Coordinators(database, link.noun, ticker);
@@ -173,16 +189,23 @@ public final class DatabasePools implements AutoCloseable {
     for (int index = 0; index < loops.count(); index++) {
       var local = new Local(loops.loop(index), index % MAX_LANES, new Chain<>(), seeds.split());
       locals.add(local);
-      timers.add(PeriodicTask.schedule(local.loop(), TICK, TICK, local::tick));
+      timers.add(activity.schedule(local.loop(), TICK, Activity.IDLE_SLEEP, () -> tick(local)));
     }
-    timers.add(PeriodicTask.schedule(loops.loop(0), TICK, TICK, this::refresh));
-    timers.add(PeriodicTask.schedule(loops.loop(0), SWEEP, SWEEP, this::sweep));
+    timers.add(activity.schedule(loops.loop(0), TICK, SWEEP, this::refresh));
+    timers.add(activity.schedule(loops.loop(0), SWEEP, Activity.IDLE_POLL, this::sweep));
+  }
+
+  private void tick(Local local) {
+    if (local.calls().oldest() != null) {
+      activity.used();
+      local.tick();
+    }
   }
 
   /** Returns pools with the same limits and statements that lead to other Weir nodes. */
   DatabasePools towards(Database peers, Link kind) {
     return new DatabasePools(
-        peers, kind, limits, prepared, new Counts(() -> {}, () -> {}), loops, ticker);
+        peers, kind, limits, prepared, new Counts(() -> {}, () -> {}), loops, ticker, activity);
   }
 
   Link link() {
@@ -394,8 +417,9 @@ public final class DatabasePools implements AutoCloseable {
     return true;
   }
 
-  /** Call this on an event loop. */
+  /** Each request calls this on its event loop, which wakes the timers of an idle node. */
   Local local() {
+    activity.used();
     return locals.get(loops.currentIndex());
   }
 
@@ -443,7 +467,7 @@ public final class DatabasePools implements AutoCloseable {
     }
     locals.forEach(local -> EventLoops.runOn(local.loop(), local::tick));
     pools.values().forEach(LoginPool::close);
-    timers.forEach(PeriodicTask::close);
+    timers.forEach(AdaptiveTimer::close);
     connector.close();
   }
 }

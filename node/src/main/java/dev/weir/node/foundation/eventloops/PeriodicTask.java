@@ -32,21 +32,23 @@ public final class PeriodicTask implements AutoCloseable {
   /** Runs the task on a shared or simulated thread, until {@link #close} or that thread's end. */
   public static PeriodicTask schedule(
       ScheduledExecutorService thread, Duration delay, Duration pause, Runnable task) {
-    Runnable logged =
-        () -> {
-          try {
-            task.run();
-          } catch (RuntimeException e) {
-            // A shutdown interrupts the task, and closes what the task uses.
-            if (!thread.isShutdown()) {
-              log.error("a periodic task of {} failed", Thread.currentThread().getName(), e);
-            }
-          }
-        };
     var runs =
         thread.scheduleWithFixedDelay(
-            logged, delay.toNanos(), pause.toNanos(), TimeUnit.NANOSECONDS);
+            logged(thread, task), delay.toNanos(), pause.toNanos(), TimeUnit.NANOSECONDS);
     return new PeriodicTask(() -> runs.cancel(false));
+  }
+
+  static Runnable logged(ScheduledExecutorService thread, Runnable task) {
+    return () -> {
+      try {
+        task.run();
+      } catch (RuntimeException e) {
+        // A shutdown interrupts the task, and closes what the task uses.
+        if (!thread.isShutdown()) {
+          log.error("a periodic task of {} failed", Thread.currentThread().getName(), e);
+        }
+      }
+    };
   }
 
   /** Creates a scheduler on one daemon thread. */

@@ -13,6 +13,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Drives the request pipeline's timeouts. It ticks every {@link #TICK} while anything waits, and
  * otherwise sleeps until the next periodic task. A request of Weir's own protocol ends the sleep.
+ * The timer also ends the periods of the node's {@link Activity}, and ticks rarely on an idle node.
  *
  * <p>No request is overlooked. A request enters its stage, then sets {@code USED}. The timer clears
  * {@code USED}, then asks the stages, and sleeps only if {@code USED} is still clear. So the timer
@@ -25,7 +26,7 @@ public final class PipelineTimer implements AutoCloseable {
   /** The precision of all timeouts in the pipeline. */
   public static final Duration TICK = Duration.ofMillis(20);
 
-  /** The precision of the tasks that run once a second on an idle node. */
+  /** The precision of the tasks that run once a second. */
   static final Duration MAX_SLEEP = Duration.ofMillis(250);
 
   private static final Logger log = LoggerFactory.getLogger(PipelineTimer.class);
@@ -40,16 +41,21 @@ public final class PipelineTimer implements AutoCloseable {
   private final ScheduledExecutorService thread;
   private final List<Runnable> ticks;
   private final LongSupplier idleNanos;
+  private final Activity activity;
   private final AtomicReference<State> state = new AtomicReference<>(State.UNUSED);
 
   /** Counts the ticks, so that the alarm of an ended sleep does nothing. Timer thread only. */
   private long round;
 
   private PipelineTimer(
-      ScheduledExecutorService thread, List<Runnable> ticks, LongSupplier idleNanos) {
+      ScheduledExecutorService thread,
+      List<Runnable> ticks,
+      LongSupplier idleNanos,
+      Activity activity) {
     this.thread = thread;
     this.ticks = List.copyOf(ticks);
     this.idleNanos = idleNanos;
+    this.activity = activity;
   }
 
   /**
@@ -59,8 +65,13 @@ public final class PipelineTimer implements AutoCloseable {
    * @param idleNanos how long the ticks have nothing to do unless a request arrives
    */
   public static PipelineTimer start(
-      ScheduledExecutorService thread, List<Runnable> ticks, LongSupplier idleNanos) {
-    PipelineTimer timer = new PipelineTimer(thread, ticks, idleNanos);
+      ScheduledExecutorService thread,
+      List<Runnable> ticks,
+      LongSupplier idleNanos,
+      Activity activity) {
+    PipelineTimer timer = new PipelineTimer(thread, ticks, idleNanos, activity);
+    activity.onWake(timer::used);
+    PeriodicTask.schedule(thread, Activity.PERIOD, Activity.PERIOD, activity::endPeriod);
     timer.schedule(timer::tick, TICK.toNanos());
     return timer;
   }
@@ -76,12 +87,18 @@ public final class PipelineTimer implements AutoCloseable {
     long current = ++round;
     boolean wasUsed = state.getAndSet(State.UNUSED) == State.USED;
     ticks.forEach(PipelineTimer::run);
-    long sleepNanos = wasUsed ? 0 : Math.min(idleNanos.getAsLong(), MAX_SLEEP.toNanos());
+    long sleepNanos = wasUsed ? 0 : sleepNanos();
     if (sleepNanos > TICK.toNanos() && state.compareAndSet(State.UNUSED, State.ASLEEP)) {
       schedule(() -> wake(current), sleepNanos);
     } else {
       schedule(this::tick, TICK.toNanos());
     }
+  }
+
+  private long sleepNanos() {
+    return activity.isIdle()
+        ? Activity.IDLE_POLL.toNanos()
+        : Math.min(idleNanos.getAsLong(), MAX_SLEEP.toNanos());
   }
 
   /** The thread that leaves {@code ASLEEP} owns the next tick, so only one is ever scheduled. */

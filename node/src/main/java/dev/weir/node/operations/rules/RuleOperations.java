@@ -10,6 +10,7 @@ import dev.weir.node.cql.rules.Rule;
 import dev.weir.node.cql.rules.RuleCounts;
 import dev.weir.node.cql.rules.Target;
 import dev.weir.node.cql.statistics.StatementReport;
+import dev.weir.node.foundation.eventloops.AdaptiveTimer;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.foundation.text.ControlCharacters;
 import dev.weir.node.ownership.SharedValue;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -50,7 +52,8 @@ public final class RuleOperations implements AutoCloseable {
   private final Optional<RuleStorage> storage;
   private final InstantSource wall;
   private final RuleReplica rules;
-  private final PeriodicTask exchanges;
+  private final ScheduledExecutorService thread = PeriodicTask.newThread("weir-rules");
+  private final AdaptiveTimer exchanges;
 
   /**
    * Puts the configured rules and those of the shared map in force.
@@ -93,17 +96,20 @@ public final class RuleOperations implements AutoCloseable {
     this.node = node;
     this.endpoint = endpoint;
     this.wall = wall;
-    rules =
-        new RuleReplica(
-            configured, map, all -> endpoint.ifPresent(some -> some.rules().set(all)), wall);
+    rules = new RuleReplica(configured, map, this::enforce, wall);
+    exchanges = new AdaptiveTimer(thread, rules::exchange, rules::pause);
     rules.exchange();
     configured.forEach(rule ->
         problemOf(rule.target())
             .ifPresent(problem ->
                 log.warn("rule {} of cql.rules matches nothing: {}", rule.id(), problem)));
-    exchanges =
-        PeriodicTask.start("weir-rules", RuleReplica.TICK, RuleReplica.TICK, rules::exchange);
+    exchanges.wake();
     storage = storageOf.apply(rules);
+  }
+
+  private void enforce(List<Rule> all) {
+    endpoint.ifPresent(some -> some.rules().set(all));
+    exchanges.wake();
   }
 
   /** Blocks until the node has the rules from the database or a peer, or until {@code givenUp}. */
@@ -256,7 +262,7 @@ public final class RuleOperations implements AutoCloseable {
 
   @Override
   public void close() {
-    exchanges.close();
+    thread.shutdownNow();
     storage.ifPresent(RuleStorage::close);
   }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.AdminJson;
 import dev.weir.node.cql.rules.Rule;
+import dev.weir.node.foundation.eventloops.Activity;
 import dev.weir.node.ownership.SharedValue;
 import dev.weir.node.store.RuleStore;
 import java.time.Duration;
@@ -98,6 +99,11 @@ final class RuleReplica {
     adopt(ledger.without(id, wall.instant()));
     exchange();
     return held;
+  }
+
+  /** The time until {@link #exchange} has work, unless a rule changes. */
+  synchronized Duration pause() {
+    return map.isEmpty() && nextEnd.equals(Instant.MAX) ? Activity.IDLE_SLEEP : TICK;
   }
 
   /** Merges with the shared map, and ends rules. */

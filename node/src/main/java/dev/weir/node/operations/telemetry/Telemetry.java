@@ -25,10 +25,12 @@ import org.slf4j.LoggerFactory;
 public final class Telemetry {
 
   /** How often to call {@link #tick}. A change waits at most this long at each node. */
-  public static final Duration TICK = Duration.ofMillis(100);
+  public static final Duration TICK = Duration.ofMillis(200);
+
+  /** Other nodes expect a sample this often, also from an idle node. */
+  public static final Duration INTERVAL = Duration.ofSeconds(1);
 
   private static final Logger log = LoggerFactory.getLogger(Telemetry.class);
-  private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   /** The least time between two early messages, which bounds the traffic of a flapping node. */
   private static final Duration MIN_GAP = Duration.ofMillis(300);

@@ -77,6 +77,7 @@ public final class TopChannels {
   /** The {@code limit} busiest channels. */
   public List<Rate> top(int limit) {
     return Arrays.stream(stripes)
+        .filter(stripe -> !stripe.rates.isEmpty())
         .flatMap(stripe -> stripe.rates.entrySet().stream())
         .map(entry -> new Rate(new ChannelId(entry.getKey()), entry.getValue()))
         .sorted(Comparator.comparingLong(Rate::perSecond).reversed().thenComparing(Rate::channel))
@@ -107,6 +108,10 @@ public final class TopChannels {
     }
 
     synchronized void roll(long passedNanos) {
+      if (counting.taken == 0) {
+        rates = Map.of();
+        return;
+      }
       Map<Long, Long> latest = new HashMap<>();
       for (SpaceSavingCounter.Counted counted : counting.counted()) {
         long perSecond = (long) (counted.atLeast() * (double) WINDOW_NANOS / passedNanos);

@@ -19,7 +19,8 @@ class PipelineTimerTest {
   private Duration idle = Duration.ofMillis(150);
   private Runnable whileAsked = () -> {};
   private final PipelineTimer timer =
-      PipelineTimer.start(time.scheduler(), List.of(this::failing, this::tick), this::idleNanos);
+      PipelineTimer.start(
+          time.scheduler(), List.of(this::failing, this::tick), this::idleNanos, new Activity());
   private boolean fails;
 
   private void failing() {

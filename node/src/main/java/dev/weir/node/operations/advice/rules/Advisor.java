@@ -18,7 +18,7 @@ public final class Advisor {
   private final Debouncer debouncer = new Debouncer();
   private volatile List<Advice> current = List.of();
 
-  /** Applies all rules. One thread calls this at least once a second. */
+  /** Applies all rules. One thread calls this for each new snapshot. */
   public void update(DeploymentSnapshot snapshot, long nowNanos) {
     NodeRules nodeRules = new NodeRules(snapshot);
     List<Advice> holding =
