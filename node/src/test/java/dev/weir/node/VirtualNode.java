@@ -94,8 +94,8 @@ public final class VirtualNode {
 
   /** Returns the operations that {@code weir.requests} has counted. */
   List<String> timedOperations() {
-    return registry.find("weir.requests").timers().stream()
-        .map(timer -> timer.getId().getTag("operation"))
+    return registry.find("weir.requests.seconds.max").gauges().stream()
+        .map(gauge -> gauge.getId().getTag("operation"))
         .toList();
   }
 

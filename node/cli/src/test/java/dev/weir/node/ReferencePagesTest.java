@@ -10,6 +10,7 @@ import dev.weir.node.foundation.config.ConfigKey;
 import dev.weir.node.foundation.config.ConfigSection;
 import dev.weir.node.foundation.metrics.Metric;
 import dev.weir.node.foundation.metrics.MetricGroup;
+import dev.weir.node.foundation.metrics.StripedHistogram;
 import dev.weir.node.operations.monitoring.Alert;
 import dev.weir.node.operations.monitoring.Alerts;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -87,7 +88,7 @@ class ReferencePagesTest {
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     String[] values = metric.labels().stream().map(Metric.Label::name).toArray(String[]::new);
     if (metric.type() == Metric.Type.HISTOGRAM) {
-      metric.timer(registry, values);
+      new StripedHistogram(metric, registry).series(values);
     } else {
       metric.observe(registry, () -> 1, values);
     }

@@ -4,13 +4,12 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.foundation.metrics.LatencyHistogram;
 import dev.weir.node.foundation.metrics.Metric;
 import dev.weir.node.foundation.metrics.MetricGroup;
+import dev.weir.node.foundation.metrics.StripedHistogram;
 import dev.weir.node.foundation.requests.AnswerListener;
 import dev.weir.node.foundation.requests.AnsweredRequest;
 import dev.weir.node.foundation.requests.CqlOperation;
 import dev.weir.node.foundation.requests.NativeRequest;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Timer;
-import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -44,7 +43,7 @@ public final class RequestMetrics implements AnswerListener {
                   + " do not count. The CQL endpoint's operations are cql_read,"
                   + " cql_write and cql_other.");
 
-  private final MeterRegistry registry;
+  private final StripedHistogram histogram;
   private final Map<Class<?>, Operation> operations = new ConcurrentHashMap<>();
   private final LatencyHistogram.Recorder latency = new LatencyHistogram.Recorder();
   private final Map<String, Operation> cqlOperations =
@@ -57,7 +56,7 @@ public final class RequestMetrics implements AnswerListener {
   private final Function<Class<?>, Operation> newOperation = type -> new Operation(operation(type));
 
   public RequestMetrics(MeterRegistry registry) {
-    this.registry = registry;
+    this.histogram = new StripedHistogram(REQUESTS, registry);
   }
 
   @Override
@@ -100,7 +99,7 @@ public final class RequestMetrics implements AnswerListener {
         .sum();
   }
 
-  /** Returns all latencies so far. The timers' buckets are too wide for a percentile. */
+  /** Returns all latencies so far. The exported buckets are too wide for a percentile. */
   LatencyHistogram latency() {
     return latency.read().plus(cqlLatency.read());
   }
@@ -118,11 +117,11 @@ public final class RequestMetrics implements AnswerListener {
 
   /**
    * The answers with one outcome. They have their own count, because two outcomes may share a
-   * timer.
+   * series.
    */
-  private record Answers(Timer timer, LongAdder count) {}
+  private record Answers(StripedHistogram.Series series, LongAdder count) {}
 
-  /** The timers of one request type, one per outcome. */
+  /** The series of one request type, one per outcome. */
   private final class Operation {
 
     private final String name;
@@ -137,9 +136,9 @@ public final class RequestMetrics implements AnswerListener {
       if (answers == null) {
         answers =
             byOutcome.computeIfAbsent(
-                outcome, _ -> new Answers(REQUESTS.timer(registry, name, label), new LongAdder()));
+                outcome, _ -> new Answers(histogram.series(name, label), new LongAdder()));
       }
-      answers.timer().record(Duration.ofNanos(nanos));
+      answers.series().add(nanos);
       answers.count().increment();
     }
   }

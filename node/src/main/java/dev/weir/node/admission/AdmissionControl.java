@@ -11,6 +11,7 @@ import dev.weir.messages.Served;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admission.AdmissionEvents.Reason;
+import dev.weir.node.foundation.eventloops.BatchTicker;
 import dev.weir.node.foundation.requests.DatabaseShard;
 import dev.weir.node.foundation.requests.FrontCache;
 import java.util.ArrayDeque;
@@ -84,7 +85,7 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
       Dependencies dependencies) {
     this.next = next;
     this.placement = placement;
-    this.ticker = dependencies.ticker();
+    this.ticker = new BatchTicker(dependencies.ticker());
     this.node = new NodeTotals(limits, dependencies.events(), ticker.nanos());
     this.retryAfterHint = new RetryAfterHint(dependencies.random(), ticker.nanos());
     var numbers = new AtomicInteger();
@@ -258,8 +259,7 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
 
   private <T> void send(QueuedRequest<T> request) {
     retryAfterHint.record(true);
-    boolean passed = request.position == 0 && request.client == null;
-    long startedNanos = passed ? request.arrivedNanos : ticker.nanos();
+    long startedNanos = ticker.nanos();
     request.work.onStarted(startedNanos, request.baseline.nanos(), request.gate.isCongested());
     request.rest.accept((answer, failure) -> {
       long now = ticker.nanos();

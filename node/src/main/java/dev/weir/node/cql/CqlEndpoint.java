@@ -33,6 +33,7 @@ import dev.weir.node.cql.upstream.PeerPools;
 import dev.weir.node.foundation.auth.ServerSecurity;
 import dev.weir.node.foundation.eventloops.Activity;
 import dev.weir.node.foundation.eventloops.AdaptiveTimer;
+import dev.weir.node.foundation.eventloops.BatchTicker;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.eventloops.TlsHandshakePool;
 import dev.weir.node.foundation.metrics.Metric;
@@ -174,7 +175,7 @@ public final class CqlEndpoint implements AutoCloseable {
             () -> topology.orElseThrow(),
             prepared,
             new Mirror(prepared, loops, ticker),
-            new CoalescingStep(config, metrics, instruments.slowdown(), ticker),
+            new CoalescingStep(config, metrics, instruments.slowdown(), new BatchTicker(ticker)),
             new HotPartitions(database.ring()),
             new StatementStatistics(this::running, ticker, wall),
             new Rules(database.ring(), wall, ticker),
@@ -182,7 +183,7 @@ public final class CqlEndpoint implements AutoCloseable {
             metrics,
             new FailedLogins(audit::info, ticker),
             instruments.observers(),
-            ticker,
+            new BatchTicker(ticker),
             wall);
   }
 

@@ -162,7 +162,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void channelRead(ChannelHandlerContext handler, Object bytes) {
-    decode((ByteBuf) bytes);
+    context.ticker().runBatch(() -> decode((ByteBuf) bytes));
   }
 
   private void decode(ByteBuf bytes) {

@@ -1,7 +1,6 @@
 package dev.weir.node.cql.coalesce;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
-import dev.weir.messages.Ticker;
 import dev.weir.node.cql.config.CqlConfig;
 import dev.weir.node.cql.frontend.DriverRequest;
 import dev.weir.node.cql.frontend.DriverSession;
@@ -15,6 +14,7 @@ import dev.weir.node.cql.statements.Partition;
 import dev.weir.node.cql.statistics.CqlMetrics;
 import dev.weir.node.cql.statistics.HotPartitions;
 import dev.weir.node.cql.statistics.Source;
+import dev.weir.node.foundation.eventloops.BatchTicker;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
@@ -51,13 +51,16 @@ public final class CoalescingStep {
   private final LongAdder savedByRules = new LongAdder();
   private final CqlMetrics metrics;
   private final Optional<SlowdownEstimate> slowdown;
-  private final Ticker ticker;
+  private final BatchTicker ticker;
   private final ReadCoalescer<Waiter> coalescer;
   private final ForwardedReads forwarded;
   private final CoalescingEstimate estimate = new CoalescingEstimate();
 
   public CoalescingStep(
-      CqlConfig config, CqlMetrics metrics, Optional<SlowdownEstimate> slowdown, Ticker ticker) {
+      CqlConfig config,
+      CqlMetrics metrics,
+      Optional<SlowdownEstimate> slowdown,
+      BatchTicker ticker) {
     this.setting = config.coalescing();
     this.writes = new LastWrites(ticker);
     this.metrics = metrics;
@@ -249,7 +252,10 @@ public final class CoalescingStep {
         }
       }
       elsewhere.forEach((loop, some) ->
-          answer.lendTo(loop, lent -> some.forEach(waiter -> waiter.deliver(coalesced, lent))));
+          answer.lendTo(
+              loop,
+              lent ->
+                  ticker.runBatch(() -> some.forEach(waiter -> waiter.deliver(coalesced, lent)))));
     }
 
     private void deliver(CoalescedQuery coalesced, Frame answer) {

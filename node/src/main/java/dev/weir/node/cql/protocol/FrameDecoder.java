@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FrameDecoder {
   private static final byte[] EMPTY = {};
+  private static final int FLAGS_AT = 1;
+  private static final int STREAM_AT = 2;
+  private static final int OPCODE_AT = 4;
+  private static final int LENGTH_AT = 5;
 
   /** Up to this size, a copy costs less than a count of its holders. */
   private static final int TINY_BYTES = 256;
@@ -119,28 +123,31 @@ public final class FrameDecoder {
     if (header.hasRemaining()) {
       return;
     }
-    header.flip();
-    Frame frame =
-        new Frame(
-            Byte.toUnsignedInt(header.get()),
-            Byte.toUnsignedInt(header.get()),
-            header.getShort(),
-            Byte.toUnsignedInt(header.get()),
-            EMPTY);
-    missingBytes = Integer.toUnsignedLong(header.getInt());
     header.clear();
-    if (!listener.onHeader(frame, missingBytes)) {
+    missingBytes = Integer.toUnsignedLong(header.getInt(LENGTH_AT));
+    if (!listener.onHeader(frameWith(EMPTY, null), missingBytes)) {
       return;
     }
     int length = Math.toIntExact(missingBytes);
-    if (length <= TINY_BYTES || !listener.borrowsRows(frame.stream())) {
-      partial = frame.withBody(new byte[length]);
+    if (length <= TINY_BYTES || !listener.borrowsRows(header.getShort(STREAM_AT))) {
+      partial = frameWith(new byte[length], null);
     } else if (bytes.isReadable(length)) {
-      lend(frame, bytes, length);
+      lend(bytes, length);
     } else {
-      partial = frame.withBody(EMPTY);
+      partial = frameWith(EMPTY, null);
       gathered = bytes.alloc().ioBuffer(length, length);
     }
+  }
+
+  /** Returns a frame with the latest header. */
+  private Frame frameWith(byte[] body, @Nullable RowBuffer rows) {
+    return new Frame(
+        Byte.toUnsignedInt(header.get(0)),
+        Byte.toUnsignedInt(header.get(FLAGS_AT)),
+        header.getShort(STREAM_AT),
+        Byte.toUnsignedInt(header.get(OPCODE_AT)),
+        body,
+        rows);
   }
 
   private void readBody(ByteBuf bytes) {
@@ -170,26 +177,21 @@ public final class FrameDecoder {
       return;
     }
     try {
-      lend(frame, body, body.readableBytes());
+      lend(body, body.readableBytes());
     } finally {
       body.release();
     }
   }
 
   /** Delivers the body at the reader's index, and consumes nothing. */
-  private void lend(Frame header, ByteBuf bytes, int length) {
+  private void lend(ByteBuf bytes, int length) {
     int start = bytes.readerIndex();
-    int rowsAt = rowsAt(header, bytes, length);
+    int rowsAt = rowsAt(bytes, length);
     byte[] head = new byte[rowsAt];
     bytes.getBytes(start, head);
-    var frame =
-        new Frame(
-            header.versionByte(),
-            header.flags(),
-            header.stream(),
-            header.opcode(),
-            head,
-            rowsAt == length ? null : new RowBuffer(bytes, start + rowsAt, length - rowsAt));
+    Frame frame =
+        frameWith(
+            head, rowsAt == length ? null : new RowBuffer(bytes, start + rowsAt, length - rowsAt));
     try {
       listener.onFrame(frame);
     } finally {
@@ -198,10 +200,10 @@ public final class FrameDecoder {
   }
 
   /** Returns {@code length} unless it finds rows. */
-  private static int rowsAt(Frame header, ByteBuf bytes, int length) {
+  private int rowsAt(ByteBuf bytes, int length) {
     int start = bytes.readerIndex();
-    if (header.opcode() == Opcode.RESULT
-        && header.flags() == 0
+    if (header.get(OPCODE_AT) == Opcode.RESULT
+        && header.get(FLAGS_AT) == 0
         && bytes.getInt(start) == ResultKind.ROWS
         && (bytes.getInt(start + Integer.BYTES) & ~RowsFlag.GLOBAL_TABLES_SPEC)
             == RowsFlag.NO_METADATA) {
@@ -209,7 +211,7 @@ public final class FrameDecoder {
     }
     byte[] scratch = SCRATCH.get();
     bytes.getBytes(start, scratch, 0, Math.min(length, scratch.length));
-    int found = Version5Answer.rowsAt(header.withBody(scratch));
+    int found = Version5Answer.rowsAt(frameWith(scratch, null));
     return found == Frame.NONE ? length : Math.min(found, length);
   }
 }

@@ -1,7 +1,6 @@
 package dev.weir.node.cql.steps;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.Version;
-import dev.weir.messages.Ticker;
 import dev.weir.node.admission.SharedStage;
 import dev.weir.node.cql.coalesce.CoalescingStep;
 import dev.weir.node.cql.config.CqlConfig;
@@ -20,6 +19,7 @@ import dev.weir.node.cql.upstream.Database;
 import dev.weir.node.cql.upstream.DatabasePools;
 import dev.weir.node.cql.upstream.OtherRegions;
 import dev.weir.node.cql.upstream.PeerPools;
+import dev.weir.node.foundation.eventloops.BatchTicker;
 import dev.weir.node.foundation.requests.RequestObservers;
 import java.time.InstantSource;
 import java.util.function.Supplier;
@@ -44,7 +44,7 @@ public record EndpointContext(
     CqlMetrics metrics,
     FailedLogins failedLogins,
     RequestObservers observers,
-    Ticker ticker,
+    BatchTicker ticker,
     InstantSource wall) {
 
   /** The first major release of Cassandra with protocol version 5. ScyllaDB reports 3.0.8. */

@@ -195,6 +195,11 @@ public final class DatabaseCall extends DatabasePools.Running implements Attempt
     return Optional.ofNullable(answered).map(attempt -> attempt.connection);
   }
 
+  /** The node that gave the answer. */
+  @Nullable Coordinator coordinator() {
+    return answered == null ? null : answered.node();
+  }
+
   /**
    * The start of the attempt that brought the answer, unless that was the first. Empty after an
    * error, whose delay may be a sign of load.

@@ -287,10 +287,14 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object bytes) {
+    pools.ticker().runBatch(() -> onBytes((ByteBuf) bytes));
+  }
+
+  private void onBytes(ByteBuf bytes) {
     restartSilence();
     liveness = Liveness.ANSWERING;
     node.onBytes(silentSinceNanos);
-    decoder.decode((ByteBuf) bytes);
+    decoder.decode(bytes);
     listener.onRoom();
   }
 

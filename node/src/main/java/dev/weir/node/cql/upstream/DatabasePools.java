@@ -11,6 +11,7 @@ import dev.weir.node.cql.statements.CqlRequest;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.foundation.eventloops.Activity;
 import dev.weir.node.foundation.eventloops.AdaptiveTimer;
+import dev.weir.node.foundation.eventloops.BatchTicker;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.requests.Chain;
 import dev.weir.node.foundation.requests.RetryBudget;
@@ -109,7 +110,7 @@ public final class DatabasePools implements AutoCloseable {
   private final PreparedStatements prepared;
   private final Counts counts;
   private final EventLoops loops;
-  private final Ticker ticker;
+  private final BatchTicker ticker;
   private final Activity activity;
   private final Semaphore arrivingBytes;
   private final Coordinators coordinators;
@@ -178,7 +179,7 @@ public final class DatabasePools implements AutoCloseable {
     this.prepared = prepared;
     this.counts = counts;
     this.loops = loops;
-    this.ticker = ticker;
+    this.ticker = new BatchTicker(ticker);
     this.activity = activity;
     nextWarningNanos = ticker.nanos();
     arrivingBytes = new Semaphore(limits.answerBytes());
@@ -205,7 +206,14 @@ public final class DatabasePools implements AutoCloseable {
   /** Returns pools with the same limits and statements that lead to other Weir nodes. */
   DatabasePools towards(Database peers, Link kind) {
     return new DatabasePools(
-        peers, kind, limits, prepared, new Counts(() -> {}, () -> {}), loops, ticker, activity);
+        peers,
+        kind,
+        limits,
+        prepared,
+        new Counts(() -> {}, () -> {}),
+        loops,
+        ticker.exact(),
+        activity);
   }
 
   Link link() {
@@ -449,6 +457,10 @@ public final class DatabasePools implements AutoCloseable {
 
   DatabaseConnector connector() {
     return connector;
+  }
+
+  BatchTicker ticker() {
+    return ticker;
   }
 
   long nanos() {

@@ -90,7 +90,7 @@ public final class Upstream {
   private final EventSubscription events;
   private State state = State.SERVING;
   private boolean checking;
-  private @Nullable PooledConnection latest;
+  private @Nullable Coordinator latest;
 
   public Upstream(DatabasePools pools, OtherRegions regions, EventLoop loop, Owner owner) {
     this.pools = pools;
@@ -214,7 +214,9 @@ public final class Upstream {
       CqlRequest request, ForwardFrames.Caller caller, CompletableFuture<?> answer) {
     return new UpstreamRequest(
         ForwardFrames.wrap(
-            request.frame(), caller, Duration.ofNanos(request.progress().leftNanos(pools.nanos()))),
+            request.frame(),
+            caller,
+            Duration.ofNanos(request.progress().leftNanos(pools.ticker().exact().nanos()))),
         request.kind(),
         request.keyspace(),
         request.partition(),
@@ -330,7 +332,7 @@ public final class Upstream {
   }
 
   private void noteCoordinator(DatabaseCall ended) {
-    latest = ended.connection().orElse(null);
+    latest = ended.coordinator();
   }
 
   private List<PeerPools> failoverRegions() {
@@ -408,7 +410,7 @@ public final class Upstream {
 
   /** The host that gave the latest answer; empty if the endpoint itself gave it. */
   public String latestCoordinator() {
-    return latest == null ? "" : latest.node.node().address().getHostString();
+    return latest == null ? "" : latest.node().address().getHostString();
   }
 
   /** Whether {@link Owner#onNoDatabaseNode} has been called. */
@@ -445,7 +447,7 @@ public final class Upstream {
     @Override
     public boolean isOverdue() {
       return statement.kind() == RequestKind.WRITE
-          && statement.progress().leftNanos(pools.nanos()) <= 0;
+          && statement.progress().leftNanos(pools.ticker().exact().nanos()) <= 0;
     }
 
     @Override

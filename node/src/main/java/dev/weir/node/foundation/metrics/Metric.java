@@ -5,8 +5,6 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
-import io.micrometer.core.instrument.Timer;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
@@ -91,15 +89,6 @@ public record Metric(String name, Type type, List<Label> labels, String help) {
   /** Micrometer holds the observed object weakly. Capturing it in the function keeps it alive. */
   private static ToDoubleFunction<Object> reading(DoubleSupplier source) {
     return _ -> source.getAsDouble();
-  }
-
-  /** Registers a histogram with the {@link LatencyBuckets}. */
-  public Timer timer(MeterRegistry registry, String... values) {
-    return Timer.builder(name)
-        .description(help)
-        .tags(tags(values))
-        .serviceLevelObjectives(LatencyBuckets.LIMITS.toArray(Duration[]::new))
-        .register(registry);
   }
 
   private Tags tags(String... values) {
