@@ -3,6 +3,7 @@ package dev.weir.chaos.sim.cql;
 import dev.weir.chaos.sim.cluster.SimCluster;
 import dev.weir.chaos.sim.cluster.SimNode;
 import dev.weir.chaos.sim.database.Replica;
+import dev.weir.node.cql.protocol.RowBuffer;
 import dev.weir.node.cql.routing.Ring;
 import dev.weir.node.cql.upstream.Database;
 import java.nio.ByteBuffer;
@@ -19,6 +20,10 @@ import java.util.UUID;
  * copy, so only Weir can make a read stale. Every node counts as a replica of every row.
  */
 final class ScriptedDatabase implements Ring {
+
+  private static final int LARGE_EVERY = 32;
+  private static final int SMALL_PADDING = 300;
+
   private static final Map<String, String> REPLICATION =
       Map.of("class", "NetworkTopologyStrategy", datacenter(0), "3", datacenter(1), "3");
 
@@ -96,7 +101,13 @@ final class ScriptedDatabase implements Ring {
     var row = new Row(keyspace, operation.table(), values.getLast().getLong(0));
     if (operation.isRead()) {
       reads.add(new Execution(origin, operation, row, registers.getOrDefault(row, 0L), timestamp));
-      return Wire.rows(List.of(List.of(Wire.bigint(reads.size() - 1))));
+      // The endpoint handles tiny, small and large rows in different ways.
+      int padding =
+          reads.size() % LARGE_EVERY == 0
+              ? RowBuffer.SMALL_BYTES
+              : reads.size() % 2 * SMALL_PADDING;
+      return Wire.rows(
+          List.of(List.of(ByteBuffer.allocate(padding), Wire.bigint(reads.size() - 1))));
     }
     long number = values.getFirst().getLong(0);
     registers.merge(row, number, Math::max);

@@ -6,8 +6,6 @@ import dev.weir.node.server.ManualEventLoop;
 import dev.weir.topology.NodeAddress;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.Unpooled;
-import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.AbstractChannel;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelId;
@@ -25,7 +23,6 @@ import java.net.SocketAddress;
 /** A Netty channel on a simulated TCP connection. It has no connect timeout. */
 final class SimChannel extends AbstractChannel {
   private static final ChannelMetadata METADATA = new ChannelMetadata(false);
-  private static final ByteBufAllocator HEAP = new UnpooledByteBufAllocator(false);
   private static final SocketAddress ADDRESS = InetSocketAddress.createUnresolved("simulated", 0);
 
   /** Netty's random ids would break replay. */
@@ -54,12 +51,12 @@ final class SimChannel extends AbstractChannel {
 
   private boolean connected;
 
-  SimChannel(String id, SimNetwork network, SimTcpEndpoint socket) {
+  SimChannel(String id, SimNetwork network, SimTcpEndpoint socket, ByteBufAllocator allocator) {
     super(null, new Id(id));
     this.network = network;
     this.socket = socket;
     this.connected = socket.isConnected() || socket.failure().isPresent();
-    config.setAllocator(HEAP);
+    config.setAllocator(allocator);
   }
 
   @Override
@@ -98,7 +95,7 @@ final class SimChannel extends AbstractChannel {
     try {
       byte[] packet;
       while (config.isAutoRead() && (packet = socket.poll()) != null) {
-        pipeline().fireChannelRead(Unpooled.wrappedBuffer(packet));
+        pipeline().fireChannelRead(alloc().heapBuffer(packet.length).writeBytes(packet));
       }
       unsafe().flush();
       if (socket.isEnded()) {

@@ -67,6 +67,11 @@ class PlantedCqlBugsTest {
         "cql.DriverConnection",
         "respond",
         callGives("BufferBudget.release", NOTHING)),
+    ANSWER_KEEPS_NETWORK_BUFFER(
+        Check.NO_LEAK,
+        "cql.protocol.FrameWriter",
+        "removeFirst",
+        callGives("Frame.release", NOTHING)),
     BUSY_CONNECTION_KEEPS_PERMIT(
         Check.NO_LEAK,
         "cql.DriverConnection",

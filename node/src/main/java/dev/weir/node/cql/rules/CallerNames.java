@@ -16,6 +16,9 @@ public final class CallerNames {
   private static final int MAX_SHOWN_LOGIN = 64;
   private static final Pattern LABEL = Pattern.compile("(\\S+(?: \\(.*\\))?) as (.+)");
 
+  /** By statement id; see {@link RuleIndex#find}. */
+  final RuleIndex.@Nullable Found[] recentRules = new RuleIndex.Found[16];
+
   private final String name;
   private final String login;
   private final String host;

@@ -104,8 +104,25 @@ final class RuleIndex {
         : !Collections.disjoint(tablesWithPartitions, fingerprint.tables());
   }
 
-  /** Returns the rules that fit, each once. Indexed loops, because each request passes here. */
+  /** The rules of one statement and caller, apart from those on partitions. */
+  record Found(long version, Fingerprint statement, List<Entry> entries) {}
+
+  /** Returns the rules that fit, each once. A caller remembers those of its latest statements. */
   List<Entry> find(Fingerprint fingerprint, List<Partition> partitions, CallerNames callerNames) {
+    if (!partitions.isEmpty() || !fingerprint.parts().isEmpty()) {
+      return search(fingerprint, partitions, callerNames);
+    }
+    int slot = Math.floorMod(fingerprint.id(), callerNames.recentRules.length);
+    Found known = callerNames.recentRules[slot];
+    if (known == null || known.version() != version || !known.statement().equals(fingerprint)) {
+      known = new Found(version, fingerprint, search(fingerprint, partitions, callerNames));
+      callerNames.recentRules[slot] = known;
+    }
+    return known.entries();
+  }
+
+  private List<Entry> search(
+      Fingerprint fingerprint, List<Partition> partitions, CallerNames callerNames) {
     List<Entry> found = new ArrayList<>(0);
     collect(byStatement.get(fingerprint.id()), fingerprint, callerNames, found);
     for (int i = 0; i < fingerprint.parts().size(); i++) {

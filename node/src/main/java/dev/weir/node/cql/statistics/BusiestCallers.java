@@ -28,14 +28,32 @@ public final class BusiestCallers {
   private final List<Entry> entries = new ArrayList<>(1);
   private int used;
 
+  /**
+   * A caller's consecutive calls reach the entries together, which saves four cache misses each.
+   */
+  private String latestName = "";
+
+  private long latestCalls;
+
   public BusiestCallers(int most) {
     this.most = most;
   }
 
   public void count(String name, long calls) {
-    Entry entry = entryOf(name);
-    entry.calls += calls;
-    entry.rank += calls;
+    if (!name.equals(latestName)) {
+      settle();
+      latestName = name;
+    }
+    latestCalls += calls;
+  }
+
+  private void settle() {
+    if (latestCalls > 0) {
+      Entry entry = entryOf(latestName);
+      entry.calls += latestCalls;
+      entry.rank += latestCalls;
+      latestCalls = 0;
+    }
   }
 
   private Entry entryOf(String name) {
@@ -67,9 +85,11 @@ public final class BusiestCallers {
   /** Forgets all callers, and keeps their memory for the next. */
   void clear() {
     used = 0;
+    latestCalls = 0;
   }
 
   public void endWindow() {
+    settle();
     for (Entry entry : entries) {
       entry.window = entry.calls - entry.callsAtWindowEnd;
       entry.callsAtWindowEnd = entry.calls;
@@ -86,6 +106,7 @@ public final class BusiestCallers {
   }
 
   private Map<String, Long> byName(ToLongFunction<Entry> count) {
+    settle();
     Map<String, Long> counts = new TreeMap<>();
     entries.subList(0, used).forEach(entry -> counts.put(entry.name, count.applyAsLong(entry)));
     return counts;

@@ -6,8 +6,8 @@ import com.datastax.oss.protocol.internal.response.result.SetKeyspace;
 import dev.weir.node.cql.protocol.ForwardFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
+import dev.weir.node.foundation.eventloops.AdaptiveTimer;
 import dev.weir.node.foundation.eventloops.EventLoops;
-import dev.weir.node.foundation.eventloops.PeriodicTask;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.Map;
@@ -18,7 +18,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +32,9 @@ final class PooledConnection implements DatabaseConnection.Listener, Handshake.L
   private static final Logger log = LoggerFactory.getLogger(PooledConnection.class);
   private static final Duration TICK = Duration.ofMillis(250);
   private static final Duration PEER_TICK = Duration.ofMillis(100);
+
+  /** After this time without a request, it is also the pause between ticks. */
+  private static final Duration REST = Duration.ofSeconds(5);
 
   /** A connection with more streams than this whose senders have given up is replaced. */
   private static final int MAX_ORPHANS = 8_192;
@@ -55,6 +57,7 @@ final class PooledConnection implements DatabaseConnection.Listener, Handshake.L
   private final DatabaseConnection socket;
   private final Handshake handshake;
   private final SendQueue queue;
+  private final AdaptiveTimer timer;
   private final AtomicReference<ConnectionState> state =
       new AtomicReference<>(ConnectionState.QUEUED);
 
@@ -66,7 +69,7 @@ final class PooledConnection implements DatabaseConnection.Listener, Handshake.L
 
   private volatile long usedNanos;
   private volatile Optional<String> rejection = Optional.empty();
-  private @Nullable PeriodicTask timer;
+  private boolean resting;
   private String failure = "";
 
   PooledConnection(
@@ -86,6 +89,7 @@ final class PooledConnection implements DatabaseConnection.Listener, Handshake.L
     this.socket = new DatabaseConnection(pools, node, loop, login.version(), this);
     this.handshake = new Handshake(pools, login, node, lane, socket, this);
     this.queue = new SendQueue(pools, login.version(), socket, handshake::withTablets);
+    this.timer = new AdaptiveTimer(loop, this::tick, this::pause);
   }
 
   private ConnectionState state() {
@@ -160,6 +164,7 @@ final class PooledConnection implements DatabaseConnection.Listener, Handshake.L
     } else {
       if (idle) {
         idle = false;
+        endRest();
       }
       queue.add(exchange);
       onRoom();
@@ -186,6 +191,7 @@ final class PooledConnection implements DatabaseConnection.Listener, Handshake.L
   void retire() {
     state.updateAndGet(ConnectionState::retire);
     pools.forget(this);
+    EventLoops.runOn(loop, this::endRest);
   }
 
   void close(String reason) {
@@ -206,8 +212,7 @@ final class PooledConnection implements DatabaseConnection.Listener, Handshake.L
       return;
     }
     queue.restartClock();
-    Duration tick = pools.leadToPeers() ? PEER_TICK : TICK;
-    timer = PeriodicTask.schedule(loop, tick, tick, this::tick);
+    timer.restartPause();
     socket.onConnecting();
     pools.connector().connect(node, lane(), loop, socket, handshake::start);
   }
@@ -253,6 +258,20 @@ final class PooledConnection implements DatabaseConnection.Listener, Handshake.L
     }
   }
 
+  private Duration pause() {
+    if (resting) {
+      return REST;
+    }
+    return pools.leadToPeers() ? PEER_TICK : TICK;
+  }
+
+  private void endRest() {
+    if (resting) {
+      resting = false;
+      timer.restartPause();
+    }
+  }
+
   private void tick() {
     contended.set(handedOver >= CONTENDED_REQUESTS && !pools.leadToPeers());
     handedOver = 0;
@@ -275,6 +294,11 @@ final class PooledConnection implements DatabaseConnection.Listener, Handshake.L
         || !pools.coordinators().contains(node)) {
       retire();
     }
+    resting =
+        idle
+            && !isRetired()
+            && socket.inFlight() == 0
+            && pools.nanos() - usedNanos > REST.toNanos();
   }
 
   @Override
@@ -297,9 +321,7 @@ final class PooledConnection implements DatabaseConnection.Listener, Handshake.L
     }
     retire();
     node.handshakes.remove(this);
-    if (timer != null) {
-      timer.close();
-    }
+    timer.close();
     queue.endAllUnsent(failure);
   }
 }

@@ -17,11 +17,13 @@ public final class AdaptiveTimer implements AutoCloseable {
   private final Supplier<Duration> pause;
   private volatile boolean closed;
 
-  /** Counts the runs, so that the alarm of an ended pause does nothing. Confined to the thread. */
-  private long runs;
+  /**
+   * Counts the pauses, so that the alarm of an ended pause does nothing. Confined to the thread.
+   */
+  private long pauses;
 
   /**
-   * Creates a timer that starts with the first {@link #wake}.
+   * Creates a timer that starts with the first {@link #wake} or {@link #restartPause}.
    *
    * @param thread runs one task at a time
    * @param pause asked after each run
@@ -37,16 +39,21 @@ public final class AdaptiveTimer implements AutoCloseable {
     schedule(this::run, Duration.ZERO);
   }
 
+  /** Replaces the present pause with a new one. Call this on the timer's thread. */
+  public void restartPause() {
+    long number = ++pauses;
+    schedule(() -> endPause(number), pause.get());
+  }
+
   private void run() {
     if (!closed) {
-      long run = ++runs;
       task.run();
-      schedule(() -> endPauseAfter(run), pause.get());
+      restartPause();
     }
   }
 
-  private void endPauseAfter(long run) {
-    if (run == runs) {
+  private void endPause(long number) {
+    if (number == pauses) {
       run();
     }
   }
