@@ -128,7 +128,7 @@ class IdleNodeTest {
     probeNanos.clear();
   }
 
-  /** The probes and the polls of the overrides take 30 firings each. */
+  /** In a minute, the probes take 24 firings, and the polls of the overrides 30. */
   @Test
   void anIdleNodeWithoutPeers_firesAboutOneTimerASecond() {
     var clock = new VirtualTime();
@@ -152,7 +152,7 @@ class IdleNodeTest {
 
     clock.advance(Duration.ofMinutes(1));
 
-    assertThat(clock.firings() - before).isBetween(60L, 80L);
+    assertThat(clock.firings() - before).isBetween(54L, 70L);
     alone.drain(true);
     clock.advance(Duration.ZERO);
     assertThat(alone.membership().isDraining()).isTrue();
@@ -173,7 +173,7 @@ class IdleNodeTest {
     untilIdle();
     hanging = Set.of("probe");
 
-    pass(4_500);
+    pass(5_500);
     assertThat(breaker()).isEqualTo(BreakerState.OPEN);
     pass(60_000);
     assertThat(node.core().activity().isIdle()).isFalse();

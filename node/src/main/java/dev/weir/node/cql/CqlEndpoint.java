@@ -292,8 +292,8 @@ public final class CqlEndpoint implements AutoCloseable {
     List<Database.Node> nodes = List.copyOf(databaseNodes(address));
     long nowNanos = context.ticker().nanos();
     // The time in seconds is an input too, because a node that has gone stays listed for a while.
-    List<Object> sources =
-        List.of(self, others, remote, nodes, TimeUnit.NANOSECONDS.toSeconds(nowNanos));
+    long seconds = otherDataCenters.isEmpty() ? 0 : TimeUnit.NANOSECONDS.toSeconds(nowNanos);
+    List<Object> sources = List.of(self, others, remote, nodes, seconds);
     if (sources.equals(topologySources)) {
       return;
     }

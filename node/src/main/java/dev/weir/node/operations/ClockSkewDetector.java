@@ -31,6 +31,8 @@ public final class ClockSkewDetector {
   private static final int MIN_DISAGREEING = 2;
 
   private final Duration drift;
+
+  private volatile Optional<List<Duration>> compared = Optional.empty();
   private volatile ReadinessCheck check = new ReadinessCheck("clock", true, "not compared yet");
 
   public ClockSkewDetector(Duration drift) {
@@ -43,6 +45,10 @@ public final class ClockSkewDetector {
    * @param leads how far each other clock is ahead of this node's; negative if it is behind
    */
   public void compare(List<Duration> leads) {
+    if (compared.equals(Optional.of(leads))) {
+      return;
+    }
+    compared = Optional.of(List.copyOf(leads));
     List<Duration> far =
         leads.stream().filter(lead -> lead.abs().compareTo(drift) > 0).sorted().toList();
     int near = leads.size() - far.size();

@@ -66,6 +66,11 @@ public final class OtherDataCenters {
     return listed;
   }
 
+  /** Whether the latest list was empty, so that no entry can expire. */
+  public boolean isEmpty() {
+    return chosenAtNanos.isEmpty();
+  }
+
   /**
    * Whether this node may list a remote endpoint. A driver would take one in its own data centre
    * for a local one. Another host's loopback address would lead the driver to its own host.

@@ -20,9 +20,9 @@ public final class Activity {
 
   /**
    * The pause of a timer that looks for outside changes, such as a database outage, on an idle
-   * node.
+   * node. The console would plot a pause of 3 s as a gap.
    */
-  public static final Duration IDLE_POLL = Duration.ofSeconds(2);
+  public static final Duration IDLE_POLL = Duration.ofMillis(2_500);
 
   /** The pause of a timer that has no work on an idle node. */
   public static final Duration IDLE_SLEEP = Duration.ofMinutes(1);
