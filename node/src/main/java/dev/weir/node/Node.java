@@ -160,10 +160,9 @@ public final class Node implements AutoCloseable {
     NodePlatform platform = platform(store);
     NodeCore core = started.add(NodeCore.start(config, platform));
 
-    RequestDiagnostics diagnostics =
-        started.add(
-            new RequestDiagnostics(
-                config, core.observers(), core.activity(), ground.wall(), registry));
+    var diagnostics =
+        new RequestDiagnostics(config, core.observers(), core.activity(), ground.wall(), registry);
+    started.add(diagnostics);
     ProtocolServer server = startServer(admin, core, platform, store, loops);
     var failover = core.decision().map(each -> new NodeFailover(each, store, ground.ticker()));
     Supplier<List<ReadinessCheck>> checks =
