@@ -15,8 +15,8 @@ import java.util.Optional;
  *     such messages if they were stored within two minutes of their id's time. That needs this very
  *     object, because the client tracks delivered messages by its identity. Late messages come last
  *     in the list, and {@code older} ignores them
- * @param partial whether a node limit on rows, bytes or queries ended the page early. The cursors
- *     then lead to more, even if the page is empty
+ * @param partial whether a node limit on rows, bytes, queries or time ended the page early. The
+ *     cursors then lead to more, even if the page is empty
  */
 public record Page(
     List<Message> messages,

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  * Scans a channel's buckets (its partitions, one per time span) in one direction until a page is
  * full. Read-ahead starts after the first bucket.
  *
- * <p>The scan returns a partial result when it runs out of reads, rows or time. A bucket that fails
- * because of tombstones or a timeout is read in smaller ranges. After the first successful read, a
- * failure only shortens the page. A cancelled scan stops before its next read. Within {@link
- * PurgedRanges}, it reads the remaining rows by id.
+ * <p>The scan returns a partial result when it runs out of reads, rows or {@linkplain PageTime
+ * time}. A bucket that fails because of tombstones or a timeout is read in smaller ranges. After
+ * the first successful read, a failure only shortens the page. A cancelled scan stops before its
+ * next read. Within {@link PurgedRanges}, it reads the remaining rows by id.
  *
  * <p>Single use. Steps run sequentially, on the thread that completes each read.
  */
@@ -43,11 +43,6 @@ final class BucketScan {
 
   /** The minimum timeout for which a further read is started. */
   private static final long MIN_TIMEOUT_NANOS = 1_000_000;
-
-  /**
-   * After a failed read, an eighth of the remaining time is reserved for sending a partial page.
-   */
-  private static final int RESERVED_PART = 8;
 
   /** The collaborators that all scans share. */
   record Context(
@@ -106,6 +101,7 @@ final class BucketScan {
   private final Context context;
   private final Bounds bounds;
   private final ScanResult.Builder builder;
+  private final PageTime time;
   private final Deque<Segment> segments = new ArrayDeque<>();
   private int readsLeft;
   private int rowsLeft;
@@ -121,9 +117,6 @@ final class BucketScan {
   private boolean cut;
 
   private int overloadFailures;
-
-  /** Left unused after a failed read, so that a partial page reaches the client in time. */
-  private long reservedNanos;
 
   private @Nullable Throwable lastFailure;
   private @Nullable Bucket bucket;
@@ -145,10 +138,12 @@ final class BucketScan {
   private @Nullable Bucket purgedBucket;
 
   /** Creates a scan that may use {@code 1 / shares} of the request's read limits. */
-  BucketScan(Context context, Bounds bounds, ScanResult.Builder builder, int shares) {
+  BucketScan(
+      Context context, Bounds bounds, ScanResult.Builder builder, int shares, PageTime time) {
     this.context = context;
     this.bounds = bounds;
     this.builder = builder;
+    this.time = time;
     this.readsLeft = context.limits().maxBucketReads() / shares;
     this.rowsLeft = context.limits().rowBudget() / shares;
     this.scrubsLeft = context.limits().scrubs() / shares;
@@ -221,9 +216,10 @@ final class BucketScan {
     }
     BucketRange ahead = segments.getFirst().range;
     if (!ahead.bucket().equals(purgedBucket) && mayBePurged(ahead)) {
+      Call call = progressed ? bounds.call().within(time.end()) : bounds.call();
       return context
           .purged()
-          .confirmed(new Partition(bounds.channel(), ahead.bucket()), bounds.call())
+          .confirmed(new Partition(bounds.channel(), ahead.bucket()), call)
           .thenCompose(confirmed -> {
             purgedBucket = ahead.bucket();
             purged = confirmed;
@@ -318,8 +314,8 @@ final class BucketScan {
   private @Nullable CompletionStage<MessageTable.Rows> read(Segment segment) {
     int limit = Math.min(Math.min(context.limits().fetchRows(), builder.missing() + 1), rowsLeft);
     boolean further = progressed || lastFailure != null;
-    long left = context.database().leftNanos(bounds.call());
-    long nanos = further ? Math.min(left / 2, left - reservedNanos) : left;
+    // Without progress there is no page to send, so the read may take all of the call's time.
+    long nanos = progressed ? time.leftNanos() : context.database().leftNanos(bounds.call());
     if (readsLeft == 0 || limit < 1 || (further && nanos < MIN_TIMEOUT_NANOS)) {
       return null;
     }
@@ -402,12 +398,12 @@ final class BucketScan {
   }
 
   private CompletionStage<ScanResult> onFailure(Segment segment, Throwable error) {
-    CqlExecutor.throwIfCancelled(bounds.call());
+
     boolean isTombstoneFailure = DriverErrors.isTombstoneFailure(error);
     if (isTombstoneFailure) {
       context.purged().foundTombstones(bounds.channel(), segment.range, bounds.direction());
     } else if (DriverErrors.mayNeedSmallerRange(error)
-        && ++overloadFailures >= MAX_OVERLOAD_FAILURES) {
+        && (++overloadFailures >= MAX_OVERLOAD_FAILURES || cut)) {
       context.purged().suspectTombstones(bounds.channel(), segment.range, bounds.direction());
     }
     return DriverErrors.mayNeedSmallerRange(error) && overloadFailures <= MAX_OVERLOAD_FAILURES
@@ -419,11 +415,13 @@ final class BucketScan {
       Segment segment, Throwable error, boolean isTombstoneFailure) {
     BucketRange range = upToThePresent(segment.range);
     if (range.span() <= BucketRange.SMALLEST_SPAN) {
-      return stopOr(error);
+      // The database may still be busy with the larger read that has timed out.
+      return progressed || isTombstoneFailure
+          ? stopOr(error)
+          : retry(segment, segment.range, error);
     }
     context.events().record(StoreEvent.READ_NARROWED);
-    reservedNanos =
-        Math.max(reservedNanos, context.database().leftNanos(bounds.call()) / RESERVED_PART);
+
     long span = Math.max(BucketRange.SMALLEST_SPAN, range.span() / NARROWING);
     context
         .splitPoints()
@@ -434,14 +432,19 @@ final class BucketScan {
             isTombstoneFailure
                 ? ScanSplitPoints.Cause.DELETED_ROWS
                 : ScanSplitPoints.Cause.SLOWNESS);
-    if (!progressed && lastFailure == null && bounds.isWhole()) {
-      // One cheap read first: the newest page is then partial instead of failed if time runs out.
-      long point = bounds.direction().splitPoint(range, BucketRange.SMALLEST_SPAN);
-      segments.addFirst(new Segment(segment.range.upTo(point - 1), segment.removable));
-      segments.addFirst(new Segment(segment.range.from(point), segment.removable));
-    } else {
-      segments.addFirst(new Segment(segment.range, segment.removable));
+    if (progressed) {
+      return retry(segment, segment.range, error);
     }
+    // One cheap read first: if time runs out, the page is then partial and its cursor has moved.
+    ScanDirection direction = bounds.direction();
+    long end = direction.end(direction.first(range, BucketRange.SMALLEST_SPAN));
+    segments.addFirst(new Segment(direction.beyond(segment.range, end), segment.removable));
+    return retry(
+        segment, direction.within(range.bucket(), direction.start(segment.range), end), error);
+  }
+
+  private CompletionStage<ScanResult> retry(Segment failed, BucketRange range, Throwable error) {
+    segments.addFirst(new Segment(range, failed.removable));
     lastFailure = error;
     return next();
   }
@@ -461,6 +464,7 @@ final class BucketScan {
 
   /** Returns a partial result, or the failure if no read has succeeded. */
   private CompletionStage<ScanResult> stopOr(@Nullable Throwable failure) {
+    CqlExecutor.throwIfCancelled(bounds.call());
     return progressed || failure == null
         ? end(ScanResult.End.CUT)
         : CompletableFuture.failedStage(DriverErrors.ofRead(failure));

@@ -6,6 +6,7 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Slice;
+import dev.weir.messages.Ticker;
 import dev.weir.node.store.driver.DriverErrors;
 import dev.weir.node.store.layout.Bucket;
 import dev.weir.node.store.layout.ChannelLayout;
@@ -39,6 +40,7 @@ final class HistoryReader {
   private final StorageFormat format;
   private final NewestBucketHints newest;
   private final InstantSource wall;
+  private final Ticker ticker;
   private final Duration clockDrift;
 
   /** The channel of a request, with a layout that is final for the requested ids. */
@@ -61,14 +63,10 @@ final class HistoryReader {
   private record IndexedScan(ScanResult result, boolean indexed) {}
 
   /**
-   * The limits of one scan: messages, bytes, and {@code 1 / shares} of the request's read limits.
+   * The limits of one scan: messages, bytes, time, and {@code 1 / shares} of the request's read
+   * limits.
    */
-  private record Budget(int limit, int bytes, int shares) {
-
-    static Budget all(History request) {
-      return new Budget(request.limit(), Page.MAX_BYTES, 1);
-    }
-  }
+  private record Budget(int limit, int bytes, int shares, PageTime time) {}
 
   HistoryReader(
       FormatMessages.Tables tables,
@@ -83,6 +81,7 @@ final class HistoryReader {
     this.older = tables.older;
     this.format = format;
     this.wall = tables.wall;
+    this.ticker = tables.ticker;
     this.clockDrift = tables.settings.clockDrift();
     // Buckets of an hour leave no room for more: one drift for the clocks, one for the id.
     Duration margin =
@@ -94,24 +93,24 @@ final class HistoryReader {
 
   CompletionStage<Page> page(History request, Call call) {
     ChannelId channel = request.channel();
+    var time = new PageTime(call, context.database().requestTimeout(), ticker);
+    var all = new Budget(request.limit(), Page.MAX_BYTES, 1, time);
     if (request.slice() instanceof Slice.Newest && startsAtInitial(channel, call)) {
-      return fromInitialBucket(channel, Budget.all(request), call)
-          .thenApply(side -> counted(newestPage(side)));
+      return fromInitialBucket(channel, all, call).thenApply(side -> counted(newestPage(side)));
     }
     long upToId =
         request.slice() instanceof Slice.Before(MessageId id) ? id.value() : Long.MAX_VALUE;
     CompletionStage<Page> page =
         layouts
             .forRead(format, channel, upToId, call)
-            .thenCompose(layout -> slice(request, new Source(channel, layout, call)))
+            .thenCompose(layout -> slice(request, new Source(channel, layout, call), all))
             .thenApply(this::counted);
     return call.level() == ReadLevel.STRONG && format.isSwitched()
         ? page.thenCompose(found -> repairingHead(channel, found, call))
         : page;
   }
 
-  private CompletionStage<Page> slice(History request, Source source) {
-    Budget all = Budget.all(request);
+  private CompletionStage<Page> slice(History request, Source source, Budget all) {
     return switch (request.slice()) {
       case Slice.Newest() -> side(source.down(Long.MAX_VALUE), all).thenApply(this::newestPage);
       case Slice.Before(MessageId id) -> before(source, id, all);
@@ -120,7 +119,7 @@ final class HistoryReader {
               .thenCompose(
                   side -> unlessEmpty(source, side, ScanResult.pageAfter(id, side.result)));
       case Slice.Since(MessageId id) -> since(source, id, all);
-      case Slice.Around(MessageId id) -> around(source, id, request.limit());
+      case Slice.Around(MessageId id) -> around(source, id, all);
     };
   }
 
@@ -266,17 +265,17 @@ final class HistoryReader {
         .thenApply(side -> side.indexed ? ScanResult.pageSince(id, side.result) : Page.EMPTY);
   }
 
-  private CompletionStage<Page> around(Source source, MessageId id, int limit) {
-    int atOrBelow = (limit + 1) / 2;
-    int above = limit - atOrBelow;
+  private CompletionStage<Page> around(Source source, MessageId id, Budget all) {
+    int atOrBelow = (all.limit + 1) / 2;
+    int above = all.limit - atOrBelow;
     int shares = above == 0 ? 1 : 2;
     CompletionStage<IndexedScan> down =
-        side(source.down(id.value()), new Budget(atOrBelow, Page.MAX_BYTES / 2, shares));
+        side(source.down(id.value()), new Budget(atOrBelow, Page.MAX_BYTES / 2, shares, all.time));
     CompletionStage<IndexedScan> up =
         above == 0
             ? CompletableFuture.completedStage(
                 new IndexedScan(new ScanResult(List.of(), ScanResult.End.FULL, id.value()), false))
-            : above(source, id, new Budget(above, Page.MAX_BYTES / 2, shares));
+            : above(source, id, new Budget(above, Page.MAX_BYTES / 2, shares, all.time));
     return down.thenCombine(
             up,
             (lower, upper) ->
@@ -371,7 +370,11 @@ final class HistoryReader {
 
   private BucketScan newScan(BucketScan.Bounds bounds, Budget budget) {
     return new BucketScan(
-        context, bounds, new ScanResult.Builder(budget.limit, budget.bytes), budget.shares);
+        context,
+        bounds,
+        new ScanResult.Builder(budget.limit, budget.bytes),
+        budget.shares,
+        budget.time);
   }
 
   /**

@@ -215,18 +215,19 @@ final class MessageTable {
         });
   }
 
-  /** Skips empty pages. All pages share the timeout. */
+  /** Skips empty pages. All pages share one statement's timeout. */
   private CompletionStage<Fetched> firstPage(
       BoundStatement statement, Call call, long nanos, int pagesLeft) {
     CqlExecutor.throwIfCancelled(call);
     events.record(StoreEvent.BUCKET_READ);
-    long reservedNanos = database.leftNanos(call) - nanos;
+    long reservedNanos =
+        database.leftNanos(call) - Math.min(nanos, database.requestTimeout().toNanos());
     return database
         .readWithin(statement, call, nanos)
         .whenComplete((page, failure) -> tombstones.observe(statement, page, failure))
         .thenCompose(page -> {
-          if (page.remaining() == 0 && page.hasMorePages() && pagesLeft > 0) {
-            long left = database.leftNanos(call) - reservedNanos;
+          long left = database.leftNanos(call) - reservedNanos;
+          if (page.remaining() == 0 && page.hasMorePages() && pagesLeft > 0 && left > 0) {
             return firstPage(CqlExecutor.nextPage(statement, page), call, left, pagesLeft - 1);
           }
           boolean manyTombstones = pagesLeft < MAX_EMPTY_PAGES || TombstoneScans.hasMany(page);

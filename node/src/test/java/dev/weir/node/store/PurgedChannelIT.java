@@ -11,19 +11,28 @@ import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.Durability;
+import dev.weir.messages.ErrorCode;
 import dev.weir.messages.History;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Slice;
+import dev.weir.messages.Ticker;
 import dev.weir.node.TestAddresses;
+import dev.weir.node.coalesce.Coalescer;
+import dev.weir.node.coalesce.FlightEvents;
+import dev.weir.node.coalesce.FlightSettings;
+import dev.weir.node.coalesce.OwnershipView;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.node.embedded.EmbeddedCassandra;
+import dev.weir.node.foundation.requests.RetryBudget;
 import dev.weir.node.store.driver.CqlExecutor;
 import dev.weir.node.store.driver.CqlSessions;
 import dev.weir.node.store.layout.StorageFormat;
+import dev.weir.topology.NodeId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,6 +44,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
@@ -51,6 +61,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class PurgedChannelIT {
 
   private static final int OPENINGS = 20;
+  private static final int MAX_PAGES = 150;
+  private static final Duration SPLIT_POINTS_EXPIRED = Duration.ofMinutes(2);
+  private static final Duration STATEMENT_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration SETTLED = Duration.ofMinutes(4);
 
   @TempDir private static Path directory;
@@ -89,6 +102,7 @@ final class PurgedChannelIT {
   void laterOpenings_costATenthOfTheFirst(int format) {
     openStores(format);
     purge(200_000, index -> index % 20_000 == 0);
+    coalesceReads(System::nanoTime);
     long startMillis = databaseCpuMillis();
     long startNanos = System.nanoTime();
     Page first = opening();
@@ -132,6 +146,86 @@ final class PurgedChannelIT {
 
     await().until(() -> events.count(StoreEvent.RANGE_MARKED_PURGED) > 0);
     assertThat(StoreFixture.idsOf(opening().messages())).isEqualTo(newestFirst());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void slowDatabase_answersEachPageInTime_andCursorsReachEveryMessage(int format) {
+    SlowTombstones time = slowTombstones(format);
+    // The caller's timeout, and the page's time limit. A forwarded flight has the longest timeout.
+    for (int[] millis : new int[][] {{5_000, 2_000}, {1_600, 1_200}, {60_000, 2_000}}) {
+      Function<Slice, Page> read =
+          slice -> {
+            long startNanos = time.nanos();
+            Page page =
+                reader.execute(
+                    new History(reader.channel(), slice, 50),
+                    Call.by(Deadline.in(Duration.ofMillis(millis[0]), time)));
+            assertThat(Duration.ofNanos(time.nanos() - startNanos))
+                .isLessThanOrEqualTo(Duration.ofMillis(millis[1]));
+            return page;
+          };
+      time.advance(SPLIT_POINTS_EXPIRED);
+      assertThat(olderPages(read)).isEqualTo(newestFirst());
+      time.advance(SPLIT_POINTS_EXPIRED);
+      assertThat(newerPages(read)).containsExactlyElementsOf(left);
+    }
+  }
+
+  @Test
+  void stallAfterTheFirstTimeout_stillGivesAPartialPage() {
+    SlowTombstones time = slowTombstones(1);
+    time.stall(2);
+
+    assertThat(
+            reader
+                .execute(newest(), Call.by(Deadline.in(ClientConfig.DEFAULT_TIMEOUT, time)))
+                .partial())
+        .isTrue();
+  }
+
+  @Test
+  void readThatOutlastsItsCaller_narrowsTheNextRead() {
+    SlowTombstones time = slowTombstones(2);
+    Call impatient = Call.by(Deadline.in(Deadline.MAX, time)).with(() -> time.nanos() > 0);
+
+    reader
+        .at(store)
+        .refuses(
+            ErrorCode.DEADLINE_EXCEEDED,
+            new History(reader.channel(), Slice.before(MessageId.MAX), 50),
+            impatient);
+
+    assertThat(events.count(StoreEvent.READ_NARROWED)).isOne();
+  }
+
+  private static List<MessageId> olderPages(Function<Slice, Page> read) {
+    Page page = read.apply(Slice.newest());
+    assertThat(page.partial()).isTrue();
+    List<MessageId> ids = new ArrayList<>(StoreFixture.idsOf(page.messages()));
+    for (int pages = 1; page.older().isPresent(); pages++) {
+      assertThat(pages).isLessThan(MAX_PAGES);
+      Slice.Before cursor = page.older().orElseThrow();
+      page = read.apply(cursor);
+      page.older().ifPresent(next -> assertThat(next.id()).isLessThan(cursor.id()));
+      ids.addAll(StoreFixture.idsOf(page.messages()));
+    }
+    return ids;
+  }
+
+  private static List<MessageId> newerPages(Function<Slice, Page> read) {
+    List<MessageId> ids = new ArrayList<>();
+    var cursor = new Slice.After(MessageId.MIN);
+    for (int pages = 0; pages < MAX_PAGES; pages++) {
+      Page page = read.apply(cursor);
+      ids.addAll(StoreFixture.idsOf(page.messages()).reversed());
+      if (!page.partial()) {
+        break;
+      }
+      assertThat(page.newer().orElseThrow().id()).isGreaterThan(cursor.id());
+      cursor = page.newer().orElseThrow();
+    }
+    return ids;
   }
 
   @Test
@@ -259,7 +353,7 @@ final class PurgedChannelIT {
 
   private void openStores(int number) {
     StoreSettings patient = settings();
-    StoreSettings usual = patient.with(patient.connection().timingOutAfter(Duration.ofSeconds(1)));
+    StoreSettings usual = patient.with(patient.connection().timingOutAfter(STATEMENT_TIMEOUT));
     other = CqlStores.open(patient, wall, StoreEvents.NONE, format(number));
     store = CqlStores.open(usual, wall, events, format(number));
     store.setLateWritesRecorded(true);
@@ -281,18 +375,52 @@ final class PurgedChannelIT {
                   }
                   return page;
                 });
-    Duration timeout = settings().connection().requestTimeout();
-    var executor = new CqlExecutor(sessions, sender, System::nanoTime, timeout, Durability.REGION);
-    var tables =
-        new FormatMessages.Tables(
-            executor, settings(), wall, System::nanoTime, events, new Random(1));
-    store.close();
-    store =
-        new CqlStore(
-            tables, sessions.first(), System::nanoTime, Optional.of(CqlStores.row(format(number))));
+    replaceStore(
+        number, sessions, sender, System::nanoTime, settings().connection().requestTimeout());
     store.setLateWritesRecorded(true);
     wall.advance(SETTLED);
     reader = reader.at(store);
+  }
+
+  /** Ten messages among tombstones that take 10 s to read. No background scan helps the pages. */
+  private SlowTombstones slowTombstones(int format) {
+    openStores(format);
+    purge(10, _ -> true);
+    CqlSessions sessions = CqlStores.sessions(settings());
+    var time = new SlowTombstones(sessions, left.first(), left.last(), Duration.ofSeconds(10));
+    replaceStore(format, sessions, time, time, STATEMENT_TIMEOUT);
+    store.setLateWritesRecorded(false);
+    coalesceReads(time);
+    return time;
+  }
+
+  private void replaceStore(
+      int number,
+      CqlSessions sessions,
+      CqlExecutor.Sender sender,
+      Ticker ticker,
+      Duration timeout) {
+    var executor = new CqlExecutor(sessions, sender, ticker, timeout, Durability.REGION);
+    var tables =
+        new FormatMessages.Tables(executor, settings(), wall, ticker, events, new Random(1));
+    store.close();
+    store =
+        new CqlStore(tables, sessions.first(), ticker, Optional.of(CqlStores.row(format(number))));
+  }
+
+  /** As in a node, the store gets the call of a flight, whose deadline is far away. */
+  private void coalesceReads(Ticker ticker) {
+    var alone = new OwnershipView(new NodeId("eu-1"), Optional::empty);
+    reader =
+        reader.at(
+            new Coalescer(
+                RequestHandler.of(store),
+                0,
+                alone,
+                FlightSettings.DEFAULT,
+                new RetryBudget(0),
+                ticker,
+                FlightEvents.NONE));
   }
 
   /** Writes the messages of an hour, and deletes most of them by id. */

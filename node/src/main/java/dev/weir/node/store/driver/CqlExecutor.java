@@ -285,6 +285,11 @@ public final class CqlExecutor implements AutoCloseable {
     }
   }
 
+  /** The longest timeout of one statement. */
+  public Duration requestTimeout() {
+    return requestTimeout;
+  }
+
   /** Time until the call's deadline; zero or negative once it has passed. */
   public long leftNanos(Call call) {
     return call.deadline().leftNanos(ticker);
