@@ -185,8 +185,8 @@ public final class BenchCommand extends CommandGroup {
         paramLabel = "CASE",
         split = ",",
         description =
-            "Cases of cql: unshared, hot, writes, proxy, canned, echo, connections, measure,"
-                + " protect, rules, partitions, hop, ring. Of"
+            "Cases of cql: unshared, hot, writes, proxy, canned, echo, allocation,"
+                + " connections, measure, protect, rules, partitions, hop, ring. Of"
                 + " bystander: rest, scan, page, cursors, tombstones, writers, rewrites,"
                 + " conditions, bulk, bulk_rewrites. Of"
                 + " overload: native, ports."
@@ -223,8 +223,8 @@ public final class BenchCommand extends CommandGroup {
         names = "--baseline",
         paramLabel = "DIRECTORY",
         description =
-            "The lib directory of another build, as a side of the cases rules, proxy, canned and"
-                + " echo.")
+            "The lib directory of another build, as a side of idle and of the cases rules,"
+                + " proxy, canned, echo and allocation.")
     private @Nullable Path baseline;
 
     @Option(

@@ -103,7 +103,7 @@ final class BystanderSetup implements AutoCloseable {
     try {
       servers.add(
           CannedDatabase.start(
-              database, id, new CheckedReads(setup.direct(), database, 1).firstPage()));
+              database, id, new CheckedReads(setup.direct(), database, 1).firstPage(), 1));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

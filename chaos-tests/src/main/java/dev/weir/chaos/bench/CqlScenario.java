@@ -35,9 +35,11 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>{@code unshared}, {@code hot}, {@code writes}: the Java driver through Weir and directly,
  *       with reads that cannot coalesce, identical reads, and writes.
- *   <li>{@code proxy}: Weir and HAProxy in TCP mode. {@code canned}: the same, with a database that
- *       answers from a buffer.
- *   <li>{@code echo}: coalesced reads, and a Netty server that sends the same bytes.
+ *   <li>{@code proxy}: Weir, HAProxy in TCP mode and cql-proxy. {@code canned}: the first two, with
+ *       a database that answers from a buffer.
+ *   <li>{@code echo}: coalesced reads, and a Netty server that sends the same bytes; also
+ *       cql-proxy.
+ *   <li>{@code allocation}: the heap that a node allocates for a read of 5 kB, and of 500 kB.
  *   <li>{@code connections}: two nodes under equal load, one with ten times the connections.
  *   <li>{@code measure}, {@code protect}, {@code rules}: a node with and without {@code cql.share:
  *       measure}, {@code cql.protect: on}, or 100 rules.
@@ -70,6 +72,7 @@ final class CqlScenario implements BenchScenario {
           new Case("proxy", run -> run.withoutDriver(ProxyTrial::proxy)),
           new Case("canned", run -> run.withoutDriver(ProxyTrial::canned)),
           new Case("echo", run -> run.withoutDriver(ProxyTrial::echo)),
+          new Case("allocation", Run::allocation),
           new Case("connections", run -> run.withoutDriver(ProxyTrial::connections)),
           new Case("measure", Run::measureMode),
           new Case("protect", Run::protect),
@@ -162,6 +165,11 @@ final class CqlScenario implements BenchScenario {
       try (var trial = new ProxyTrial(context, options, setup, report)) {
         body.run(trial);
       }
+    }
+
+    void allocation() throws IOException {
+      withoutDriver(trial -> trial.allocation(5));
+      withoutDriver(trial -> trial.allocation(500));
     }
 
     /** The endpoint's overhead when concurrent reads all differ. */

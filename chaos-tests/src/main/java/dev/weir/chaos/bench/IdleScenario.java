@@ -19,23 +19,24 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
  * Measures the processor time and the wake-ups of nodes that get no request. Linux only.
  *
- * <p>One node runs alone. Another has all special roles in one of two regions: it assigns channels
- * to nodes, collects the nodes' status and connects to the other region. That makes it the busiest
- * kind of idle node.
+ * <p>Two nodes run alone, one of them with a CQL endpoint. A third has all special roles in one of
+ * two regions: it assigns channels to nodes, collects the nodes' status and connects to the other
+ * region. That makes it the busiest kind of idle node.
  */
 final class IdleScenario implements BenchScenario {
 
   private static final RegionPlan EU = region("eu", 0, "127.0.1.11", 7_440);
   private static final RegionPlan US = region("us", 1, "127.0.1.12", 7_450);
 
-  /** The cluster does not list this plan, so its node knows no peer and no remote region. */
-  private static final RegionPlan ALONE =
-      new RegionPlan(EU.region(), 0, EU.databaseAddress(), List.of(NodePlan.local("alone", 7_445)));
+  private static final RegionPlan ALONE = alone("alone", 7_445);
+  private static final RegionPlan ENDPOINT = alone("endpoint", 7_446).withEndpoints();
+  private static final RegionPlan BASELINE = alone("baseline", 7_447).withEndpoints();
 
   /** The JIT compilers work off the start during this many rounds. */
   private static final int WARM_UP = 18;
@@ -43,6 +44,14 @@ final class IdleScenario implements BenchScenario {
   private static final Duration ROUND = Duration.ofSeconds(10);
   private static final int ROUNDS = 7;
   private static final Threshold TARGET = Threshold.atMost(1);
+  private static final Threshold ENDPOINT_TARGET = Threshold.atMost(0.9);
+  private static final Threshold BASELINE_TARGET = Threshold.atMost(0.3);
+
+  /** The cluster does not list this plan, so its node knows no peer and no remote region. */
+  private static RegionPlan alone(String name, int port) {
+    return new RegionPlan(
+        EU.region(), 0, EU.databaseAddress(), List.of(NodePlan.local(name, port)));
+  }
 
   private static RegionPlan region(String name, int number, String database, int port) {
     List<NodePlan> nodes =
@@ -58,32 +67,45 @@ final class IdleScenario implements BenchScenario {
             .withNodeJvm(options.nodeJvm());
     try (LocalCluster cluster =
         LocalCluster.startDatabases(List.of(EU, US), tuning, BenchScenario.directory(), progress)) {
-      progress.accept("starting 5 nodes");
+      progress.accept("starting the nodes");
       // The oldest node of a region has all special roles.
       cluster.start(EU, EU.nodes().getFirst());
       List.of(EU, US, ALONE).forEach(cluster::startNodes);
+      cluster.startFrom(CqlSetup.ownJars(), ENDPOINT, ENDPOINT.nodes().getFirst());
+      options
+          .baseline()
+          .ifPresent(jars -> cluster.startFrom(jars, BASELINE, BASELINE.nodes().getFirst()));
       Duration settle = ROUND.multipliedBy(options.warmUp().orElse(WARM_UP));
       progress.accept("waiting %d s for the JIT compilers".formatted(settle.toSeconds()));
       Ticker ticker = context.ticker();
       Eventually.sleep(settle, ticker);
-      List<Watched> nodes =
-          List.of(
-              new Watched("alone", cluster.pid(ALONE.nodes().getFirst().id()), ticker),
-              new Watched("two_regions", cluster.pid(EU.nodes().getFirst().id()), ticker));
+      var alone = new Watched("alone", pid(cluster, ALONE), ticker);
+      var twoRegions = new Watched("two_regions", pid(cluster, EU), ticker);
+      var endpoint = new Watched("endpoint", pid(cluster, ENDPOINT), ticker);
+      Optional<Watched> baseline =
+          options.baseline().map(_ -> new Watched("baseline", pid(cluster, BASELINE), ticker));
+      List<Watched> nodes = new ArrayList<>(List.of(alone, twoRegions, endpoint));
+      baseline.ifPresent(nodes::add);
       for (int round = 0; round < options.rounds().orElse(ROUNDS); round++) {
         Eventually.sleep(ROUND, ticker);
         nodes.forEach(Watched::endRound);
       }
       List<ResultTable> tables = nodes.stream().map(Watched::threads).toList();
-      List<MeasuredRatio> shares = nodes.stream().map(Watched::share).toList();
+      List<MeasuredRatio> shares =
+          new ArrayList<>(List.of(alone.share(), twoRegions.share(), endpoint.withoutCompilers()));
+      baseline.map(endpoint::dividedBy).ifPresent(shares::add);
       return BenchScenario.report(
           context, options, new BenchReport("idle", shares, tables, List.of()));
     }
   }
 
+  private static long pid(LocalCluster cluster, RegionPlan region) {
+    return cluster.pid(region.nodes().getFirst().id());
+  }
+
   /**
-   * One node's measurements. The CPU figures are the whole process's, so they include ended
-   * threads.
+   * One node's measurements. The figures with the compilers are the whole process's, so they
+   * include ended threads.
    */
   private static final class Watched {
     private final String name;
@@ -92,6 +114,8 @@ final class IdleScenario implements BenchScenario {
     private final ThreadTimes atStart;
     private final long startNanos;
     private final List<Double> percents = new ArrayList<>();
+    private final List<Double> percentsWithoutCompilers = new ArrayList<>();
+    private ThreadTimes atRound;
     private long roundNanos;
     private long cpuNanos;
 
@@ -100,6 +124,7 @@ final class IdleScenario implements BenchScenario {
       this.pid = pid;
       this.ticker = ticker;
       this.atStart = ThreadTimes.read(pid);
+      this.atRound = atStart;
       this.startNanos = ticker.nanos();
       this.roundNanos = startNanos;
       this.cpuNanos = CpuTime.nanos(pid);
@@ -112,12 +137,33 @@ final class IdleScenario implements BenchScenario {
         throw new IllegalStateException("the node '%s' has exited".formatted(name));
       }
       percents.add(100.0 * (cpu - cpuNanos) / (now - roundNanos));
+      ThreadTimes threads = ThreadTimes.read(pid);
+      percentsWithoutCompilers.add(
+          100.0 * threads.nanosWithoutCompilersSince(atRound) / (now - roundNanos));
+      atRound = threads;
       roundNanos = now;
       cpuNanos = cpu;
     }
 
     MeasuredRatio share() {
       return new MeasuredRatio("idle_" + name, "% of a processor", percents, TARGET);
+    }
+
+    MeasuredRatio withoutCompilers() {
+      return new MeasuredRatio(
+          "idle_" + name,
+          "% of a processor, compilers aside",
+          percentsWithoutCompilers,
+          ENDPOINT_TARGET);
+    }
+
+    MeasuredRatio dividedBy(Watched baseline) {
+      return MeasuredRatio.of(
+          "idle_baseline",
+          "CPU with an endpoint, compilers aside, weir ÷ baseline build",
+          percentsWithoutCompilers,
+          baseline.percentsWithoutCompilers,
+          BASELINE_TARGET);
     }
 
     ResultTable threads() {

@@ -112,6 +112,10 @@ final class ReportBuilder {
       this.results = results;
     }
 
+    boolean has(String side) {
+      return results.containsKey(side);
+    }
+
     /** Picks two sides by name, for ratios of the first to the second. */
     Pair divide(String dividend, String divisor) {
       return new Pair(label, dividend + " ÷ " + divisor, rounds(dividend), rounds(divisor));

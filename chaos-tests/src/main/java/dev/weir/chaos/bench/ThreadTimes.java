@@ -1,6 +1,7 @@
 package dev.weir.chaos.bench;
 
 import dev.weir.chaos.bench.load.InvalidMeasurementException;
+import dev.weir.chaos.bench.load.JitActivity;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -46,6 +47,14 @@ record ThreadTimes(Map<String, Time> byThreadId) {
   /** Returns each pool's nanoseconds since an earlier reading, without threads that have ended. */
   Map<String, Long> poolsSince(ThreadTimes before) {
     return since(before, Time::nanos);
+  }
+
+  /** Returns the sum of {@link #poolsSince}, without the JIT compilers. */
+  long nanosWithoutCompilersSince(ThreadTimes before) {
+    return poolsSince(before).entrySet().stream()
+        .filter(pool -> !JitActivity.isCompiler(pool.getKey()))
+        .mapToLong(Map.Entry::getValue)
+        .sum();
   }
 
   /** Like {@link #poolsSince}, for the number of wake-ups. */

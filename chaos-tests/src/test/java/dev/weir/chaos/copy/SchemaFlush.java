@@ -1,14 +1,11 @@
 package dev.weir.chaos.copy;
 
-import com.sun.tools.attach.AttachNotSupportedException;
-import com.sun.tools.attach.VirtualMachine;
+import dev.weir.chaos.cluster.LocalJmx;
 import java.io.IOException;
 import java.util.List;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import javax.management.remote.JMXConnector;
-import javax.management.remote.JMXConnectorFactory;
-import javax.management.remote.JMXServiceURL;
 
 /**
  * Makes a disposable member write its schema to disk, as {@code nodetool flush} does. A starting
@@ -20,7 +17,7 @@ final class SchemaFlush {
 
   /** Blocks. */
   static void of(long pid) {
-    try (JMXConnector member = JMXConnectorFactory.connect(address(pid))) {
+    try (JMXConnector member = LocalJmx.connect(pid)) {
       var storage = new ObjectName("org.apache.cassandra.db:type=StorageService");
       String[] signature = {String.class.getName(), String[].class.getName()};
       for (List<String> tables : List.of(List.of("system_schema"), List.of("system", "local"))) {
@@ -29,17 +26,8 @@ final class SchemaFlush {
             .getMBeanServerConnection()
             .invoke(storage, "forceKeyspaceFlush", arguments, signature);
       }
-    } catch (IOException | JMException | AttachNotSupportedException e) {
+    } catch (IOException | JMException e) {
       throw new IllegalStateException("cannot flush the schema of process " + pid, e);
-    }
-  }
-
-  private static JMXServiceURL address(long pid) throws IOException, AttachNotSupportedException {
-    VirtualMachine member = VirtualMachine.attach(Long.toString(pid));
-    try {
-      return new JMXServiceURL(member.startLocalManagementAgent());
-    } finally {
-      member.detach();
     }
   }
 }

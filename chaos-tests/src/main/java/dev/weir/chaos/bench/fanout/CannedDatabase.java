@@ -32,6 +32,9 @@ public final class CannedDatabase {
   private static final int RESPONSE = 0x80;
   private static final int MAX_FRAME_BYTES = 16 << 20;
 
+  /** In a result without metadata, after its kind, its flags and its number of columns. */
+  private static final int ROW_COUNT_OFFSET = 12;
+
   private final NodeAddress database;
   private final ByteBuf id;
   private final byte[] rows;
@@ -44,21 +47,36 @@ public final class CannedDatabase {
   }
 
   /**
-   * Starts the process, which answers the statement {@code id} with the body {@code rows}. Blocks.
+   * Starts the process, which answers the statement {@code id} with the body {@code rows}, whose
+   * rows it repeats {@code copies} times. Blocks.
    */
-  public static ServerProcess start(NodeAddress database, byte[] id, byte[] rows)
+  public static ServerProcess start(NodeAddress database, byte[] id, byte[] rows, int copies)
       throws IOException {
     HexFormat hex = HexFormat.of();
     return ServerProcess.java(
-        CannedDatabase.class, List.of(database.toString(), hex.formatHex(id), hex.formatHex(rows)));
+        CannedDatabase.class,
+        List.of(
+            database.toString(), hex.formatHex(id), hex.formatHex(rows), Integer.toString(copies)));
   }
 
   /** Serves until standard input ends. The arguments are those of {@link #start}. */
   public static void main(String[] arguments) throws IOException {
     HexFormat hex = HexFormat.of();
     new CannedDatabase(
-            NodeAddress.parse(arguments[0]), hex.parseHex(arguments[1]), hex.parseHex(arguments[2]))
+            NodeAddress.parse(arguments[0]),
+            hex.parseHex(arguments[1]),
+            repeated(hex.parseHex(arguments[2]), Integer.parseInt(arguments[3])))
         .serve();
+  }
+
+  private static byte[] repeated(byte[] body, int copies) {
+    ByteBuf page = Unpooled.wrappedBuffer(body);
+    ByteBuf all = Unpooled.buffer().writeBytes(page, ROW_COUNT_OFFSET);
+    all.writeInt(copies * page.readInt());
+    for (int copy = 0; copy < copies; copy++) {
+      all.writeBytes(page.duplicate());
+    }
+    return ByteBufUtil.getBytes(all);
   }
 
   private void serve() throws IOException {

@@ -90,6 +90,18 @@ public final class ServerProcess implements AutoCloseable {
     }
   }
 
+  /** Starts DataStax's cql-proxy with its defaults; empty if it is not on the PATH. Blocks. */
+  public static Optional<ServerProcess> cqlProxy(NodeAddress database) throws IOException {
+    int port = freePort();
+    return program(
+        port,
+        List.of(
+            "cql-proxy",
+            "--bind=" + HOST + ":" + port,
+            "--contact-points=" + database.host(),
+            "--port=" + database.port()));
+  }
+
   private static int freePort() throws IOException {
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       return free.getLocalPort();
@@ -115,11 +127,11 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   private static ChildProcess start(List<String> command) throws IOException {
+    var builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
+    // These would make cql-proxy ignore its contact point, and load a database in the cloud.
+    builder.environment().keySet().removeIf(name -> name.startsWith("ASTRA_"));
     return ChildProcess.start(
-        "the measured server",
-        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD),
-        line -> ServerBootstraps.portIn(line) > 0,
-        _ -> {});
+        "the measured server", builder, line -> ServerBootstraps.portIn(line) > 0, _ -> {});
   }
 
   public NodeAddress address() {
@@ -148,7 +160,7 @@ public final class ServerProcess implements AutoCloseable {
   public void close() {
     process.closeInput();
     if (!process.exitsWithin(Duration.ofSeconds(1))) {
-      // Redis and HAProxy ignore their input.
+      // Redis and the proxies ignore their input.
       process.handle().destroy();
     }
     process.awaitExitOrKill(STOP_LIMIT);

@@ -32,6 +32,11 @@ public final class JitActivity {
     return nanosOfThreads(pid, false);
   }
 
+  /** Whether a thread of this name, as Linux shows it, is a JIT compiler. */
+  public static boolean isCompiler(String thread) {
+    return thread.matches("C[12] Compiler.*\\s*");
+  }
+
   private static long nanosOfThreads(long pid, boolean compilers) {
     Path threads = Path.of("/proc", Long.toString(pid), "task");
     if (!Files.isDirectory(threads)) {
@@ -46,7 +51,7 @@ public final class JitActivity {
 
   private static long nanosOfThread(Path thread, boolean compiler) {
     try {
-      return Files.readString(thread.resolve("comm")).matches("C[12] Compiler.*\\s*") == compiler
+      return isCompiler(Files.readString(thread.resolve("comm"))) == compiler
           ? Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ")[0])
           : 0;
     } catch (IOException e) {

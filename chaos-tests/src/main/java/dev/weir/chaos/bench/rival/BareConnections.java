@@ -136,6 +136,12 @@ public final class BareConnections implements AutoCloseable {
           reader);
     }
 
+    /** Blocks until the server has prepared the statement. */
+    void prepare(String cql) {
+      byte[] text = cql.getBytes(StandardCharsets.UTF_8);
+      send(Opcode.PREPARE, body -> body.writeInt(text.length).writeBytes(text), _ -> true).join();
+    }
+
     private static int countRows(ByteBuf result) {
       // The flags and the number of columns precede the number of rows.
       return result.readInt() == ProtocolConstants.ResultKind.ROWS

@@ -45,6 +45,8 @@ public final class CheckedReads {
 
   /** Returns reads that take the channels in turns, spread over the connections. Blocks. */
   public RequestSender over(BareConnections connections) {
+    // cql-proxy logs an error for each execution of a statement that it has not seen prepared.
+    connections.open().getFirst().prepare(reads.getFirst().getPreparedStatement().getQuery());
     return RequestSender.spreadOver(
         connections.open().stream()
             .<RequestSender>map(via -> n -> read(via, (int) (n % reads.size())))
