@@ -422,16 +422,9 @@ final class BucketScan {
     }
     context.events().record(StoreEvent.READ_NARROWED);
 
-    long span = Math.max(BucketRange.SMALLEST_SPAN, range.span() / NARROWING);
-    context
-        .splitPoints()
-        .add(
-            bounds.channel(),
-            segment.range.bucket(),
-            bounds.direction().splitPoint(range, span),
-            isTombstoneFailure
-                ? ScanSplitPoints.Cause.DELETED_ROWS
-                : ScanSplitPoints.Cause.SLOWNESS);
+    split(
+        range,
+        isTombstoneFailure ? ScanSplitPoints.Cause.DELETED_ROWS : ScanSplitPoints.Cause.SLOWNESS);
     if (progressed) {
       return retry(segment, segment.range, error);
     }
@@ -443,6 +436,19 @@ final class BucketScan {
         segment, direction.within(range.bucket(), direction.start(segment.range), end), error);
   }
 
+  /**
+   * Tombstones divide the whole range, because its rest would probably fail too. Slowness may pass,
+   * so it splits off only the first part.
+   */
+  private void split(BucketRange range, ScanSplitPoints.Cause cause) {
+    int points = cause == ScanSplitPoints.Cause.DELETED_ROWS ? NARROWING - 1 : 1;
+    long span = Math.max(BucketRange.SMALLEST_SPAN, range.span() / NARROWING);
+    for (int i = 1; i <= points && i * span < range.span(); i++) {
+      long point = bounds.direction().splitPoint(range, i * span);
+      context.splitPoints().add(bounds.channel(), range.bucket(), point, cause);
+    }
+  }
+
   private CompletionStage<ScanResult> retry(Segment failed, BucketRange range, Throwable error) {
     segments.addFirst(new Segment(range, failed.removable));
     lastFailure = error;
@@ -450,14 +456,12 @@ final class BucketScan {
   }
 
   /**
-   * Cuts a range of format 2 off at the present. An initial bucket reaches to 2084, and dividing
-   * its empty future would use up the scan's reads.
+   * Cuts a range off at the present. Split points in a bucket's empty future would use up the reads
+   * of every scan, because no upward cursor passes them.
    */
   private BucketRange upToThePresent(BucketRange range) {
     long now = MessageId.floor(context.wall().millis()).value();
-    return !range.bucket().isFormat1()
-            && range.low() + BucketRange.SMALLEST_SPAN < now
-            && now < range.high()
+    return range.low() + BucketRange.SMALLEST_SPAN < now && now < range.high()
         ? range.upTo(now)
         : range;
   }

@@ -155,14 +155,7 @@ final class TombstoneOverwhelmIT {
       Slice.After next = new Slice.After(ids.getFirst());
       boolean sawPartial = false;
       for (int i = 0; i < 60; i++) {
-        Page page;
-        try {
-          page = follower.page(next, 50);
-        } catch (WeirException e) {
-          // both reads failed; the next ones use smaller ranges
-          assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE);
-          continue;
-        }
+        Page page = follower.page(next, 50);
         sawPartial |= page.partial();
         next = page.newer().orElseThrow();
         assertThat(next.id().unixMillis()).isLessThanOrEqualTo(wall.millis());
@@ -188,14 +181,7 @@ final class TombstoneOverwhelmIT {
       deletedButTheFirst(reader, 2_000);
       boolean sawCut = false;
       for (int i = 0; i < 60; i++) {
-        Page page;
-        try {
-          page = reader.page(Slice.newest(), 50);
-        } catch (WeirException e) {
-          // both reads failed; the next ones use smaller ranges
-          assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE);
-          continue;
-        }
+        Page page = reader.page(Slice.newest(), 50);
         sawCut |= page.partial() && page.messages().isEmpty();
         assertThat(page.newer().orElseThrow().id().unixMillis())
             .isLessThanOrEqualTo(wall.millis() - settings.clockDrift().toMillis());
