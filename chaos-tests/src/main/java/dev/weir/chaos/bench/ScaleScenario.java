@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 
 /** Measures how a node's cost grows with channels, connections, ranges and members. */
@@ -28,7 +29,7 @@ final class ScaleScenario implements BenchScenario {
 
   @Override
   public int run(CommandContext context, BenchOptions options) throws IOException {
-    try (var setup = new SideBySideSetup(context, options)) {
+    try (var setup = new SideBySideSetup(context, options, Map.of("limits.connections", "20000"))) {
       // The measure is the node's cost per read, so every read must reach it.
       setup.client().setReadSharing(false);
       ReportBuilder report = setup.report("scale");

@@ -17,6 +17,7 @@ import dev.weir.node.cli.command.CommandContext;
 import dev.weir.node.embedded.CassandraMember;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -35,14 +36,6 @@ final class SideBySideSetup implements AutoCloseable {
   static final String DATABASE = "127.0.1.10";
   private static final BareDriver.Format FORMAT = BareDriver.Format.TWO;
 
-  /** The limits are high enough that the node accepts all callers on one connection. */
-  private static final Map<String, String> SETTINGS =
-      Map.of(
-          "database.format", Integer.toString(FORMAT.number()),
-          "limits.in-flight", "20000",
-          "limits.connection-in-flight", "20000",
-          "limits.connections", "20000");
-
   private final CommandContext context;
   private final BenchOptions options;
   private final BenchRegion region;
@@ -52,9 +45,17 @@ final class SideBySideSetup implements AutoCloseable {
 
   /** Starts the database, the node and both clients. Blocks until they are ready. */
   SideBySideSetup(CommandContext context, BenchOptions options) throws IOException {
+    this(context, options, Map.of());
+  }
+
+  /** The same, with settings in place of the node's defaults. */
+  SideBySideSetup(CommandContext context, BenchOptions options, Map<String, String> more)
+      throws IOException {
     this.context = context;
     this.options = options;
-    RegionPlan plan = RegionUnderLoad.plan(1, PORT, DATABASE).with(SETTINGS);
+    Map<String, String> settings = new HashMap<>(more);
+    settings.put("database.format", Integer.toString(FORMAT.number()));
+    RegionPlan plan = RegionUnderLoad.plan(1, PORT, DATABASE).with(settings);
     region = BenchRegion.start(plan, context, options);
     try {
       client = connect();
