@@ -15,6 +15,8 @@
     <bench.libraries>jmh-core,jopt-simple,commons-math3,grpc-api,grpc-context,grpc-core,grpc-netty-shaded,grpc-stub,grpc-util,perfmark-api,gson,guava,failureaccess,listenablefuture,j2objc-annotations,animal-sniffer-annotations,annotations</bench.libraries>
     <compiler.werror>-Xlint:-options</compiler.werror>
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
+    <!-- Every build puts the jars that ./weir runs here. -->
+    <launcher.jars>${project.basedir}/target</launcher.jars>
     <release.skip>true</release.skip>
     <!-- Most classes start a cluster. -->
     <test.it.parallelism>2</test.it.parallelism>
@@ -132,6 +134,13 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <outputDirectory>${launcher.jars}</outputDirectory>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
@@ -145,9 +154,9 @@
             <configuration>
               <target>
                 <delete>
-                  <fileset dir="${project.build.directory}" includes="*.jar .weir-built"/>
+                  <fileset dir="${launcher.jars}" includes="*.jar .weir-built"/>
                 </delete>
-                <delete dir="${project.build.directory}/lib"/>
+                <delete dir="${launcher.jars}/lib"/>
               </target>
             </configuration>
           </execution>
@@ -166,7 +175,7 @@
             </goals>
             <phase>prepare-package</phase>
             <configuration>
-              <outputDirectory>${project.build.directory}/lib</outputDirectory>
+              <outputDirectory>${launcher.jars}/lib</outputDirectory>
               <includeScope>runtime</includeScope>
               <excludeArtifactIds>${bench.libraries}</excludeArtifactIds>
             </configuration>
@@ -178,7 +187,7 @@
             </goals>
             <phase>prepare-package</phase>
             <configuration>
-              <outputDirectory>${project.build.directory}/lib/bench</outputDirectory>
+              <outputDirectory>${launcher.jars}/lib/bench</outputDirectory>
               <includeScope>runtime</includeScope>
               <includeArtifactIds>${bench.libraries}</includeArtifactIds>
             </configuration>

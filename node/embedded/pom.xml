@@ -11,7 +11,7 @@
   <name>Weir embedded database</name>
   <description>Runs Apache Cassandra as a child process, for demos, trials and tests</description>
   <properties>
-    <database.jars>${project.build.directory}/cassandra</database.jars>
+    <database.jars>${project.basedir}/target/cassandra</database.jars>
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
     <test.forks>1</test.forks>
     <test.jvm.arguments>${test.jvm.startup} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dweir.home=${project.basedir}/../..</test.jvm.arguments>
