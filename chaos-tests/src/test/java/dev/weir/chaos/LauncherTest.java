@@ -84,6 +84,7 @@ class LauncherTest {
     NAMED_BY_USERS.forEach(builder.environment()::remove);
     builder.environment().put("JAVA_HOME", jdk.toString());
     builder.environment().put("PATH", jdk.resolve("bin") + ":" + System.getenv("PATH"));
+    builder.environment().put("XDG_CACHE_HOME", directory.toString());
     builder.environment().putAll(environment);
     return builder.start();
   }
@@ -158,20 +159,23 @@ class LauncherTest {
   }
 
   @Test
-  void proxy_keepsOneClassArchive_whichBelongsToItsJars() throws Exception {
-    Map<String, String> cache = Map.of("XDG_CACHE_HOME", directory.toString());
-    String option =
-        run(cache, "proxy").stream().filter(word -> word.endsWith(".jsa")).findAny().orElseThrow();
-    Path archive = Files.writeString(Path.of(option.substring(option.indexOf('=') + 1)), "classes");
-    assertThat(run(cache, "proxy")).contains(option);
-    assertThat(archive).exists();
+  void startupCache_isTrainedIfMissing_andBelongsToItsJarsAndOptions() throws Exception {
+    String train = "-Dweir.startup-cache=";
+    String request =
+        run(Map.of(), "proxy").stream()
+            .filter(word -> word.startsWith(train))
+            .findAny()
+            .orElseThrow();
+    String use =
+        "-XX:AOTCache=" + Files.writeString(Path.of(request.substring(train.length())), "classes");
 
+    assertThat(run(Map.of(), "node")).contains(use).doesNotContain(request);
+    assertThat(run(Map.of("WEIR_HEAP", "40g"), "node")).doesNotContain(use);
     Files.writeString(
         Files.createDirectories(jar().resolveSibling("lib")).resolve("weir-node.jar"), "newer");
-    assertThat(run(cache, "proxy")).doesNotContain(option);
-    assertThat(archive).doesNotExist();
-    assertThat(run(Map.of("XDG_CACHE_HOME", "/dev/null"), "proxy"))
-        .noneMatch(word -> word.endsWith(".jsa"));
+    assertThat(run(Map.of(), "node")).doesNotContain(use, request);
+    assertThat(run(Map.of("CACHE_DIRECTORY", "/dev/null"), "node"))
+        .noneMatch(word -> word.endsWith(".aot"));
   }
 
   @Test

@@ -5,6 +5,8 @@ import dev.weir.chaos.bench.report.BenchReport;
 import dev.weir.chaos.bench.report.MeasuredRatio;
 import dev.weir.chaos.bench.report.ResultTable;
 import dev.weir.chaos.bench.report.Threshold;
+import dev.weir.chaos.cluster.ClusterTuning;
+import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
@@ -22,7 +24,7 @@ import java.util.stream.Stream;
 
 /**
  * Measures {@code weir demo} from the launcher's start until the load is answered in both regions.
- * The first start creates the data and the start-up caches, and has no target.
+ * The first start creates the data, and has no target.
  */
 final class DemoStartScenario implements BenchScenario {
 
@@ -43,6 +45,8 @@ final class DemoStartScenario implements BenchScenario {
       throws IOException, InterruptedException {
     Consumer<String> progress = BenchScenario.progress(context);
     Path data = BenchScenario.directory();
+    // These demos end before their own training does.
+    LocalCluster.train(ClusterTuning.SMALL, progress);
     List<List<Object>> rows = new ArrayList<>();
     List<Double> seconds = new ArrayList<>();
     for (int round = 0; round <= options.rounds().orElse(ROUNDS); round++) {

@@ -52,8 +52,8 @@ public record ClusterTuning(
           List.of("-Xms48m", "-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
 
   /**
-   * For measuring: a larger heap and the optimising compiler. Ignores the start-up cache's
-   * profiles, which come from an idle node and would keep the code slow.
+   * For measuring: a larger heap and the optimising compiler. Uses the start-up cache's profiles as
+   * the launcher does.
    */
   public static final ClusterTuning FAST =
       new ClusterTuning(
@@ -63,7 +63,8 @@ public record ClusterTuning(
               "-Xmx512m",
               "-XX:MaxTenuringThreshold=1",
               "-XX:+UnlockDiagnosticVMOptions",
-              "-XX:-AOTReplayTraining"));
+              "-XX:Tier0ProfileDelayFactor=1",
+              "-XX:Tier2ProfileDelayFactor=1"));
 
   public ClusterTuning {
     nodeJvm = List.copyOf(nodeJvm);

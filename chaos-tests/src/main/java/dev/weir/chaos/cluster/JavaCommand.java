@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Builds the command line that runs a main class with this process's JDK. */
 public final class JavaCommand {
@@ -46,11 +47,14 @@ public final class JavaCommand {
       List<String> flags, String classPath, String main, List<String> arguments) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(flags);
-    command.addAll(ALWAYS);
-    command.addAll(HUGE_PAGES);
+    command.addAll(allFlags(flags));
     command.addAll(List.of("-cp", classPath, main));
     command.addAll(arguments);
     return command;
+  }
+
+  /** Returns these flags, and those that every command gets. */
+  static List<String> allFlags(List<String> flags) {
+    return Stream.of(flags, ALWAYS, HUGE_PAGES).flatMap(List::stream).toList();
   }
 }

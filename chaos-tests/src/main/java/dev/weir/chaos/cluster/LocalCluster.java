@@ -2,17 +2,16 @@ package dev.weir.chaos.cluster;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.embedded.CacheTraining;
 import dev.weir.node.embedded.CassandraInstallation;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.EmbeddedCassandra;
-import dev.weir.node.embedded.StartupCacheFile;
 import dev.weir.node.foundation.text.FileErrors;
 import dev.weir.topology.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,9 +19,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A multi-region cluster of processes on this machine. Each region has a data centre of the
@@ -54,6 +55,13 @@ public final class LocalCluster implements AutoCloseable {
     this.faults = new ClusterFaults(this, regions, database);
   }
 
+  /** Trains the missing start-up caches, then acts like {@link #startWithoutTraining}. */
+  public static LocalCluster start(
+      List<RegionPlan> regions, ClusterTuning tuning, Path directory, Consumer<String> progress) {
+    train(tuning, progress);
+    return startWithoutTraining(regions, tuning, directory, progress);
+  }
+
   /**
    * Starts the databases and the nodes, and blocks until all are ready. If this build has run on
    * the data before, the nodes start beside the databases. Otherwise they start afterwards, because
@@ -62,19 +70,19 @@ public final class LocalCluster implements AutoCloseable {
    * @param directory holds data, configuration and logs; a later start reuses the data
    * @param progress receives short progress messages
    */
-  public static LocalCluster start(
+  public static LocalCluster startWithoutTraining(
       List<RegionPlan> regions, ClusterTuning tuning, Path directory, Consumer<String> progress) {
     LocalCluster cluster = launchDatabases(regions, tuning, directory, progress);
     return cluster.closeOnFailure(() -> {
       var mark = new SchemaMark(cluster.database.spec(), cluster.java.cache());
-      if (mark.isSet() && !cluster.java.isUntrained()) {
+      if (mark.isSet()) {
         // A node must not give up while its database may still start.
         String wait = tuning.database().startLimit().toSeconds() + "s";
         cluster.launchNodes(Map.of("database.wait", wait), progress);
         cluster.database.awaitReady();
         cluster.awaitNodes();
       } else {
-        cluster.awaitDatabases(progress);
+        cluster.database.awaitReady();
         cluster.startNodes(progress);
         mark.set();
       }
@@ -84,8 +92,9 @@ public final class LocalCluster implements AutoCloseable {
   /** Starts only the databases. Call {@link #startNodes} next. */
   public static LocalCluster startDatabases(
       List<RegionPlan> regions, ClusterTuning tuning, Path directory, Consumer<String> progress) {
+    train(tuning, progress);
     LocalCluster cluster = launchDatabases(regions, tuning, directory, progress);
-    return cluster.closeOnFailure(() -> cluster.awaitDatabases(progress));
+    return cluster.closeOnFailure(cluster.database::awaitReady);
   }
 
   private static LocalCluster launchDatabases(
@@ -94,16 +103,9 @@ public final class LocalCluster implements AutoCloseable {
     List<CassandraMember> members =
         regions.stream().flatMap(region -> region.databaseMembers().stream()).toList();
     var spec = new DatabaseSpec("weir", members, directory.resolve("databases"), tuning.database());
-    EmbeddedCassandra database = EmbeddedCassandra.launch(spec, CassandraInstallation.located());
+    EmbeddedCassandra database =
+        EmbeddedCassandra.launchWithoutTraining(spec, CassandraInstallation.located());
     return new LocalCluster(regions, tuning, directory, database);
-  }
-
-  private void awaitDatabases(Consumer<String> progress) {
-    database.awaitReady();
-    // The clusters of one process share the cache, so a second one waits for the result.
-    synchronized (LocalCluster.class) {
-      train(progress);
-    }
   }
 
   private LocalCluster closeOnFailure(Runnable steps) {
@@ -116,43 +118,21 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  /**
-   * Trains the nodes' start-up cache once per build, by starting and stopping an extra node. A
-   * failure only slows down later starts.
-   */
-  private void train(Consumer<String> progress) {
-    if (!java.isUntrained()) {
-      return;
-    }
-    progress.accept("training the nodes' start-up cache, once for each build");
-    RegionPlan region = regions.getFirst();
-    NodePlan trainee = NodePlan.local("pupil", region.nodes().getFirst().listen().port());
-    Path cache = java.cache();
-    Path unfinished = file("training", cache.getFileName().toString());
-    List<String> arguments = arguments(region, trainee, Map.of());
-    NodeProcess process =
-        NodeProcess.launch(
-            trainee,
-            java.training(unfinished, arguments),
-            Map.of(),
-            file("logs", trainee.id() + ".log"));
-    boolean started = false;
-    try {
-      process.awaitReady(READY_LIMIT);
-      started = true;
-      process.requestStop();
-      process.awaitEnd(READY_LIMIT);
-      Files.createDirectories(cache.getParent());
-      Files.move(unfinished, cache, StandardCopyOption.REPLACE_EXISTING);
-      new StartupCacheFile(cache).deleteOlderGenerations();
-    } catch (IOException | WeirException e) {
-      progress.accept("no start-up cache");
-      // A node that exits at start-up, for example on a taken port, is not a training failure.
-      if (started || process.isAlive()) {
-        new StartupCacheFile(cache).trainingFailed(e);
-      }
-    } finally {
-      process.kill();
+  /** Returns the trainings of the start-up caches that the nodes and the databases lack. */
+  public static List<CacheTraining> missingCaches(ClusterTuning tuning) {
+    return Stream.of(
+            new NodeCommandLine(tuning.nodeJvm()).training(),
+            EmbeddedCassandra.training(CassandraInstallation.located()))
+        .flatMap(Optional::stream)
+        .filter(CacheTraining::isNeeded)
+        .toList();
+  }
+
+  /** Trains the missing caches. Blocks. */
+  public static void train(ClusterTuning tuning, Consumer<String> progress) {
+    for (CacheTraining training : missingCaches(tuning)) {
+      progress.accept("training a start-up cache, once for each build");
+      training.run();
     }
   }
 

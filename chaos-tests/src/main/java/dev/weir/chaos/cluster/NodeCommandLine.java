@@ -2,8 +2,9 @@ package dev.weir.chaos.cluster;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.cli.NodeTraining;
 import dev.weir.node.cli.command.WeirHome;
-import dev.weir.node.embedded.StartupCacheFile;
+import dev.weir.node.embedded.CacheTraining;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -11,11 +12,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -42,8 +43,11 @@ final class NodeCommandLine {
     this.jvm = List.copyOf(jvm);
     String own = System.getProperty("java.class.path");
     List<String> jars =
-        Arrays.stream(own.split(File.pathSeparator)).filter(each -> each.endsWith(JARS)).toList();
-    // The cache works only with jars, and nodes need no test classes.
+        Arrays.stream(own.split(File.pathSeparator))
+            .filter(each -> each.endsWith(JARS) && !each.matches(".*/bench/[^/]*"))
+            .map(each -> Path.of(each).toAbsolutePath().toString())
+            .toList();
+    // The cache works only with jars, and nodes need no test classes or benchmark libraries.
     onlyJars =
         Stream.of("weir-node-", "weir-cli-")
             .allMatch(name ->
@@ -88,14 +92,11 @@ final class NodeCommandLine {
     return java(jars + File.separator + "*", List.of(), arguments);
   }
 
-  /** Returns the command of a training run, which writes the cache to {@code output} on exit. */
-  List<String> training(Path output, List<String> arguments) {
-    return java(classPath, List.of("-XX:AOTCacheOutput=" + output), arguments);
-  }
-
-  /** Whether a cache is possible but missing. */
-  boolean isUntrained() {
-    return onlyJars && new StartupCacheFile(cache()).needsTraining(InstantSource.system());
+  /** Returns the training of the cache; empty if the class path allows no cache. */
+  Optional<CacheTraining> training() {
+    return onlyJars
+        ? Optional.of(NodeTraining.of(cache(), JavaCommand.allFlags(jvm), classPath))
+        : Optional.empty();
   }
 
   private List<String> java(String jars, List<String> more, List<String> arguments) {

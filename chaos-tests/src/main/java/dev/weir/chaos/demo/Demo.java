@@ -56,7 +56,7 @@ final class Demo implements AutoCloseable {
       Consumer<String> progress) {
     long begun = ticker.nanos();
     LocalCluster cluster =
-        LocalCluster.start(
+        LocalCluster.startWithoutTraining(
             topology.regions(), tuning.withNodeJvm(topology.nodeJvm()), directory, progress);
     Demo demo = new Demo(ticker, cluster, topology);
     try {

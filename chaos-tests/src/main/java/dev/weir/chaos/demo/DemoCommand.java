@@ -1,12 +1,14 @@
 package dev.weir.chaos.demo;
 
 import dev.weir.chaos.cluster.ClusterTuning;
+import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.messages.Ticker;
 import dev.weir.node.cli.command.CliCommand;
 import dev.weir.node.cli.command.CommandContext;
 import dev.weir.node.cli.command.ExitStatus;
 import dev.weir.node.cli.command.Output;
 import dev.weir.node.cli.command.WeirHome;
+import dev.weir.node.embedded.CacheTraining;
 import dev.weir.node.embedded.DatabaseException;
 import dev.weir.node.embedded.DatabaseException.Reason;
 import dev.weir.node.operations.logging.LogFormat;
@@ -33,7 +35,7 @@ import picocli.CommandLine.Option;
       "",
       "On a terminal, a prompt takes commands: storm shows coalescing, and kill eu-db a failover.",
       "",
-      "The first run takes longer, because it builds start-up caches.",
+      "The first run trains start-up caches in the background, which shorten later starts.",
     },
     footer = {
       "  weir demo                                    a prompt; without a terminal, until Ctrl-C",
@@ -111,7 +113,8 @@ public final class DemoCommand implements CliCommand {
     Thread main = Thread.currentThread();
     try (var _ = context.onInterrupt(main::interrupt);
         DemoTopology topology = topology(context.ticker());
-        Demo demo = start(context, topology)) {
+        Demo demo = start(context, topology);
+        var _ = CacheTraining.inBackground(LocalCluster.missingCaches(ClusterTuning.SMALL))) {
       introduce(output, demo);
       boolean prompts = prompt || (context.isInteractive() && duration == null);
       watch(context, demo, prompts);
@@ -139,7 +142,7 @@ public final class DemoCommand implements CliCommand {
   private Demo start(CommandContext context, DemoTopology topology) {
     Path directory = data != null ? data : defaultDirectory(context);
     if (Files.notExists(directory)) {
-      context.output().note("  the first start creates the databases, and takes a minute or two");
+      context.output().note("  the first start creates the databases, and takes about a minute");
     }
     try (StartProgress progress = new StartProgress(context.output(), context.ticker())) {
       return Demo.start(

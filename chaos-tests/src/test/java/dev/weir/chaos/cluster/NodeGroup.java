@@ -1,11 +1,10 @@
 package dev.weir.chaos.cluster;
 
-import dev.weir.node.embedded.StartupCacheFile;
+import dev.weir.node.embedded.CacheTraining;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,22 +41,14 @@ public final class NodeGroup implements AutoCloseable {
     return region.nodes();
   }
 
-  /** Runs one node until it is ready. That creates the schema, and the nodes' start-up cache. */
+  /** Trains the nodes' start-up cache, and runs one node until it has created the schema. */
   public void train() throws IOException {
+    java.training().ifPresent(CacheTraining::run);
     NodePlan node = region.nodes().getFirst();
-    Path unfinished = directory.resolve("node.aot");
-    boolean trains = java.isUntrained();
-    List<String> arguments = arguments(node);
-    NodeProcess process =
-        launch(node, trains ? java.training(unfinished, arguments) : java.command(arguments));
+    NodeProcess process = launch(node, java.command(arguments(node)));
     process.awaitReady(READY_LIMIT);
     process.requestStop();
     process.awaitEnd(READY_LIMIT);
-    if (Files.exists(unfinished)) {
-      Files.createDirectories(java.cache().getParent());
-      Files.move(unfinished, java.cache(), StandardCopyOption.REPLACE_EXISTING);
-      new StartupCacheFile(java.cache()).deleteOlderGenerations();
-    }
   }
 
   /** Starts the nodes that are not running. */

@@ -1,6 +1,7 @@
 package dev.weir.chaos.demo;
 
 import dev.weir.chaos.cluster.ClusterTuning;
+import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.chaos.cluster.RegionPlan;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -48,6 +49,7 @@ public final class SharedDemo implements AutoCloseable {
 
   private SharedDemo() {
     try {
+      LocalCluster.train(ClusterTuning.SMALL, _ -> {});
       demo =
           Demo.start(
               topology,

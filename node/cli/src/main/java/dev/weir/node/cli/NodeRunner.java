@@ -6,6 +6,7 @@ import dev.weir.node.cli.command.CommandContext;
 import dev.weir.node.cli.command.ExitStatus;
 import dev.weir.node.cli.command.Output;
 import dev.weir.node.config.NodeConfig;
+import dev.weir.node.embedded.CacheTraining;
 import dev.weir.node.operations.logging.LogSetup;
 import dev.weir.node.systemd.SystemdNotifier;
 import java.io.IOException;
@@ -111,7 +112,9 @@ final class NodeRunner {
     systemd.ready(
         "serving clients at "
             + (config.isProxy() ? node.cqlAddress().orElseThrow() : node.address()));
-    stop.await();
+    try (var _ = CacheTraining.inBackground(NodeTraining.ofProcess().stream().toList())) {
+      stop.await();
+    }
     log.info("stopping, after the requests in flight");
     systemd.stopping(config.longestDrain());
   }

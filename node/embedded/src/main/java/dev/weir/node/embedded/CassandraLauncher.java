@@ -1,5 +1,6 @@
 package dev.weir.node.embedded;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +10,7 @@ import java.util.Optional;
  * The command line that starts a member, which is one node of the embedded Cassandra.
  *
  * @param jar see {@link LauncherJar}
- * @param startupCache see {@link StartupCache}; the JVM ignores one that does not fit it
+ * @param startupCache see {@link StartupCache}; used once it exists
  * @param java11 see {@link CassandraInstallation}
  */
 record CassandraLauncher(Path jar, Optional<Path> startupCache, Optional<Path> java11) {
@@ -17,7 +18,7 @@ record CassandraLauncher(Path jar, Optional<Path> startupCache, Optional<Path> j
     this(jar, startupCache, Optional.empty());
   }
 
-  List<String> command(MemberDirectory directory, DatabaseTuning tuning, List<String> more) {
+  List<String> command(MemberDirectory directory, DatabaseTuning tuning) {
     List<String> command = new ArrayList<>();
     command.add(
         java11.orElse(Path.of(System.getProperty("java.home"))).resolve("bin/java").toString());
@@ -35,8 +36,7 @@ record CassandraLauncher(Path jar, Optional<Path> startupCache, Optional<Path> j
     // An exit is easier to diagnose than a database that half works.
     command.add("-XX:+ExitOnOutOfMemoryError");
     command.add("-XX:ErrorFile=" + directory.logs().resolve("hs_err.log"));
-    startupCache.ifPresent(cache -> command.add("-XX:AOTCache=" + cache));
-    command.addAll(more);
+    startupCache.filter(Files::exists).ifPresent(cache -> command.add("-XX:AOTCache=" + cache));
     command.add("-Dcassandra.config=" + directory.conf("cassandra.yaml").toUri());
     command.add(
         "-Dcassandra-rackdc.properties=" + directory.conf("cassandra-rackdc.properties").toUri());

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +55,19 @@ public final class EmbeddedCassandra implements AutoCloseable {
 
   /** Like {@link #start}, but returns while the members start. Call {@link #awaitReady} next. */
   public static EmbeddedCassandra launch(DatabaseSpec spec, CassandraInstallation installation) {
-    var database = new EmbeddedCassandra(spec, StartupCache.provide(installation));
+    training(installation).ifPresent(CacheTraining::run);
+    return launchWithoutTraining(spec, installation);
+  }
+
+  /** Returns the training of the members' start-up cache; empty if their JDK has no such cache. */
+  public static Optional<CacheTraining> training(CassandraInstallation installation) {
+    return StartupCache.training(StartupCache.launcher(installation));
+  }
+
+  /** Like {@link #launch}, but leaves the {@link #training} to the caller. */
+  public static EmbeddedCassandra launchWithoutTraining(
+      DatabaseSpec spec, CassandraInstallation installation) {
+    var database = new EmbeddedCassandra(spec, StartupCache.launcher(installation));
     spec.members().forEach(database::requireFree);
     database.killOnFailure(() -> spec.members().forEach(database::launch));
     return database;
@@ -149,7 +162,7 @@ public final class EmbeddedCassandra implements AutoCloseable {
   private void launch(CassandraMember member) {
     MemberDirectory directory = directory(member);
     directory.configure(spec, member);
-    List<String> command = launcher.command(directory, spec.tuning(), List.of());
+    List<String> command = launcher.command(directory, spec.tuning());
     processes.put(member.name(), MemberProcess.launch(member, directory, command));
     LOG.info(
         "starting database member {} on {}:{}, files in {}",

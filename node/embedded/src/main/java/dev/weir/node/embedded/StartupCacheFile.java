@@ -29,7 +29,7 @@ public record StartupCacheFile(Path path) {
   private static final Duration RETRY_AFTER = Duration.ofDays(1);
 
   /** Whether the cache is missing, and no training has failed within a day. */
-  public boolean needsTraining(InstantSource wall) {
+  boolean needsTraining(InstantSource wall) {
     if (Files.exists(path)) {
       return false;
     }
@@ -41,7 +41,7 @@ public record StartupCacheFile(Path path) {
   }
 
   /** Records that the training failed, unless this thread was interrupted. */
-  public void trainingFailed(Exception cause) {
+  void trainingFailed(Exception cause) {
     if (Thread.currentThread().isInterrupted()) {
       return;
     }
@@ -57,7 +57,7 @@ public record StartupCacheFile(Path path) {
   }
 
   /** Deletes the directory's older caches, and the jars of the same names. */
-  public void deleteOlderGenerations() throws IOException {
+  void deleteOlderGenerations() throws IOException {
     try (Stream<Path> files = Files.list(path.getParent())) {
       List<Path> older =
           files

@@ -28,11 +28,12 @@ final class StartupCacheIT {
       Files.setLastModifiedTime(generation, FileTime.fromMillis(old));
       Files.writeString(cache.resolve("cassandra-" + old + ".jar"), "");
     }
-    var other = CompletableFuture.supplyAsync(() -> StartupCache.provide(installation));
+    CassandraLauncher launcher = StartupCache.launcher(installation);
+    CacheTraining training = StartupCache.training(launcher).orElseThrow();
+    var other = CompletableFuture.runAsync(training::run);
+    training.run();
+    other.get();
 
-    CassandraLauncher launcher = StartupCache.provide(installation);
-
-    assertThat(other.get()).isEqualTo(launcher);
     Optional<Path> trained = launcher.startupCache();
     assertThat(trained).isPresent();
     assertThat(Files.size(trained.orElseThrow())).isGreaterThan(WHOLE_CACHE_BYTES);
@@ -45,7 +46,8 @@ final class StartupCacheIT {
               "cassandra-3.jar",
               trained.orElseThrow().getFileName().toString(),
               launcher.jar().getFileName().toString(),
-              "lock");
+              "lock",
+              "training.lock");
     }
   }
 }

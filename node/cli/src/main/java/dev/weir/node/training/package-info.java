@@ -1,0 +1,10 @@
+/**
+ * The database and the load of the process that trains a node's start-up cache.
+ *
+ * <p>Start at {@code TrainingLoad}. Each connection has a thread and a blocking socket, because a
+ * second user of Netty would distort the proxy's method profiles.
+ */
+@NullMarked
+package dev.weir.node.training;
+
+import org.jspecify.annotations.NullMarked;
