@@ -29,7 +29,8 @@ public final class BlockingTasks {
     }
   }
 
-  private static void join(CompletableFuture<Void> task) {
+  /** Waits for a task, and throws its own exception. */
+  public static void join(CompletableFuture<Void> task) {
     try {
       task.join();
     } catch (CompletionException e) {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -28,6 +29,10 @@ final class Demo implements AutoCloseable {
   private final RegionSummaries summaries;
   private final EventLog events = new EventLog();
   private final ControlSocket control;
+
+  /** The driver takes seconds to connect. Only faults and users of {@link #cql()} wait for it. */
+  private volatile CompletableFuture<Void> cqlStart = CompletableFuture.completedFuture(null);
+
   private volatile boolean closed;
   private long startedMillis;
   private long loadBegunNanos;
@@ -61,11 +66,7 @@ final class Demo implements AutoCloseable {
     Demo demo = new Demo(ticker, cluster, topology);
     try {
       if (rate.isEmpty() || rate.getAsInt() > 0) {
-        BlockingTasks.both(
-            demo.cql::prepare, () -> demo.load.start(topology.regions(), rate, progress));
-        if (!Thread.currentThread().isInterrupted()) {
-          demo.cql.start();
-        }
+        demo.startLoad(rate, progress);
       }
     } catch (RuntimeException e) {
       demo.close();
@@ -74,6 +75,19 @@ final class Demo implements AutoCloseable {
     demo.startedMillis = demo.millisSince(begun);
     demo.loadBegunNanos = ticker.nanos();
     return demo;
+  }
+
+  private void startLoad(OptionalInt usersRate, Consumer<String> progress) {
+    var fitted = new FittedRate(directory().resolve("rate"));
+    OptionalInt rate = usersRate.isPresent() ? usersRate : fitted.read();
+    BlockingTasks.both(cql::tryRepair, () -> load.start(regions(), rate, progress));
+    if (Thread.currentThread().isInterrupted()) {
+      return;
+    }
+    if (rate.isEmpty()) {
+      fitted.write(load.rate());
+    }
+    cqlStart = CompletableFuture.runAsync(cql::start, BlockingTasks.THREADS);
   }
 
   /** Returns how long the start took. */
@@ -98,6 +112,7 @@ final class Demo implements AutoCloseable {
     if (closed) {
       return;
     }
+    BlockingTasks.join(cqlStart);
     events.append(new Event(now, who, command.word()));
     summaries.during(command, () -> apply(command));
   }
@@ -124,6 +139,7 @@ final class Demo implements AutoCloseable {
   }
 
   DemoCql cql() {
+    BlockingTasks.join(cqlStart);
     return cql;
   }
 
@@ -138,7 +154,7 @@ final class Demo implements AutoCloseable {
   /** Stops the load, waits for the requests in flight, and returns the totals. */
   DemoReport report() {
     return new DemoReport(
-        startedMillis, millisSince(loadBegunNanos) / 1_000.0, load.stop(), cql.totals());
+        startedMillis, millisSince(loadBegunNanos) / 1_000.0, load.stop(), cql().totals());
   }
 
   private long millisSince(long nanos) {
@@ -150,6 +166,7 @@ final class Demo implements AutoCloseable {
     if (!closed) {
       closed = true;
       load.close();
+      cqlStart.exceptionally(_ -> null).join();
       cql.close();
       control.close();
       faults.close();

@@ -49,8 +49,8 @@ final class DemoCql implements AutoCloseable {
     this.ticker = ticker;
   }
 
-  /** Connects, and creates the tables. */
-  synchronized void prepare() {
+  /** Connects, creates the tables and starts the load. */
+  synchronized void start() {
     CqlApplication connected = Eventually.untilAvailable(LIMIT, this::connect, ticker);
     application = connected;
     load =
@@ -62,6 +62,8 @@ final class DemoCql implements AutoCloseable {
               return new CqlLoad(connected, ticker.nanos(), this::count, Long.MAX_VALUE, ticker);
             },
             ticker);
+    load.startWriters(1, THINK);
+    load.startReaders(2, THINK);
   }
 
   private void count(CqlCall call) {
@@ -71,15 +73,13 @@ final class DemoCql implements AutoCloseable {
     totals.updateAndGet(sum -> sum.plus(call));
   }
 
-  /** Starts the prepared load. Repairs first, because the last demo may have ended in an outage. */
-  synchronized void start() {
+  /** Repairs if it can, because the last demo may have ended in an outage. */
+  void tryRepair() {
     try {
       repair();
     } catch (WeirException _) {
       // The region serves anyway, and the status says what is left to do.
     }
-    Objects.requireNonNull(load).startWriters(1, THINK);
-    load.startReaders(2, THINK);
   }
 
   private CqlApplication connect() {

@@ -23,7 +23,6 @@ import java.util.function.Consumer;
 /** The demo's callers: a client and a chat load in each region. Sends nothing until started. */
 final class DemoLoad implements AutoCloseable {
 
-  private static final Duration SECOND = Duration.ofSeconds(1);
   private static final Duration FIRST_ANSWER = Duration.ofMinutes(1);
 
   /** Far below the 350 ms at which a database counts as slow. */
@@ -50,9 +49,7 @@ final class DemoLoad implements AutoCloseable {
         fixedRate.isPresent() ? "warming up" : "warming up, and fitting the load to this machine");
     regions.forEach(region -> connect(region, regions));
     // An interrupt ends the ramp at once, and the caller's next wait sees it.
-    rate =
-        LoadRamp.run(
-            fixedRate, each -> Thread.currentThread().isInterrupted() || isCalmSecond(each));
+    rate = LoadRamp.run(fixedRate, each -> Thread.currentThread().isInterrupted() || isCalm(each));
     send(rate);
   }
 
@@ -81,17 +78,17 @@ final class DemoLoad implements AutoCloseable {
   }
 
   /** Stops sending as soon as requests pile up, before a queue can open a breaker. */
-  private boolean isCalmSecond(int requestsPerSecond) {
+  private boolean isCalm(int requestsPerSecond) {
     long begun = ticker.nanos();
     double backlog = requestsPerSecond * CALM_P99_MILLIS / 1_000;
     send(requestsPerSecond);
     boolean piledUp =
         Eventually.holdsWithin(
-            SECOND,
+            LoadRamp.PROBE,
             () -> loads.values().stream().anyMatch(load -> load.inFlight() > backlog),
             ticker);
     LoadStats all = stop();
-    Eventually.sleep(SECOND.minusNanos(ticker.nanos() - begun), ticker);
+    Eventually.sleep(LoadRamp.PROBE.minusNanos(ticker.nanos() - begun), ticker);
     return !piledUp
         && all.errors() == 0
         && all.readMillis(99) < CALM_P99_MILLIS

@@ -1,5 +1,6 @@
 package dev.weir.chaos.demo;
 
+import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.function.IntPredicate;
 
@@ -15,10 +16,13 @@ final class LoadRamp {
   /** After a fault, one database serves both regions while the other starts on the same CPUs. */
   private static final int HEADROOM = 4;
 
-  /** Cold code needs a few seconds at each rate. */
-  private static final int STEP_SECONDS = 3;
+  /** How long one probe runs the load. */
+  static final Duration PROBE = Duration.ofMillis(250);
 
-  private static final int SETTLE_SECONDS = 20;
+  /** Cold code needs a few probes at each rate. */
+  private static final int STEP_PROBES = 4;
+
+  private static final int SETTLE_PROBES = 80;
 
   private LoadRamp() {}
 
@@ -26,26 +30,26 @@ final class LoadRamp {
    * Doubles the load while it stays calm, and returns the rate for the demo.
    *
    * @param fixedRate the user's rate, which is returned whether it is calm or not
-   * @param isCalmSecond runs the load at a rate for one second
+   * @param isCalm runs the load at a rate for one {@link #PROBE}
    */
-  static int run(OptionalInt fixedRate, IntPredicate isCalmSecond) {
+  static int run(OptionalInt fixedRate, IntPredicate isCalm) {
     int highest = fixedRate.orElse(HEADROOM * MAX_RATE);
     int carried = Math.min(MIN_RATE, highest);
-    if (!becomesCalm(carried, SETTLE_SECONDS, isCalmSecond)) {
+    if (!becomesCalm(carried, SETTLE_PROBES, isCalm)) {
       return fixedRate.orElse(MIN_RATE);
     }
-    while (2 * carried <= highest && becomesCalm(2 * carried, STEP_SECONDS, isCalmSecond)) {
+    while (2 * carried <= highest && becomesCalm(2 * carried, STEP_PROBES, isCalm)) {
       carried *= 2;
     }
     int rate = fixedRate.orElse(Math.max(MIN_RATE, carried / HEADROOM));
     // The last step may have left queues behind.
-    var _ = becomesCalm(rate, SETTLE_SECONDS, isCalmSecond);
+    var _ = becomesCalm(rate, SETTLE_PROBES, isCalm);
     return rate;
   }
 
-  private static boolean becomesCalm(int rate, int seconds, IntPredicate isCalmSecond) {
-    for (int second = 0; second < seconds; second++) {
-      if (isCalmSecond.test(rate)) {
+  private static boolean becomesCalm(int rate, int probes, IntPredicate isCalm) {
+    for (int probe = 0; probe < probes; probe++) {
+      if (isCalm.test(rate)) {
         return true;
       }
     }
