@@ -30,7 +30,7 @@ final class Demo implements AutoCloseable {
   private final EventLog events = new EventLog();
   private final ControlSocket control;
 
-  /** The driver takes seconds to connect. Only faults and users of {@link #cql()} wait for it. */
+  /** The driver takes seconds to connect, so the demo does not wait for it. */
   private volatile CompletableFuture<Void> cqlStart = CompletableFuture.completedFuture(null);
 
   private volatile boolean closed;
@@ -112,7 +112,7 @@ final class Demo implements AutoCloseable {
     if (closed) {
       return;
     }
-    BlockingTasks.join(cqlStart);
+    awaitCql();
     events.append(new Event(now, who, command.word()));
     summaries.during(command, () -> apply(command));
   }
@@ -138,8 +138,13 @@ final class Demo implements AutoCloseable {
     return load;
   }
 
-  DemoCql cql() {
+  /** Blocks until the CQL application runs, and throws if it could not start. */
+  void awaitCql() {
     BlockingTasks.join(cqlStart);
+  }
+
+  DemoCql cql() {
+    awaitCql();
     return cql;
   }
 

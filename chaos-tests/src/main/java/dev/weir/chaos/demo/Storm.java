@@ -87,6 +87,7 @@ final class Storm {
    * Prepares a storm in the first region whose database answers. Each side runs for {@code length}.
    */
   Storm(Demo demo, Duration length, Ticker ticker) {
+    demo.awaitCql();
     this.region =
         demo.regions().stream()
             .filter(CqlPing::answers)

@@ -101,7 +101,9 @@ public final class NodeTraining {
       TrainingLoad.run(port, requests);
       loadNodeClasses();
       System.out.println(CacheTraining.READY);
-    } catch (IOException | InterruptedException | URISyntaxException | ClassNotFoundException e) {
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    } catch (IOException | URISyntaxException | ClassNotFoundException | LinkageError e) {
       System.err.println(e);
       Runtime.getRuntime().halt(1);
     }
