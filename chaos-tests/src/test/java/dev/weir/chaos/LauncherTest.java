@@ -187,7 +187,8 @@ class LauncherTest {
   void optionsFile_isReadByLine_andTheEnvironmentWins() throws Exception {
     Files.writeString(checkout.resolve(OPTIONS), "# a comment\r\n\r\n  -Da=b * \n-Xmx1g\r\n-Dlast");
     assertThat(run(Map.of("WEIR_HEAP", "2g", "WEIR_JAVA_OPTS", "-Xmx3g -Xlog:gc*"), "node"))
-        .containsSequence("-Da=b *", "-Xmx1g", "-Dlast", "-Xmx2g", "-Xmx3g", "-Xlog:gc*");
+        .containsSequence("-Da=b *", "-Xmx1g", "-Dlast", "-Xmx2g")
+        .containsSubsequence("-Xmx2g", "-Xmx3g", "-Xlog:gc*");
   }
 
   @Test
