@@ -119,7 +119,7 @@ final class NodeAdvice {
         .flatMap(expiry -> HealthFindings.certificate(reporter(), expiry, ground.wall().instant()));
   }
 
-  /** Returns this node's own findings. One thread calls this once a second. */
+  /** Returns this node's own findings. One thread calls this for each sample. */
   List<Advice> findings() {
     return findings.current();
   }

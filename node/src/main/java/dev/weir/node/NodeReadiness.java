@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 final class NodeReadiness {
   /**
    * An event loop that is unresponsive for this long makes the node not ready. Each tick of the
-   * telemetry runs the checks, and so starts a measurement.
+   * telemetry runs the checks, and so starts a measurement. An idle node ticks more rarely.
    */
   private static final Duration BLOCKED = Duration.ofMillis(600);
 

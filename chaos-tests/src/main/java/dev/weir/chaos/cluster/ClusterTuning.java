@@ -59,8 +59,8 @@ public record ClusterTuning(
       new ClusterTuning(
           DatabaseTuning.DEFAULT.forBenchmarks(BENCH_DATABASE_MEGABYTES),
           List.of(
-              "-Xms512m",
               "-Xmx512m",
+              "-XX:-G1UseAdaptiveIHOP",
               "-XX:MaxTenuringThreshold=1",
               "-XX:+UnlockDiagnosticVMOptions",
               "-XX:Tier0ProfileDelayFactor=1",

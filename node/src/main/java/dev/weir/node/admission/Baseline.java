@@ -30,9 +30,7 @@ final class Baseline {
     return lowestNanos;
   }
 
-  /**
-   * After each median it takes no samples for a moment, so that busy event loops seldom write here.
-   */
+  /** Ignores samples for 5 ms after each median, so that busy event loops seldom write here. */
   void add(long tookNanos, long nowNanos) {
     if (lowestNanos != 0 && nowNanos - medianNanos < Sample.JITTER_NANOS) {
       return;

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits unanswered requests to the database and to other nodes. Reads that wait for a coalesced
@@ -72,24 +73,27 @@ public final class InFlightLimitHandler implements RequestHandler, SharedStage {
       rest.accept(reply);
       return;
     }
-    boolean isNative = work.port() == Port.NATIVE;
-    if (statements.exceeds(statementsBeside(add(isNative, 1)))) {
-      add(isNative, -1);
+    StripedUsage.Stripe stripe = work.port() == Port.NATIVE ? null : statements.own();
+    if (statements.exceeds(statementsBeside(add(stripe, 1)))) {
+      add(stripe, -1);
       reply.accept(null, refusal());
       return;
     }
     rest.accept((answer, failure) -> {
-      add(isNative, -1);
+      add(stripe, -1);
       reply.accept(answer, failure);
     });
   }
 
-  /** Returns the number of native requests. */
-  private int add(boolean isNative, int change) {
-    if (isNative) {
+  /**
+   * Counts a statement in its stripe, or else a native request. Returns the number of native
+   * requests.
+   */
+  private int add(StripedUsage.@Nullable Stripe stripe, int change) {
+    if (stripe == null) {
       return inFlight.addAndGet(change);
     }
-    statements.add(change);
+    stripe.add(change);
     return inFlight.get();
   }
 

@@ -366,7 +366,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     boolean loginRefused = denied || (errorCode != Frame.NONE && upstream.isRejected());
     request.end(
         loginRefused ? CqlFailures.LOGIN_REFUSED : CqlFailures.of(answer, request.kind()),
-        context.ticker().nanos(),
+        context.ticker().exact().nanos(),
         context.observers());
   }
 

@@ -113,7 +113,7 @@ final class StatementRouter {
             protect(() -> caller, forwarded)));
   }
 
-  /** A longer read is not coalesced, because its key would hold a second copy of it. */
+  /** A longer read is not coalesced, because its key would keep it in memory beyond its answer. */
   private static final int MAX_COALESCED_BYTES = 64 * 1024;
 
   @FunctionalInterface

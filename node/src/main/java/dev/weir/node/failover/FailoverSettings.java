@@ -42,7 +42,9 @@ public record FailoverSettings(
                   + " to another region.");
   private static final ConfigKey<Duration> PROBE_EVERY =
       KEYS.duration("failover.probe-every", "150ms", "10ms", "10s")
-          .help("The interval between probes of the database; at least 2.5 s on an idle node.");
+          .help(
+              "The interval between probes of the database; at least 2.5 s on an idle node"
+                  + " without other regions.");
   private static final ConfigKey<Duration> HOLD_DOWN =
       KEYS.duration("failover.hold-down", "2000ms", "100ms", "10m")
           .help(

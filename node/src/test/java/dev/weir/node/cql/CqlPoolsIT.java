@@ -17,6 +17,7 @@ import com.datastax.oss.protocol.internal.request.Startup;
 import com.datastax.oss.protocol.internal.response.AuthChallenge;
 import com.datastax.oss.protocol.internal.response.Authenticate;
 import com.datastax.oss.protocol.internal.response.error.Unavailable;
+import dev.weir.node.embedded.SharedCassandra;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -69,6 +70,33 @@ class CqlPoolsIT {
       }
 
       eventually(() -> weir.relay.connections() == 2);
+    }
+  }
+
+  /** Nine event loops have eight lanes, so two of them start with one connection. */
+  @Test
+  void busyEventLoop_getsAConnectionOfItsOwn() throws IOException {
+    try (var weir =
+        new TestEndpoint(
+            SharedCassandra.get().contactPoint(), Map.of("cql.share", "off"), false, 9)) {
+      List<RawDriver> drivers = new ArrayList<>();
+      for (int i = 0; i < 9; i++) {
+        drivers.add(weir.connect());
+        drivers.getLast().call(READ);
+      }
+      eventually(() -> weir.relay.connections() == 8);
+
+      eventually(() -> {
+        for (RawDriver driver : drivers) {
+          for (int stream = 0; stream < 600; stream++) {
+            driver.send(stream, READ);
+          }
+          assertThat(driver.receive(600).values())
+              .extracting(RawDriver::cell)
+              .containsOnly("pool_a");
+        }
+        return weir.relay.connections() == 9;
+      });
     }
   }
 

@@ -107,7 +107,7 @@ final class TestEndpoint implements AutoCloseable {
   /** The latest statement that has passed the routing. */
   volatile Work<?> latest;
 
-  private final EventLoops loops = EventLoops.start("cql-test", 2);
+  private final EventLoops loops;
   private final MeterRegistry registry = new SimpleMeterRegistry();
   private final List<Database.Node> nodes = new CopyOnWriteArrayList<>();
   private final List<RawDriver> drivers = new ArrayList<>();
@@ -122,6 +122,16 @@ final class TestEndpoint implements AutoCloseable {
 
   TestEndpoint(InetSocketAddress database, Map<String, String> settings, boolean showsCertificate)
       throws IOException {
+    this(database, settings, showsCertificate, 2);
+  }
+
+  TestEndpoint(
+      InetSocketAddress database,
+      Map<String, String> settings,
+      boolean showsCertificate,
+      int eventLoops)
+      throws IOException {
+    loops = EventLoops.start("cql-test", eventLoops);
     relay = new DatabaseRelay(database);
     spare = new DatabaseRelay(database);
     Map<String, String> flags = new HashMap<>(settings);

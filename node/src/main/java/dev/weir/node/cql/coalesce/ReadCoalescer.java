@@ -224,12 +224,12 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
     boolean taken = false;
     while (!taken) {
       Group<R> group = groups.get(key);
-      taken = group == null ? tryFound(key, read, now) : tryJoin(group, read, now);
+      taken = group == null ? tryStartFirst(key, read, now) : tryJoin(group, read, now);
     }
   }
 
   /** Starts a key's only query. The group needs no lock before it is in the map. */
-  private boolean tryFound(Object key, R read, long nowNanos) {
+  private boolean tryStartFirst(Object key, R read, long nowNanos) {
     var group = new Group<R>(key, usualNanos.own().get());
     group.waiting = List.of(read);
     Flight<R> flight = start(group, nowNanos);

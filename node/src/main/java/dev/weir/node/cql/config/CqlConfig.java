@@ -7,6 +7,7 @@ import dev.weir.node.foundation.config.ConfigKey;
 import dev.weir.node.foundation.config.ConfigSection;
 import dev.weir.node.foundation.config.Settings;
 import dev.weir.topology.NodeAddress;
+import io.netty.util.internal.PlatformDependent;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
@@ -116,7 +117,8 @@ public record CqlConfig(
       KEYS.number("cql.buffer", 256, 1, 2_000, "MiB")
           .help(
               "The memory for unanswered requests, for arriving answers and for unread answers;"
-                  + " each at most an eighth of the heap, which is 64 MiB with the shipped heap."
+                  + " each at most an eighth of the heap and of -XX:MaxDirectMemorySize,"
+                  + " which is 64 MiB as shipped."
                   + " Further requests go to another node. Further reads wait until drivers have"
                   + " taken their answers.");
   private static final ConfigKey<Integer> PREPARED_CACHE =
@@ -147,7 +149,9 @@ public record CqlConfig(
   /** Reads the {@link #KEYS}; empty if the endpoint is off. */
   public static Optional<CqlConfig> read(Settings settings) {
     Optional<NodeAddress> listen = settings.get(LISTEN);
-    long buffer = withinHeap(settings.get(BUFFER));
+    long buffer =
+        Math.min(
+            withinHeap(settings.get(BUFFER)), PlatformDependent.maxDirectMemory() / HEAP_PARTS);
     // Every key is read, so that a wrong value is reported even while the endpoint is off.
     CqlConfig config =
         new CqlConfig(

@@ -56,7 +56,7 @@ public record Frame(
     return body.length + (rows == null ? 0 : rows.length());
   }
 
-  /** The memory that it takes while it waits for a slow driver. */
+  /** The memory that the frame takes while it waits for a slow driver. */
   public int heldBytes() {
     return body.length + (rows == null ? 0 : rows.heldBytes());
   }

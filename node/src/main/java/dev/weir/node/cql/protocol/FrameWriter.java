@@ -32,13 +32,10 @@ public final class FrameWriter {
   private static final int CHUNK_BYTES = 63 * 1024;
 
   /** After these, the event loop serves its other connections. */
-  private static final int CHUNKS_PER_TURN = 16;
+  private static final int BATCHES_PER_TURN = 16;
 
   /** The memory of one queue entry and its frame, without the body. */
   private static final int ENTRY_BYTES = 96;
-
-  private static final int PASS = Integer.getInteger("pass", 16384);
-  private static final int BATCH = Integer.getInteger("batch", 32000);
 
   private final Channel channel;
   private final ObjIntConsumer<Frame> holdListener;
@@ -126,8 +123,15 @@ public final class FrameWriter {
     while (!channel.isOpen() && !queue.isEmpty()) {
       removeFirst();
     }
-    for (int left = CHUNKS_PER_TURN; left > 0 && mayWrite(); left--) {
-      writeBatch();
+    try {
+      for (int left = BATCHES_PER_TURN; left > 0 && mayWrite(); left--) {
+        writeBatch();
+      }
+    } catch (RuntimeException | OutOfMemoryError e) {
+      // The memory outside the heap can run out within a frame, so the connection cannot go on.
+      channel.pipeline().fireExceptionCaught(e);
+      var _ = channel.close();
+      onWritten();
     }
     compactFresh();
     if (mayWrite()) {
@@ -140,7 +144,7 @@ public final class FrameWriter {
   }
 
   private boolean mayWrite() {
-    return !queue.isEmpty() && pendingBytes == 0;
+    return !queue.isEmpty() && pendingBytes == 0 && channel.isOpen();
   }
 
   private void compactFresh() {
@@ -157,7 +161,8 @@ public final class FrameWriter {
   private void writeBatch() {
     ByteBuf part = nextPart();
     long bytes = part.readableBytes();
-    while (!queue.isEmpty() && (bytes < BATCH || isAtPassedRows())) {
+    while (!queue.isEmpty()
+        && (isAtPassedRows() || (bytes < CHUNK_BYTES && pendingBytes < CHUNK_BYTES / 2))) {
       var _ = channel.write(part, channel.voidPromise());
       part = nextPart();
       bytes += part.readableBytes();
@@ -205,7 +210,7 @@ public final class FrameWriter {
     RowBuffer rows = entry.frame().rows();
     boolean passes =
         rows != null
-            && rows.length() > PASS
+            && rows.isLarge()
             && entry.framing() == Framing.BARE
             && !(channel.pipeline().first() instanceof SslHandler);
     return passes ? entry.rowsAt() : entry.length();

@@ -13,7 +13,7 @@ public final class InPlaceReads extends AdaptiveRecvByteBufAllocator {
   private final FrameDecoder decoder;
 
   public InPlaceReads(FrameDecoder decoder) {
-    super(DEFAULT_MINIMUM, DEFAULT_INITIAL, Integer.getInteger("rd", 65536));
+
     this.decoder = decoder;
     maxMessagesPerRead(READS_PER_TURN);
   }

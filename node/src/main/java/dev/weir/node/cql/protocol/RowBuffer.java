@@ -13,10 +13,14 @@ import io.netty.util.IllegalReferenceCountException;
  * throws, so a mistake cannot send another answer's bytes.
  */
 public final class RowBuffer {
-  /** Up to this size, rows must not keep their whole network buffer in memory. */
+  /** Up to this size, a copy of the rows costs less than a write of their own. */
   public static final int SMALL_BYTES = 16 * 1024;
 
+  /** Netty rounds a buffer up to a power of two, up to this size. */
+  private static final int MAX_POOLED_BYTES = 1 << 20;
+
   private final int length;
+  private final boolean large;
   private final int heldBytes;
   private ByteBuf buffer;
   private int start;
@@ -27,7 +31,17 @@ public final class RowBuffer {
     this.buffer = buffer.retain();
     this.start = start;
     this.length = length;
-    this.heldBytes = length <= SMALL_BYTES ? length : buffer.capacity();
+    this.large = length > SMALL_BYTES && length >= buffer.capacity() / 2;
+    this.heldBytes = large ? memoryOf(buffer.capacity()) : length;
+  }
+
+  private static int memoryOf(int capacity) {
+    return capacity > MAX_POOLED_BYTES ? capacity : 2 * Integer.highestOneBit(capacity - 1);
+  }
+
+  /** Whether the rows may keep their network buffer until a driver has read them. */
+  boolean isLarge() {
+    return large;
   }
 
   int length() {
@@ -56,9 +70,11 @@ public final class RowBuffer {
     }
   }
 
-  /** Moves small rows to the heap. Their network buffer can be 250 times their size. */
+  /**
+   * Moves rows to the heap unless they are large. Their network buffer can be 250 times their size.
+   */
   void compact() {
-    if (length <= SMALL_BYTES && length < buffer.capacity()) {
+    if (!large && length < buffer.capacity()) {
       ByteBuf whole = held();
       buffer = Unpooled.wrappedBuffer(ByteBufUtil.getBytes(whole, start, length));
       start = 0;

@@ -62,7 +62,7 @@ public final class Partitions {
   private final Cache<PreparedStatements.Entry, KeyPlan> preparedPlans =
       Caffeine.newBuilder().executor(Runnable::run).weakKeys().build();
 
-  /** Stands before that cache, whose lookups write to shared memory. */
+  /** The plans in use, in front of {@link #preparedPlans}, whose lookups write to shared memory. */
   private final AtomicReferenceArray<@Nullable Recent> recentPlans =
       new AtomicReferenceArray<>(RECENT_PLANS);
 

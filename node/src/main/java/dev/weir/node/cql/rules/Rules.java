@@ -74,7 +74,7 @@ public final class Rules {
 
   /**
    * Removes expired rules, refuses statements that have waited too long for a permit, and indexes
-   * the rules again after a schema change. Call it several times a second.
+   * the rules again after a schema change. Call it several times a second while requests come.
    *
    * @param ownRank this node's position among the region's serving endpoints, from 0
    */

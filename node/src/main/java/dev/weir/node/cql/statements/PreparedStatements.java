@@ -69,7 +69,7 @@ public final class PreparedStatements {
   private static final class Cached {
     final Entry entry;
 
-    /** The same, so that a lookup allocates nothing. */
+    /** The entry again, so that a lookup allocates nothing. */
     final Optional<Entry> found;
 
     volatile boolean used = true;

@@ -118,7 +118,10 @@ public final class StatementStatistics {
     return slice.statements().computeIfAbsent(id, _ -> fresh);
   }
 
-  /** Moves the window. Call it several times a second, from one thread at a time. */
+  /**
+   * Moves the window. Call it several times a second while requests come, from one thread at a
+   * time.
+   */
   public void tick() {
     nowMillis = wall.millis();
     long now = ticker.nanos();

@@ -5,7 +5,7 @@ import java.util.function.Supplier;
 
 /**
  * One statement's counts, with a {@link StatementStats} for each thread that counts it. Event loops
- * thus share no lock.
+ * thus seldom share a lock.
  */
 final class StripedStats {
 

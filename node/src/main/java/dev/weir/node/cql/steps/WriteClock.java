@@ -66,7 +66,7 @@ public final class WriteClock {
   }
 
   private long waitedNanos(CqlRequest request) {
-    return context.ticker().nanos() - request.progress().arrivedNanos();
+    return context.ticker().exact().nanos() - request.progress().arrivedNanos();
   }
 
   private long arrivalMicros(CqlRequest request) {

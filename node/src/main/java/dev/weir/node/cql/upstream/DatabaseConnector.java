@@ -81,10 +81,18 @@ final class DatabaseConnector implements AutoCloseable {
       Consumer<Boolean> connected) {
     var dial = new Dial(node, loop, connection, connected);
     node.sharding()
-        .filter(sharding -> sharding.port(database.tls().isPresent()).isPresent())
-        .filter(_ -> avoidedShardPorts.getIfPresent(node) == null)
+        .filter(_ -> reachesEachLane(node))
         .ifPresentOrElse(
             sharding -> dial.shardPort(sharding, shard, 1), () -> dial.usualPort(() -> {}));
+  }
+
+  /** False if a new connection gets a shard of the database's choice. */
+  boolean reachesEachLane(Coordinator node) {
+    return node.sharding()
+        .map(sharding ->
+            sharding.port(database.tls().isPresent()).isPresent()
+                && avoidedShardPorts.getIfPresent(node) == null)
+        .orElse(true);
   }
 
   void avoidShardPort(Coordinator node, String reason) {

@@ -50,7 +50,7 @@ public final class LoginPool {
   private enum Purpose {
     /** Statements in the group's keyspace, on a connection for each lane. */
     STATEMENTS,
-    /** The same, on a further connection that spares a busy event loop the hand-over to another. */
+    /** Statements of one busy event loop, whose lane's connection runs on another loop. */
     OWN_LOOP,
 
     /** Requests that change the state of a connection, such as USE and REGISTER. */
@@ -197,7 +197,10 @@ public final class LoginPool {
     if (own != null && !own.isRetired()) {
       return own.isReady() && own.lane() == shared.lane() && suits(own, group) ? own : shared;
     }
-    if (shared.tryRelieve()) {
+    // A database that has refused a sibling gets no further login for it.
+    if ((own == null || own.isReady())
+        && shared.tryRelieve()
+        && pools.connector().reachesEachLane(group.node())) {
       openSibling(shared, new Group(group.node(), group.keyspace(), Purpose.OWN_LOOP), loop);
     }
     return shared;
@@ -255,7 +258,7 @@ public final class LoginPool {
         .anyMatch(each -> !each.isRetired() && each.node.isHealthy());
   }
 
-  /** The connections whose group has another one. Takes no lock. */
+  /** The connections whose requests another one could serve. Takes no lock. */
   Stream<PooledConnection> furtherLanes() {
     return groups.entrySet().stream()
         .flatMap(group ->

@@ -33,14 +33,14 @@ final class PooledConnection implements DatabaseConnection.Listener, Handshake.L
   private static final Duration TICK = Duration.ofMillis(250);
   private static final Duration PEER_TICK = Duration.ofMillis(100);
 
-  /** After this time without a request, it is also the pause between ticks. */
-  private static final Duration REST = Duration.ofSeconds(5);
+  /** A connection that has sent no request for this long ticks only this often. */
+  private static final Duration SLOW_TICK = Duration.ofSeconds(5);
 
   /** A connection with more streams than this whose senders have given up is replaced. */
   private static final int MAX_ORPHANS = 8_192;
 
   /** This many requests of other event loops in one tick are 1,000 a second. */
-  private static final int CONTENDED_REQUESTS = Integer.getInteger("cont", 250);
+  private static final int CONTENDED_REQUESTS = 250;
 
   final Coordinator node;
 
@@ -69,7 +69,7 @@ final class PooledConnection implements DatabaseConnection.Listener, Handshake.L
 
   private volatile long usedNanos;
   private volatile Optional<String> rejection = Optional.empty();
-  private boolean resting;
+  private boolean ticksSlowly;
   private String failure = "";
 
   PooledConnection(
@@ -164,7 +164,7 @@ final class PooledConnection implements DatabaseConnection.Listener, Handshake.L
     } else {
       if (idle) {
         idle = false;
-        endRest();
+        resumeTicks();
       }
       queue.add(exchange);
       onRoom();
@@ -177,8 +177,8 @@ final class PooledConnection implements DatabaseConnection.Listener, Handshake.L
   }
 
   /**
-   * Returns true once a tick while other event loops hand it so many requests that one of them
-   * should get a connection of its own.
+   * Returns true once after a tick in which other event loops have handed it so many requests that
+   * one of them should get a connection of its own.
    */
   boolean tryRelieve() {
     return contended.get() && contended.getAndSet(false);
@@ -191,7 +191,7 @@ final class PooledConnection implements DatabaseConnection.Listener, Handshake.L
   void retire() {
     state.updateAndGet(ConnectionState::retire);
     pools.forget(this);
-    EventLoops.runOn(loop, this::endRest);
+    EventLoops.runOn(loop, this::resumeTicks);
   }
 
   void close(String reason) {
@@ -259,21 +259,23 @@ final class PooledConnection implements DatabaseConnection.Listener, Handshake.L
   }
 
   private Duration pause() {
-    if (resting) {
-      return REST;
+    if (ticksSlowly) {
+      return SLOW_TICK;
     }
     return pools.leadToPeers() ? PEER_TICK : TICK;
   }
 
-  private void endRest() {
-    if (resting) {
-      resting = false;
+  private void resumeTicks() {
+    if (ticksSlowly) {
+      ticksSlowly = false;
       timer.restartPause();
     }
   }
 
   private void tick() {
-    contended.set(handedOver >= CONTENDED_REQUESTS && !pools.leadToPeers());
+    if (handedOver >= CONTENDED_REQUESTS && !pools.leadToPeers()) {
+      contended.set(true);
+    }
     handedOver = 0;
     queue.removeDropped();
     onRoom();
@@ -294,11 +296,11 @@ final class PooledConnection implements DatabaseConnection.Listener, Handshake.L
         || !pools.coordinators().contains(node)) {
       retire();
     }
-    resting =
+    ticksSlowly =
         idle
             && !isRetired()
             && socket.inFlight() == 0
-            && pools.nanos() - usedNanos > REST.toNanos();
+            && pools.nanos() - usedNanos > SLOW_TICK.toNanos();
   }
 
   @Override

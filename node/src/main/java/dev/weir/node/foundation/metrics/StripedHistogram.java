@@ -29,7 +29,7 @@ public final class StripedHistogram {
   private static final long[] LIMITS =
       LatencyBuckets.LIMITS.stream().mapToLong(Duration::toNanos).toArray();
 
-  /** As in Micrometer, the maximum covers two to three minutes. */
+  /** A maximum stays for two to three minutes after the first scrape that shows it. */
   private static final int MAX_MINUTES = 3;
 
   private final Metric metric;

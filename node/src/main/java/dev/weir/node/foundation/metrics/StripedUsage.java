@@ -11,8 +11,7 @@ public final class StripedUsage {
   /** A count lies this far from both ends of its array, and so has a cache line to itself. */
   private static final int PADDING = 8;
 
-  private final Striped<AtomicLongArray> counts =
-      new Striped<>(() -> new AtomicLongArray(2 * PADDING));
+  private final Striped<Stripe> stripes = new Striped<>(Stripe::new);
   private final AtomicInteger stripesAbovePart = new AtomicInteger();
   private final long part;
 
@@ -20,12 +19,14 @@ public final class StripedUsage {
     this.part = capacity / 2 / Striped.STRIPES;
   }
 
-  /** Any thread may return what another has taken. */
+  /** Counts in the current thread's stripe. */
   public void add(long change) {
-    long after = counts.own().addAndGet(PADDING, change);
-    if ((after > part) != (after - change > part)) {
-      stripesAbovePart.addAndGet(after > part ? 1 : -1);
-    }
+    own().add(change);
+  }
+
+  /** Returns the current thread's stripe, for a use that another thread may end. */
+  public Stripe own() {
+    return stripes.own();
   }
 
   public boolean exceeds(long limit) {
@@ -33,6 +34,18 @@ public final class StripedUsage {
   }
 
   public long sum() {
-    return counts.sum(each -> each.get(PADDING));
+    return stripes.sum(each -> each.count.get(PADDING));
+  }
+
+  /** One event loop's count. */
+  public final class Stripe {
+    private final AtomicLongArray count = new AtomicLongArray(2 * PADDING);
+
+    public void add(long change) {
+      long after = count.addAndGet(PADDING, change);
+      if ((after > part) != (after - change > part)) {
+        stripesAbovePart.addAndGet(after > part ? 1 : -1);
+      }
+    }
   }
 }

@@ -24,7 +24,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class Telemetry {
 
-  /** How often to call {@link #tick}. A change waits at most this long at each node. */
+  /**
+   * How often to call {@link #tick}. A change waits at most this long at each node that has work.
+   */
   public static final Duration TICK = Duration.ofMillis(200);
 
   /** Other nodes expect a sample this often, also from an idle node. */

@@ -8,6 +8,7 @@ import com.datastax.oss.protocol.internal.response.result.DefaultRows;
 import com.datastax.oss.protocol.internal.response.result.RawType;
 import com.datastax.oss.protocol.internal.response.result.RowsMetadata;
 import dev.weir.node.cql.frontend.BufferBudget;
+import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -160,6 +161,34 @@ class PassThroughTest {
         .isInstanceOf(IllegalReferenceCountException.class);
     otherLoop.forEach(Runnable::run);
     assertThat(kept).extracting(Frame::body).containsExactly(sent.body(), sent.body());
+  }
+
+  @Test
+  void exhaustedMemory_isReportedToTheConnection() {
+    receive(wire(answer(5_000, 0)), () -> READ_BYTES);
+    driver
+        .config()
+        .setAllocator(
+            new AbstractByteBufAllocator() {
+              @Override
+              protected ByteBuf newHeapBuffer(int bytes, int max) {
+                throw new OutOfMemoryError();
+              }
+
+              @Override
+              protected ByteBuf newDirectBuffer(int bytes, int max) {
+                throw new OutOfMemoryError();
+              }
+
+              @Override
+              public boolean isDirectBufferPooled() {
+                return false;
+              }
+            });
+    driver.runPendingTasks();
+
+    assertThatThrownBy(driver::checkException).isInstanceOf(OutOfMemoryError.class);
+    assertThat(driver.isOpen()).isFalse();
   }
 
   @Test
