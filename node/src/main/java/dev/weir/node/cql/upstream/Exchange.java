@@ -21,7 +21,7 @@ final class Exchange {
 
   private static final Logger log = LoggerFactory.getLogger(Exchange.class);
 
-  private static final AtomicReferenceFieldUpdater<Exchange, UpstreamRequest> UNSENT =
+  private static final AtomicReferenceFieldUpdater<Exchange, @Nullable UpstreamRequest> UNSENT =
       AtomicReferenceFieldUpdater.newUpdater(Exchange.class, UpstreamRequest.class, "unsent");
 
   /** 0 until it is sent. Only the loop of its connection uses it. */
