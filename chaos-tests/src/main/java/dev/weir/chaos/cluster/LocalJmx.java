@@ -13,6 +13,7 @@ public final class LocalJmx {
   private LocalJmx() {}
 
   /** Attaches to the process. Blocks. */
+  @SuppressWarnings("BanJNDI") // The address comes from a process that this one has started.
   public static JMXConnector connect(long pid) throws IOException {
     try {
       VirtualMachine jvm = VirtualMachine.attach(Long.toString(pid));
