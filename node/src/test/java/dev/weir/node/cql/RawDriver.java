@@ -105,6 +105,10 @@ public final class RawDriver implements AutoCloseable {
     socket.getOutputStream().write(bytes);
   }
 
+  boolean hasUnreadBytes() throws IOException {
+    return in.available() > 0;
+  }
+
   Frame receive() throws IOException {
     return read(in);
   }

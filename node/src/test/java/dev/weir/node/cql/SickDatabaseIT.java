@@ -280,8 +280,8 @@ class SickDatabaseIT {
       both.write(RawDriver.bytes(1, RawDriver.frame(large)));
       both.write(RawDriver.bytes(2, RawDriver.frame(insert(22))));
       driver.send(both.toByteArray());
-      // Beside the answer's 12 MB, the writer holds a chunk that the socket refuses.
-      eventually(() -> weir.metric("buffered.bytes") > 12_050_000);
+      // The socket has taken the start of the answer, and the writer holds its 12 MB.
+      eventually(() -> driver.hasUnreadBytes() && weir.metric("buffered.bytes") > 12_000_000);
       driver.close();
       eventually(() -> weir.metric("connections") == 0);
 
