@@ -32,7 +32,7 @@ final class RegionSelector {
     GONE
   }
 
-  static final int HOME = 0;
+  static final int LOCAL = 0;
   static final int ALL = 100;
 
   /**
@@ -109,21 +109,21 @@ final class RegionSelector {
    */
   OptionalInt choose(
       Optional<ChannelId> channel, boolean elsewhere, IntPredicate fits, long nowNanos) {
-    boolean localFirst = !elsewhere && hasHome(channel, nowNanos);
-    if (localFirst && fits.test(HOME)) {
-      return OptionalInt.of(HOME);
+    boolean localFirst = !elsewhere && servesLocally(channel, nowNanos);
+    if (localFirst && fits.test(LOCAL)) {
+      return OptionalInt.of(LOCAL);
     }
-    for (int region = HOME + 1; region < regions; region++) {
+    for (int region = LOCAL + 1; region < regions; region++) {
       if (fits.test(region)) {
         return OptionalInt.of(region);
       }
     }
-    return !localFirst && fits.test(HOME) ? OptionalInt.of(HOME) : OptionalInt.empty();
+    return !localFirst && fits.test(LOCAL) ? OptionalInt.of(LOCAL) : OptionalInt.empty();
   }
 
-  private boolean hasHome(Optional<ChannelId> channel, long nowNanos) {
-    int place = channel.map(ChannelId::place).orElse(0);
-    return place < share(nowNanos);
+  private boolean servesLocally(Optional<ChannelId> channel, long nowNanos) {
+    int percentile = channel.map(ChannelId::place).orElse(0);
+    return percentile < share(nowNanos);
   }
 
   private boolean wasGone(long nowNanos) {

@@ -89,7 +89,7 @@ final class RequestRouter {
   }
 
   NodeRouter local() {
-    return regions.get(RegionSelector.HOME);
+    return regions.get(RegionSelector.LOCAL);
   }
 
   /** Sends a request over the best connection. Without one, the request waits or fails. */

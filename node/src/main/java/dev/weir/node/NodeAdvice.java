@@ -76,7 +76,8 @@ final class NodeAdvice {
                         store.opened().map(CqlStore::takeTombstoneScans).orElse(List.of())),
                 () -> cursors.evaluate(reporter()),
                 () -> routing.evaluate(reporter()),
-                () -> cql.map(each -> savings.judge(reporter(), each.report())).orElse(List.of())),
+                () ->
+                    cql.map(each -> savings.evaluate(reporter(), each.report())).orElse(List.of())),
             ground.ticker());
   }
 

@@ -52,19 +52,19 @@ final class BystanderReport {
                 total.crowd().errors(),
                 0));
       } else if (load != BystanderCase.REST && !direct.isEmpty()) {
-        judgeLatency(load, side, rounds, direct);
+        evaluateLatency(load, side, rounds, direct);
       }
     });
     if (load.hasThroughputTarget()) {
-      judgeThroughput(load, Side.ENDPOINT, Side.DIRECT, results);
-      judgeThroughput(load, Side.ENDPOINT, Side.FEW, results);
-      judgeThroughput(load, Side.ENDPOINT, Side.OFF, results);
-      judgeThroughput(load, Side.ENDPOINT_APART, Side.DIRECT_APART, results);
+      evaluateThroughput(load, Side.ENDPOINT, Side.DIRECT, results);
+      evaluateThroughput(load, Side.ENDPOINT, Side.FEW, results);
+      evaluateThroughput(load, Side.ENDPOINT, Side.OFF, results);
+      evaluateThroughput(load, Side.ENDPOINT_APART, Side.DIRECT_APART, results);
     }
     if (load == BystanderCase.PAGE) {
-      judgeFloor(load, Side.SHARED, Side.ECHO, results);
+      evaluateFloor(load, Side.SHARED, Side.ECHO, results);
     } else if (load == BystanderCase.WRITERS) {
-      judgeFloor(load, Side.ENDPOINT, Side.FEW, results);
+      evaluateFloor(load, Side.ENDPOINT, Side.FEW, results);
     }
   }
 
@@ -104,7 +104,7 @@ final class BystanderReport {
    * Adds the ratio of the bystander's p99 to its p99 without Weir, either under the same crowd or
    * without a crowd. Meeting either bound suffices, so the report uses the more lenient bound.
    */
-  private void judgeLatency(
+  private void evaluateLatency(
       BystanderCase load, Side side, List<CrowdRound> rounds, List<CrowdRound> direct) {
     // The rounds without a crowd use all CPUs, so they are no baseline for a side on split CPUs.
     boolean byRest = !side.isApart() && P99_OF_REST * p99(atRest) > P99_OF_DIRECT * p99(direct);
@@ -120,7 +120,7 @@ final class BystanderReport {
   }
 
   /** Compares a side with one that has the same load's unavoidable delays, and no Weir. */
-  private void judgeFloor(
+  private void evaluateFloor(
       BystanderCase load, Side side, Side floor, Map<Side, List<CrowdRound>> results) {
     List<CrowdRound> top = results.get(side);
     List<CrowdRound> bottom = results.get(floor);
@@ -136,7 +136,7 @@ final class BystanderReport {
     }
   }
 
-  private void judgeThroughput(
+  private void evaluateThroughput(
       BystanderCase load, Side side, Side baseline, Map<Side, List<CrowdRound>> results) {
     List<CrowdRound> top = results.get(side);
     List<CrowdRound> bottom = results.get(baseline);

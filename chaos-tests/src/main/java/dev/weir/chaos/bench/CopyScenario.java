@@ -144,7 +144,7 @@ final class CopyScenario implements BenchScenario {
       report
           .add(label, results)
           .divide(COPY, NO_COPY)
-          .judgePercentile(fault + "_p99", 99, atMost(1.1));
+          .evaluatePercentile(fault + "_p99", 99, atMost(1.1));
       report.warn(rounds.warnings());
       countWrites(fault, before, target.status().writes());
     }

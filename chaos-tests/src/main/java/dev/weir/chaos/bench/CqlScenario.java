@@ -177,7 +177,7 @@ final class CqlScenario implements BenchScenario {
       setup.fill(CHANNELS);
       Load saturated = uncoalescedReads();
       Comparison capacity = new Comparison(saturated, setup.bare(), weir());
-      capacity.ratios.judge(
+      capacity.ratios.evaluate(
           "unshared_throughput", "reads per CPU second", RoundResult::perCpuSecond, atLeast(0.85));
       capacity.countQueries();
 
@@ -189,7 +189,7 @@ final class CqlScenario implements BenchScenario {
               new OpenLoopLoad(rate),
               saturated.request());
       new Comparison(paced, setup.bare(), weir())
-          .ratios.judgePercentile("unshared_p50", 50, atMost(1.3));
+          .ratios.evaluatePercentile("unshared_p50", 50, atMost(1.3));
     }
 
     /**
@@ -198,8 +198,8 @@ final class CqlScenario implements BenchScenario {
      */
     void hot() {
       setup.fill(1);
-      judgeHot("hot", hotReads(READERS, HOT));
-      judgeHot(
+      evaluateHot("hot", hotReads(READERS, HOT));
+      evaluateHot(
           "hot_bytes",
           new Load(
               READERS + " hot readers of bytes",
@@ -208,10 +208,10 @@ final class CqlScenario implements BenchScenario {
               (application, _) -> application.readBytes(0)));
     }
 
-    private void judgeHot(String id, Load load) {
+    private void evaluateHot(String id, Load load) {
       Comparison hot = new Comparison(load, setup.bare(), weir());
-      hot.ratios.judge(id + "_throughput", "reads/s", RoundResult::perSecond, atLeast(1));
-      hot.ratios.judgePercentile(id + "_p99", 99, atMost(0.15));
+      hot.ratios.evaluate(id + "_throughput", "reads/s", RoundResult::perSecond, atLeast(1));
+      hot.ratios.evaluatePercentile(id + "_p99", 99, atMost(0.15));
       hot.countQueries();
     }
 
@@ -226,7 +226,7 @@ final class CqlScenario implements BenchScenario {
               new OpenLoopLoad(rate),
               (application, n) -> application.write(n % CHANNELS, ids.incrementAndGet()));
       new Comparison(load, setup.bare(), weir())
-          .ratios.judgePercentile("writes_p99", 99, atMost(1.3));
+          .ratios.evaluatePercentile("writes_p99", 99, atMost(1.3));
     }
 
     /**
@@ -239,7 +239,7 @@ final class CqlScenario implements BenchScenario {
       Endpoint measure = setup.start("measure");
       new Comparison(
               uncoalescedReads(), setup.through("off", off), setup.through("measure", measure))
-          .ratios.judge(
+          .ratios.evaluate(
               "measure_cost",
               "total CPU per read",
               each -> each.microsPerAnswer(each.cpu().total()),
@@ -252,7 +252,7 @@ final class CqlScenario implements BenchScenario {
       setup.fill(CHANNELS);
       Endpoint off = setup.start(Map.of("cql.protect", "off"));
       Endpoint on = setup.start(Map.of("cql.protect", "on"));
-      judgeCost(
+      evaluateCost(
           "protect_cost", withoutCompilers("protect off", off), withoutCompilers("protect on", on));
       setup.stop(off, on);
     }
@@ -267,12 +267,12 @@ final class CqlScenario implements BenchScenario {
       Endpoint ruled = setup.start(CqlSetup.ownJars(), HundredRules.settings());
       Side baseline =
           withoutCompilers(options.baseline().isPresent() ? "baseline build" : "no rules", plain);
-      judgeCost("rules_cost", baseline, withoutCompilers("100 rules", ruled));
+      evaluateCost("rules_cost", baseline, withoutCompilers("100 rules", ruled));
       HundredRules.requireApplied(ruled.node());
       setup.stop(plain, ruled);
     }
 
-    private void judgeCost(String id, Side baseline, Side candidate) {
+    private void evaluateCost(String id, Side baseline, Side candidate) {
       Load reads = uncoalescedReads();
       String label = reads.label() + " on both nodes";
       var results =
@@ -286,7 +286,8 @@ final class CqlScenario implements BenchScenario {
       report
           .add(label, results)
           .divide(candidate.name(), baseline.name())
-          .judge(id, "node CPU per read, compilers aside", ReportBuilder::nodeMicros, atMost(1.05));
+          .evaluate(
+              id, "node CPU per read, compilers aside", ReportBuilder::nodeMicros, atMost(1.05));
     }
 
     private Side withoutCompilers(String name, Endpoint endpoint) {

@@ -32,7 +32,8 @@ final class DemoStartScenario implements BenchScenario {
   private static final Threshold TARGET = Threshold.atMost(12);
 
   /** Ports and addresses that do not collide with those of a demo with the defaults. */
-  private static final List<String> PLACE = List.of("--base-port", "7460", "--network", "127.0.9");
+  private static final List<String> ADDRESSES =
+      List.of("--base-port", "7460", "--network", "127.0.9");
 
   /** The demo prints this line when it serves. */
   private static final String SERVES = "up after";
@@ -68,7 +69,7 @@ final class DemoStartScenario implements BenchScenario {
     List<String> command =
         new ArrayList<>(
             List.of(launcher.toString(), "demo", "--prompt", "--data", data.toString()));
-    command.addAll(PLACE);
+    command.addAll(ADDRESSES);
     long begunNanos = ticker.nanos();
     Process demo = new ProcessBuilder(command).redirectErrorStream(true).start();
     try (BufferedReader output = demo.inputReader(StandardCharsets.UTF_8)) {

@@ -87,9 +87,9 @@ final class ProxyTrial implements AutoCloseable {
       var results =
           compare(label, SATURATED, new ClosedLoopLoad(IN_FLIGHT), reads, connections, servers);
       against(HAPROXY, results)
-          .ifPresent(pair -> judgeCost(pair, "proxy_cost_" + connections, 1.25));
+          .ifPresent(pair -> evaluateCost(pair, "proxy_cost_" + connections, 1.25));
       against(CQL_PROXY, results)
-          .ifPresent(pair -> judgeCost(pair, "cql_proxy_cost_" + connections, 1));
+          .ifPresent(pair -> evaluateCost(pair, "cql_proxy_cost_" + connections, 1));
     }
     double rate = options.perSecond().orElse(READ_RATE);
     String label = "%.0f reads/s".formatted(rate);
@@ -97,8 +97,8 @@ final class ProxyTrial implements AutoCloseable {
         compare(label, PACED, new OpenLoopLoad(rate), reads, CONNECTIONS.getFirst(), servers);
     against(HAPROXY, results)
         .ifPresent(pair -> {
-          pair.judgePercentileFromSend("proxy_p50", 50, atMost(1.05));
-          pair.judgePercentileFromSend("proxy_p99", 99, atMost(1.1));
+          pair.evaluatePercentileFromSend("proxy_p50", 50, atMost(1.05));
+          pair.evaluatePercentileFromSend("proxy_p99", 99, atMost(1.1));
         });
   }
 
@@ -117,7 +117,7 @@ final class ProxyTrial implements AutoCloseable {
           compare(label, SATURATED, new ClosedLoopLoad(IN_FLIGHT), reads, connections, servers);
       against(HAPROXY, results)
           .ifPresent(pair ->
-              pair.judge(
+              pair.evaluate(
                   "canned_" + connections,
                   "reads per server CPU second",
                   round -> 1 / ReportBuilder.nodeMicros(round),
@@ -135,10 +135,10 @@ final class ProxyTrial implements AutoCloseable {
     String label = "%d hot readers over %s".formatted(HOT_READERS, count(HOT_CONNECTIONS));
     var results =
         compare(label, SATURATED, new ClosedLoopLoad(HOT_READERS), reads, HOT_CONNECTIONS, servers);
-    judgeCost(results.divide(SideBySideSetup.WEIR, ECHO), "echo_cost", 1.3);
+    evaluateCost(results.divide(SideBySideSetup.WEIR, ECHO), "echo_cost", 1.3);
     against(CQL_PROXY, results)
         .ifPresent(
-            pair -> pair.judge("cql_proxy_hot", "reads/s", RoundResult::perSecond, atLeast(1)));
+            pair -> pair.evaluate("cql_proxy_hot", "reads/s", RoundResult::perSecond, atLeast(1)));
   }
 
   /**
@@ -207,7 +207,7 @@ final class ProxyTrial implements AutoCloseable {
     report
         .add(label, results)
         .divide(many.name(), few.name())
-        .judge("connections_cost", "node CPU per read", ReportBuilder::nodeMicros, atMost(1.2));
+        .evaluate("connections_cost", "node CPU per read", ReportBuilder::nodeMicros, atMost(1.2));
   }
 
   private static String count(int connections) {
@@ -221,8 +221,8 @@ final class ProxyTrial implements AutoCloseable {
         .map(side -> results.divide(SideBySideSetup.WEIR, side));
   }
 
-  private static void judgeCost(ReportBuilder.Pair pair, String id, double max) {
-    pair.judge(id, "server CPU per read", ReportBuilder::nodeMicros, atMost(max));
+  private static void evaluateCost(ReportBuilder.Pair pair, String id, double max) {
+    pair.evaluate(id, "server CPU per read", ReportBuilder::nodeMicros, atMost(max));
   }
 
   private ReportBuilder.Load compare(

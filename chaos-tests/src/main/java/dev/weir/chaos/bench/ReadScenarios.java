@@ -78,7 +78,7 @@ final class ReadScenarios {
     setup
         .measure(report, "1,000 pollers", POLL, new ClosedLoopLoad(POLLERS), sides)
         .divide(WEIR, BARE)
-        .judge("poll", "reads/s", RoundResult::perSecond, atLeast(1));
+        .evaluate("poll", "reads/s", RoundResult::perSecond, atLeast(1));
     return report.build();
   }
 
@@ -107,7 +107,7 @@ final class ReadScenarios {
     setup
         .measure(report, many + " callers", SATURATED, new ClosedLoopLoad(many), both)
         .divide(WEIR, BARE)
-        .judge("P8", "reads per CPU second", RoundResult::perCpuSecond, atLeast(0.92));
+        .evaluate("P8", "reads per CPU second", RoundResult::perCpuSecond, atLeast(0.92));
     setup.measure(report, few + " callers", FEW_CALLERS, new ClosedLoopLoad(few), both);
 
     double rate = options.perSecond().orElse(COLD_RATE);
@@ -116,8 +116,8 @@ final class ReadScenarios {
         setup
             .measure(report, "%.0f/s".formatted(rate), PACED, new OpenLoopLoad(rate), all)
             .divide(WEIR, BARE);
-    paced.judgePercentile("P7", 50, atMost(1.2));
-    paced.judgePercentileFromSend("P7_from_send", 50, atMost(1.2));
+    paced.evaluatePercentile("P7", 50, atMost(1.2));
+    paced.evaluatePercentileFromSend("P7_from_send", 50, atMost(1.2));
     return report.build();
   }
 

@@ -122,7 +122,7 @@ final class ReportBuilder {
     }
 
     /** Adds a value of one side that has a target of its own. */
-    void judge(
+    void evaluate(
         String id,
         String what,
         String side,
@@ -156,7 +156,7 @@ final class ReportBuilder {
     }
 
     /** Adds the ratio of a value that each round has. */
-    void judge(String id, String what, ToDoubleFunction<RoundResult> value, Threshold target) {
+    void evaluate(String id, String what, ToDoubleFunction<RoundResult> value, Threshold target) {
       addIfCarried(
           id,
           () ->
@@ -165,17 +165,17 @@ final class ReportBuilder {
     }
 
     /** Adds the ratio of a latency percentile. */
-    void judgePercentile(String id, int percent, Threshold target) {
-      judgePercentile(id, "p" + percent, percent, RoundResult::latencies, target);
+    void evaluatePercentile(String id, int percent, Threshold target) {
+      evaluatePercentile(id, "p" + percent, percent, RoundResult::latencies, target);
     }
 
     /** Leaves out the sender's delay, which both sides have and which pulls a ratio towards 1. */
-    void judgePercentileFromSend(String id, int percent, Threshold target) {
+    void evaluatePercentileFromSend(String id, int percent, Threshold target) {
       String what = "p%d from sending".formatted(percent);
-      judgePercentile(id, what, percent, RoundResult::latenciesFromSend, target);
+      evaluatePercentile(id, what, percent, RoundResult::latenciesFromSend, target);
     }
 
-    private void judgePercentile(
+    private void evaluatePercentile(
         String id,
         String what,
         int percent,

@@ -61,10 +61,11 @@ final class RingTrial {
           report.add(label, rounds.run(label, new ClosedLoopLoad(READERS), sides));
       results
           .divide(weir.name(), aware.name())
-          .judge("ring_aware", "reads per CPU second", RoundResult::perCpuSecond, atLeast(0.9));
+          .evaluate("ring_aware", "reads per CPU second", RoundResult::perCpuSecond, atLeast(0.9));
       results
           .divide(weir.name(), blind.name())
-          .judge("ring_unaware", "reads per CPU second", RoundResult::perCpuSecond, atLeast(1.1));
+          .evaluate(
+              "ring_unaware", "reads per CPU second", RoundResult::perCpuSecond, atLeast(1.1));
       report.warn(rounds.warnings());
       report.add(
           new ResultTable(

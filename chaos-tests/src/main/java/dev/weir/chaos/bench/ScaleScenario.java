@@ -38,7 +38,7 @@ final class ScaleScenario implements BenchScenario {
       setup
           .measure(report, callers + " callers", PLAN, new ClosedLoopLoad(callers), sizes)
           .divide(sizes.getLast().name(), sizes.getFirst().name())
-          .judge("P11", "node CPU per read", ReportBuilder::nodeMicros, Threshold.atMost(1.1));
+          .evaluate("P11", "node CPU per read", ReportBuilder::nodeMicros, Threshold.atMost(1.1));
       List<List<Object>> idle = new ArrayList<>();
       double extra = connect(setup, context, idle);
       report.add(MeasuredRatio.single("P12", "10,000 idle connections: extra RSS, MB", extra, 200));

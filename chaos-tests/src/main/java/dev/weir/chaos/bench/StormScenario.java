@@ -46,7 +46,7 @@ final class StormScenario {
 
   private static final RoundPlan CLOSED = new RoundPlan(14, WINDOW, 12);
   private static final RoundPlan OPEN = new RoundPlan(8, WINDOW, 0);
-  private static final RoundPlan UNJUDGED = new RoundPlan(4, WINDOW, 0);
+  private static final RoundPlan WITHOUT_TARGET = new RoundPlan(4, WINDOW, 0);
 
   private final SideBySideSetup setup;
   private final StormSides sides;
@@ -89,13 +89,14 @@ final class StormScenario {
     throughput(load, "P1_200", 200, BARE, atLeast(30));
     throughput(load, "single_flight", 1, singleFlightName(1), atLeast(0.9));
     throughput(load, "single_flight_50", 50, singleFlightName(50), atLeast(2.5));
-    load.divide(weirName(1), BARE).judgePercentile("P2", 99, atMost(0.1));
-    load.judge("P3", "queries per read", weirName(1), RoundResult::queriesPerAnswer, atMost(0.005));
+    load.divide(weirName(1), BARE).evaluatePercentile("P2", 99, atMost(0.1));
+    load.evaluate(
+        "P3", "queries per read", weirName(1), RoundResult::queriesPerAnswer, atMost(0.005));
   }
 
   private static void throughput(
       ReportBuilder.Load load, String id, int clients, String rival, Threshold target) {
-    load.divide(weirName(clients), rival).judge(id, "reads/s", RoundResult::perSecond, target);
+    load.divide(weirName(clients), rival).evaluate(id, "reads/s", RoundResult::perSecond, target);
   }
 
   /**
@@ -105,22 +106,23 @@ final class StormScenario {
     ReportBuilder.Load load = openLoad(rate, OPEN, allSides());
     for (int clients : CLIENTS) {
       String suffix = "_%d_at_%.0f".formatted(clients, rate);
-      load.divide(weirName(clients), BARE).judgePercentile("P2" + suffix, 99, atMost(1.15));
+      load.divide(weirName(clients), BARE).evaluatePercentile("P2" + suffix, 99, atMost(1.15));
       load.divide(weirName(clients), singleFlightName(clients))
-          .judge("P3" + suffix, "queries per read", RoundResult::queriesPerAnswer, atMost(1));
+          .evaluate("P3" + suffix, "queries per read", RoundResult::queriesPerAnswer, atMost(1));
     }
   }
 
   private void openBeyondTheDriver(double rate) {
-    openLoad(rate, UNJUDGED, CLIENTS.stream().map(sides::weir).toList());
+    openLoad(rate, WITHOUT_TARGET, CLIENTS.stream().map(sides::weir).toList());
   }
 
   private void otherReaders() {
     // No client can coalesce here, so the node's CPU time per read is that of one answer.
     int clients = CLIENTS.getLast();
-    closedLoad(clients, UNJUDGED, List.of(sides.weir(clients)));
+    closedLoad(clients, WITHOUT_TARGET, List.of(sides.weir(clients)));
     for (int readers : OTHER_READERS) {
-      closedLoad(readers, UNJUDGED, List.of(sides.bare(), sides.weir(1), sides.singleFlight(1)));
+      closedLoad(
+          readers, WITHOUT_TARGET, List.of(sides.bare(), sides.weir(1), sides.singleFlight(1)));
     }
   }
 

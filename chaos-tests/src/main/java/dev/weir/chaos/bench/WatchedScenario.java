@@ -108,19 +108,19 @@ final class WatchedScenario implements BenchScenario {
       }
       ReportBuilder report = setup.report("watched");
       report.warn(rounds.warnings());
-      judge(report, watched, alone);
+      evaluate(report, watched, alone);
       return BenchScenario.report(context, options, report.build());
     }
   }
 
-  private static void judge(ReportBuilder report, List<Round> watched, List<Round> alone) {
+  private static void evaluate(ReportBuilder report, List<Round> watched, List<Round> alone) {
     Map<String, List<RoundResult>> results = new LinkedHashMap<>();
     results.put("watched", watched.stream().map(Round::result).toList());
     results.put("alone", alone.stream().map(Round::result).toList());
     report
         .add(LOAD, results)
         .divide("watched", "alone")
-        .judge("watched", "node CPU per read", ReportBuilder::nodeMicros, TARGET);
+        .evaluate("watched", "node CPU per read", ReportBuilder::nodeMicros, TARGET);
     report.add(
         MeasuredRatio.of(
             "watched_threads",

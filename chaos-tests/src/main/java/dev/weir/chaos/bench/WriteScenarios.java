@@ -68,7 +68,7 @@ final class WriteScenarios {
     FilledChannels filled = setup.fill(2 * CHANNELS, 1);
     ReportBuilder report = setup.report("append");
     writes(setup, options, report, filled, bareAppends(setup), weirAppends(setup))
-        .judgePercentile("P9", 99, atMost(1.15));
+        .evaluatePercentile("P9", 99, atMost(1.15));
     return report.build();
   }
 
@@ -90,7 +90,7 @@ final class WriteScenarios {
               .thenApply(_ -> edit);
         };
     ReportBuilder report = setup.report("edit");
-    writes(setup, options, report, filled, bare, weir).judgePercentile("edit", 99, atMost(1.15));
+    writes(setup, options, report, filled, bare, weir).evaluatePercentile("edit", 99, atMost(1.15));
     return report.build();
   }
 
@@ -153,7 +153,7 @@ final class WriteScenarios {
     setup
         .measure(report, callers + " callers", SPREAD, new ClosedLoopLoad(callers), sides)
         .divide(WEIR, BARE)
-        .judge("spread", "operations per CPU second", RoundResult::perCpuSecond, atLeast(0.95));
+        .evaluate("spread", "operations per CPU second", RoundResult::perCpuSecond, atLeast(0.95));
     return report.build();
   }
 

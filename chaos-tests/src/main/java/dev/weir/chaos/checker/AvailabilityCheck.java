@@ -109,11 +109,11 @@ final class AvailabilityCheck {
     for (SingleFaultPeriod fault : observations.of(SingleFaultPeriod.class)) {
       unaffected.add(
           new UnaffectedWindow(
-              fault, track(new OperationWindow(fault.period(), one -> isSpared(fault, one)))));
+              fault, track(new OperationWindow(fault.period(), one -> isUnaffected(fault, one)))));
     }
   }
 
-  private static boolean isSpared(SingleFaultPeriod fault, Operation one) {
+  private static boolean isUnaffected(SingleFaultPeriod fault, Operation one) {
     return OperationStats.needsOneRegion(one)
         && fault.spares(one.terms().localRegion(), one.channel());
   }
@@ -128,8 +128,9 @@ final class AvailabilityCheck {
       window.add(operation);
     }
     for (SingleFaultPeriod fault : unnoticed) {
-      if (fault.period().contains(operation.span().startedNanos()) && isSpared(fault, operation)) {
-        findings.judged(Invariant.NOTICED);
+      if (fault.period().contains(operation.span().startedNanos())
+          && isUnaffected(fault, operation)) {
+        findings.countChecked(Invariant.NOTICED);
         if (!operation.isOk()) {
           findings.violated(Invariant.NOTICED, fault.name(), List.of(operation));
         }
@@ -151,7 +152,7 @@ final class AvailabilityCheck {
       checkFailureRate(Invariant.RECOVERED, "after the last fault", after);
     }
     if (one.before().operations() >= leastSamples && after.seconds() > 0) {
-      findings.judged(Invariant.RECOVERED);
+      findings.countChecked(Invariant.RECOVERED);
       double least = leastAnswered(one.before(), after.seconds(), one.recovery().together());
       if (after.answered() < least) {
         findings.violated(
@@ -167,7 +168,7 @@ final class AvailabilityCheck {
     }
     new TreeMap<>(one.recovery().queues())
         .forEach((queue, length) -> {
-          findings.judged(Invariant.RECOVERED);
+          findings.countChecked(Invariant.RECOVERED);
           if (length != 0) {
             findings.violated(
                 Invariant.RECOVERED, "%d left in %s at the end".formatted(length, queue));
@@ -206,7 +207,7 @@ final class AvailabilityCheck {
       HotChannelStorm storm, String what, OperationWindow window, double mostMillis, int least) {
     FailureRate slow = window.slowerThan(mostMillis);
     if (slow.operations() >= least) {
-      findings.judged(Invariant.STORM_SLOWS);
+      findings.countChecked(Invariant.STORM_SLOWS);
       int most = slow.operations() >= LEAST_FOR_A_RATE ? ONE_PERCENT : MANY_SLOW;
       if (slow.isMoreThan(most)) {
         findings.violated(
@@ -225,7 +226,7 @@ final class AvailabilityCheck {
   }
 
   private void checkFailureRate(Invariant invariant, String when, OperationWindow window) {
-    findings.judged(invariant);
+    findings.countChecked(invariant);
     FailureRate failures = window.failures();
     if (failures.isMoreThan(PER_MILLE)) {
       findings.violated(

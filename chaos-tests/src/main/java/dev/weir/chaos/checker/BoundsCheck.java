@@ -58,7 +58,7 @@ final class BoundsCheck {
   }
 
   private void check(LimitUsage usage) {
-    findings.judged(Invariant.MAXIMUM);
+    findings.countChecked(Invariant.MAXIMUM);
     if (usage.highest() > usage.configured()) {
       findings.violated(
           Invariant.MAXIMUM,
@@ -70,7 +70,7 @@ final class BoundsCheck {
   private void check(QueryUsage some) {
     ReadCounts reads = some.reads();
     if (reads.flights() >= leastSamples) {
-      findings.judged(Invariant.EXTRA_READS, reads.flights());
+      findings.countChecked(Invariant.EXTRA_READS, reads.flights());
       if (reads.database() * 100 > reads.flights() * MOST_READS_PERCENT) {
         findings.violated(
             Invariant.EXTRA_READS,
@@ -79,7 +79,7 @@ final class BoundsCheck {
       }
     }
     if (some.alike() && reads.asked() >= leastSamples) {
-      findings.judged(Invariant.STORM_NOT_SHARED, reads.asked());
+      findings.countChecked(Invariant.STORM_NOT_SHARED, reads.asked());
       if (reads.database() * LEAST_COALESCED > reads.asked()) {
         findings.violated(
             Invariant.STORM_NOT_SHARED,
@@ -91,7 +91,7 @@ final class BoundsCheck {
 
   /** Retries beyond the initial credit may be 10 % of the first tries. */
   private void check(RetryCounts some) {
-    findings.judged(Invariant.AMPLIFICATION);
+    findings.countChecked(Invariant.AMPLIFICATION);
     if ((some.retries() - some.credit()) * 10 > some.firstTries()) {
       findings.violated(
           Invariant.AMPLIFICATION,
@@ -101,7 +101,7 @@ final class BoundsCheck {
   }
 
   private void check(CrossRegionCounts crossRegionCounts) {
-    findings.judged(Invariant.AMPLIFICATION, crossRegionCounts.requests());
+    findings.countChecked(Invariant.AMPLIFICATION, crossRegionCounts.requests());
     if (crossRegionCounts.unbound() > 0) {
       findings.violated(
           Invariant.AMPLIFICATION,
@@ -116,7 +116,7 @@ final class BoundsCheck {
   /** Allows 10 % of remote answers, because nodes probe whether the remote region has recovered. */
   private void check(RemoteAnswerCounts some) {
     if (some.answers() >= leastSamples) {
-      findings.judged(Invariant.AMPLIFICATION, some.answers());
+      findings.countChecked(Invariant.AMPLIFICATION, some.answers());
       if (some.away() * 10 > some.answers()) {
         findings.violated(
             Invariant.AMPLIFICATION,
@@ -131,7 +131,7 @@ final class BoundsCheck {
     if (agreement.agreedNanos().isEmpty() && agreement.untilNanos() < within) {
       return;
     }
-    findings.judged(Invariant.SAME_TABLE);
+    findings.countChecked(Invariant.SAME_TABLE);
     if (agreement.agreedNanos().isEmpty() || agreement.agreedNanos().getAsLong() > within) {
       findings.violated(
           Invariant.SAME_TABLE,
@@ -151,7 +151,7 @@ final class BoundsCheck {
 
   /** While clocks are exact, no message has a future timestamp (I21). */
   private void check(IdTimestampDrift some) {
-    findings.judged(Invariant.DATED_AHEAD, some.names());
+    findings.countChecked(Invariant.DATED_AHEAD, some.names());
     if (some.mostAheadMillis() > MOST_AHEAD_MILLIS) {
       findings.violated(
           Invariant.DATED_AHEAD,
@@ -165,7 +165,7 @@ final class BoundsCheck {
    */
   private void check(CoalescedReads some) {
     if (some.reads() >= LEAST_READS) {
-      findings.judged(Invariant.NOT_SHARED, some.reads());
+      findings.countChecked(Invariant.NOT_SHARED, some.reads());
       if (some.shared() == 0) {
         findings.violated(
             Invariant.NOT_SHARED,
@@ -178,7 +178,7 @@ final class BoundsCheck {
   /** At most one request in ten fails while no fault is active (I23). */
   private void check(RequestOutcomes some) {
     if (some.asked() >= LEAST_ASKED) {
-      findings.judged(Invariant.NOT_SERVED, some.asked());
+      findings.countChecked(Invariant.NOT_SERVED, some.asked());
       if (some.failed() * 10 > some.asked()) {
         findings.violated(
             Invariant.NOT_SERVED,
@@ -190,8 +190,8 @@ final class BoundsCheck {
 
   /** A channel's only writer finds all that was kept (I1), and nothing that was deleted (I2). */
   private void check(PageExpectation page) {
-    findings.judged(Invariant.LOST_WRITE, page.kept().size());
-    findings.judged(Invariant.RESURRECTED, page.deleted().size());
+    findings.countChecked(Invariant.LOST_WRITE, page.kept().size());
+    findings.countChecked(Invariant.RESURRECTED, page.deleted().size());
     for (long message : page.kept()) {
       if (!page.found().contains(message)) {
         findings.violated(

@@ -56,7 +56,7 @@ final class DegradedCheck {
     int region = read.metadata().region();
     if ((read.isDegraded() || view.knowsMoreThan(region))
         && calm.stream().anyMatch(period -> isWithin(period, read.span()))) {
-      findings.judged(Invariant.NEEDLESS);
+      findings.countChecked(Invariant.NEEDLESS);
       if (read.isDegraded()) {
         needless.computeIfAbsent(region, _ -> new ArrayList<>()).add(read);
       }
@@ -105,7 +105,7 @@ final class DegradedCheck {
         if (!page.coverage().contains(message.id())) {
           break;
         }
-        findings.judged(Invariant.UNDECLARED);
+        findings.countChecked(Invariant.UNDECLARED);
         Operation source = channel.operation(known.operation(at));
         int version = pageIndex.version(index);
         if (SessionGuaranteesCheck.contradicts(read, message, version, known.version(at))

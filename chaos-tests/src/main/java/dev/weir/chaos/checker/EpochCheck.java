@@ -35,7 +35,7 @@ final class EpochCheck {
     List<TableAdoption> before =
         newest.computeIfAbsent(adoption.incarnation(), ignored -> new ArrayList<>());
     if (!before.isEmpty()) {
-      findings.judged(Invariant.EPOCHS);
+      findings.countChecked(Invariant.EPOCHS);
       Epoch last = before.getLast().epoch();
       if (last.isNewerThan(adoption.epoch())) {
         findings.violated(
@@ -49,7 +49,7 @@ final class EpochCheck {
   }
 
   private void led(FlightStart flightStart) {
-    findings.judged(Invariant.EPOCHS);
+    findings.countChecked(Invariant.EPOCHS);
     List<TableAdoption> adoptions = newest.getOrDefault(flightStart.incarnation(), List.of());
     int seen = adoptedBefore(adoptions, flightStart.nanos());
     if (seen == 0) {

@@ -44,7 +44,7 @@ final class FinalContentsCheck {
         checkPresent(message, version);
       }
     }
-    findings.judged(Invariant.OWN_VALUE, contents.size());
+    findings.countChecked(Invariant.OWN_VALUE, contents.size());
     contents.forEach((id, version) -> {
       if (messages.find(id) < 0) {
         findings.violated(
@@ -56,15 +56,15 @@ final class FinalContentsCheck {
   private void count(MessageTimeline message) {
     for (MessageVersion messageVersion : message.messageVersions()) {
       if (messageVersion.firstAcknowledged().isPresent() && !messageVersion.mayVanish(lost)) {
-        findings.judged(
+        findings.countChecked(
             messageVersion.version() == VersionedContent.DELETED
                 ? Invariant.RESURRECTED
                 : Invariant.LOST_WRITE);
       }
-      findings.judged(Invariant.EFFECT_OF_ONE, messageVersion.tries().size() - 1);
+      findings.countChecked(Invariant.EFFECT_OF_ONE, messageVersion.tries().size() - 1);
       for (Operation one : messageVersion.tries()) {
         if (one.outcome() == Outcome.FAILED) {
-          findings.judged(Invariant.HONEST_OUTCOME);
+          findings.countChecked(Invariant.HONEST_OUTCOME);
         }
       }
     }

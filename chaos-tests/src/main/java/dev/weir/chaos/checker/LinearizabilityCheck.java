@@ -61,7 +61,7 @@ final class LinearizabilityCheck {
     }
     for (MessageRegister register : registers) {
       if (register != null) {
-        findings.judged(Invariant.STRONG_ORDER, register.reads());
+        findings.countChecked(Invariant.STRONG_ORDER, register.reads());
         Optional<MonotonicRegister.Conflict> conflict = register.conflict();
         conflict.ifPresent(found ->
             findings.violated(

@@ -34,7 +34,7 @@ final class OutcomeCheck {
     long late = took - timeoutMicros * NANOS_PER_MICRO;
     boolean isLate = late > LATE_NANOS;
     if (isLate || operation.outcome() != Outcome.NONE) {
-      findings.judged(Invariant.ONE_OUTCOME);
+      findings.countChecked(Invariant.ONE_OUTCOME);
     }
     if (isLate) {
       findings.violated(
@@ -47,7 +47,7 @@ final class OutcomeCheck {
   }
 
   void check(ReplyCounts replies) {
-    findings.judged(Invariant.ONE_OUTCOME, replies.requests());
+    findings.countChecked(Invariant.ONE_OUTCOME, replies.requests());
     if (replies.latestNanos() > LATE_NANOS) {
       findings.violated(
           Invariant.ONE_OUTCOME,

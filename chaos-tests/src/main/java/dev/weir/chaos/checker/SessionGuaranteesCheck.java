@@ -72,7 +72,7 @@ final class SessionGuaranteesCheck {
         case Action.Write write -> {
           int index = messages.find(write.message());
           if (event.kind() == OperationEvent.Kind.BEGUN) {
-            findings.judged(
+            findings.countChecked(
                 Invariant.HONEST_OUTCOME, operation.outcome() == Outcome.FAILED ? 1 : 0);
             end = Math.max(end, index + 1);
           } else if (operation.isOk()) {
@@ -142,7 +142,7 @@ final class SessionGuaranteesCheck {
     boolean strong = read.terms().level() == ReadLevel.STRONG;
     if (strong) {
       findings.strongRead();
-      findings.judged(Invariant.STALE_STRONG);
+      findings.countChecked(Invariant.STALE_STRONG);
     }
     boolean close = false;
     SessionView view = viewOf(read.session());
@@ -163,7 +163,7 @@ final class SessionGuaranteesCheck {
         findings.compared();
         Operation source = channel.operation(view.operation());
         Invariant invariant = promise(read, source);
-        findings.judged(invariant);
+        findings.countChecked(invariant);
         if (contradicts(read, message, version, view.version())
             && !mayVanish(message, view.version())) {
           findings.violated(invariant, message.id(), read, Optional.of(source));
@@ -188,9 +188,9 @@ final class SessionGuaranteesCheck {
 
   /** Checks order and content of a page, which do not depend on the session. */
   private void checkPage(Operation read, Action.Read page) {
-    findings.judged(Invariant.WHOLE_PAGE);
+    findings.countChecked(Invariant.WHOLE_PAGE);
     List<SeenMessage> seenMessages = page.messages();
-    findings.judged(Invariant.OWN_VALUE, seenMessages.size());
+    findings.countChecked(Invariant.OWN_VALUE, seenMessages.size());
     for (int i = 0; i < seenMessages.size(); i++) {
       SeenMessage seenMessage = seenMessages.get(i);
       long id = seenMessage.message();
@@ -217,8 +217,8 @@ final class SessionGuaranteesCheck {
   /** Checks the read against writes that are old enough to be visible to all sessions. */
   private void checkOldWrites(Operation read, MessageTimeline message, int version, long longAgo) {
     if (version != ABSENT) {
-      findings.judged(Invariant.RESURRECTED);
-      findings.judged(Invariant.LOST_WRITE);
+      findings.countChecked(Invariant.RESURRECTED);
+      findings.countChecked(Invariant.LOST_WRITE);
       Optional<Operation> deleted = message.acknowledged(VersionedContent.DELETED, longAgo);
       if (deleted.isPresent()) {
         findings.violated(Invariant.RESURRECTED, message.id(), read, deleted);

@@ -69,7 +69,7 @@ public record Verdict(
     return violated() == 0;
   }
 
-  public InvariantCounts tally(Invariant invariant) {
+  public InvariantCounts countsOf(Invariant invariant) {
     return tallies.getOrDefault(invariant, InvariantCounts.NONE);
   }
 
@@ -85,14 +85,14 @@ public record Verdict(
   }
 
   /** The invariants without any checked case. */
-  public Set<Invariant> unjudged() {
-    Set<Invariant> unjudged = EnumSet.noneOf(Invariant.class);
+  public Set<Invariant> unchecked() {
+    Set<Invariant> unchecked = EnumSet.noneOf(Invariant.class);
     tallies.forEach((invariant, counts) -> {
       if (counts.judged() == 0) {
-        unjudged.add(invariant);
+        unchecked.add(invariant);
       }
     });
-    return unjudged;
+    return unchecked;
   }
 
   /** The listed violations as text. */

@@ -16,7 +16,7 @@ final class VerdictBuilder {
   private static final int INVARIANTS = Invariant.values().length;
 
   private final List<Violation> violations = new ArrayList<>();
-  private final long[] judged = new long[INVARIANTS];
+  private final long[] checked = new long[INVARIANTS];
   private final long[] violated = new long[INVARIANTS];
   private final Map<String, Long> degradedBy = new TreeMap<>();
   private final Map<Invariant, FailureRate> failureRates = new EnumMap<>(Invariant.class);
@@ -29,12 +29,12 @@ final class VerdictBuilder {
   private long degraded;
 
   /** Counts one case that was checked against the invariant. */
-  void judged(Invariant invariant) {
-    judged[invariant.ordinal()]++;
+  void countChecked(Invariant invariant) {
+    checked[invariant.ordinal()]++;
   }
 
-  void judged(Invariant invariant, long more) {
-    judged[invariant.ordinal()] += more;
+  void countChecked(Invariant invariant, long more) {
+    checked[invariant.ordinal()] += more;
   }
 
   void violated(
@@ -95,7 +95,7 @@ final class VerdictBuilder {
     Map<Invariant, InvariantCounts> tallies = new EnumMap<>(Invariant.class);
     for (Invariant invariant : Invariant.values()) {
       int index = invariant.ordinal();
-      tallies.put(invariant, new InvariantCounts(judged[index], violated[index]));
+      tallies.put(invariant, new InvariantCounts(checked[index], violated[index]));
     }
     return new Verdict(
         tallies,

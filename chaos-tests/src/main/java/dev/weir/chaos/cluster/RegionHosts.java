@@ -72,9 +72,9 @@ public final class RegionHosts implements AutoCloseable {
   /** The host of a node of {@link #plans()}. */
   public int of(NodePlan node) {
     for (RegionPlan region : plans) {
-      int place = region.nodes().stream().map(NodePlan::id).toList().indexOf(node.id());
-      if (place >= 0) {
-        return database(region.number()) + 1 + place;
+      int position = region.nodes().stream().map(NodePlan::id).toList().indexOf(node.id());
+      if (position >= 0) {
+        return database(region.number()) + 1 + position;
       }
     }
     throw WeirException.invalid("no host for node %s".formatted(node.id()));

@@ -80,9 +80,9 @@ public record RegionPlan(
 
   /** Returns the regions after {@code localRegion}, followed by those before it. */
   static List<RegionPlan> after(RegionPlan localRegion, List<RegionPlan> all) {
-    int place = all.indexOf(localRegion);
+    int position = all.indexOf(localRegion);
     return Stream.concat(
-            all.subList(place + 1, all.size()).stream(), all.subList(0, place).stream())
+            all.subList(position + 1, all.size()).stream(), all.subList(0, position).stream())
         .toList();
   }
 

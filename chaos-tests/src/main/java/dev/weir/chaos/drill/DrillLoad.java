@@ -126,9 +126,9 @@ final class DrillLoad implements AutoCloseable {
   private ClientConfig config(RegionEndpoints localRegion) {
     ClientConfig config =
         ClientConfig.of(localRegion.clients()).withTimeout(TIMEOUT).withSecurity(security);
-    int place = targets.indexOf(localRegion);
+    int position = targets.indexOf(localRegion);
     for (int i = 1; i < targets.size(); i++) {
-      RegionEndpoints other = targets.get((place + i) % targets.size());
+      RegionEndpoints other = targets.get((position + i) % targets.size());
       config = config.withRegion(new Elsewhere(other.region(), other.clients()));
     }
     return config;

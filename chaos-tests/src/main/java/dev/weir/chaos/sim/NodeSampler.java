@@ -66,8 +66,8 @@ final class NodeSampler {
 
   void start() {
     Map<SimNode, NodePeaks> byNode = new IdentityHashMap<>();
-    for (int place = 0; place < peaks.size(); place++) {
-      byNode.put(cluster.nodes().get(place), peaks.get(place));
+    for (int position = 0; position < peaks.size(); position++) {
+      byNode.put(cluster.nodes().get(position), peaks.get(position));
     }
     cluster.whenServed(node -> served(node, byNode.get(node)));
     sample();
@@ -85,11 +85,11 @@ final class NodeSampler {
     if (over) {
       return;
     }
-    int place = 0;
+    int position = 0;
     ReadCounts counts = ReadCounts.NONE;
     for (SimNode node : cluster.nodes()) {
       counts = counts.and(node.reads());
-      NodePeaks known = peaks.get(place++);
+      NodePeaks known = peaks.get(position++);
       Optional<NodeCore> core = node.core();
       if (core.isPresent()) {
         sample(node, core.get(), known);
@@ -138,9 +138,9 @@ final class NodeSampler {
   /** Stops sampling and reports the totals. */
   void finish() {
     over = true;
-    int place = 0;
+    int position = 0;
     for (SimNode node : cluster.nodes()) {
-      NodePeaks known = peaks.get(place++);
+      NodePeaks known = peaks.get(position++);
       String name = node.host().name();
       NodeConfig config = node.config();
       observations.add(

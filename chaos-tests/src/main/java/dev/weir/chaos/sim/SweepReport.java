@@ -126,7 +126,7 @@ final class SweepReport {
   boolean isGood() {
     long part = seeds / (areLong() ? INVALID_OF : INVALID_OF_SHORT);
     boolean enoughValid = invalid < seeds && invalid <= Math.max(FEW_INVALID, part);
-    return violations == 0 && enoughValid && overLimit().isEmpty() && unjudged().isEmpty();
+    return violations == 0 && enoughValid && overLimit().isEmpty() && unchecked().isEmpty();
   }
 
   private boolean areLong() {
@@ -146,14 +146,14 @@ final class SweepReport {
   }
 
   /** Invariants that were never checked, despite many long runs with every fault. */
-  private Set<Invariant> unjudged() {
-    Set<Invariant> unjudged = EnumSet.noneOf(Invariant.class);
+  private Set<Invariant> unchecked() {
+    Set<Invariant> unchecked = EnumSet.noneOf(Invariant.class);
     if (seeds >= MANY && areLong() && fired.values().stream().allMatch(times -> times > 0)) {
-      unjudged.addAll(EnumSet.allOf(Invariant.class));
-      unjudged.removeAll(judged.keySet());
-      unjudged.removeIf(each -> failureRates.getOrDefault(each, NOTHING).operations() > 0);
+      unchecked.addAll(EnumSet.allOf(Invariant.class));
+      unchecked.removeAll(judged.keySet());
+      unchecked.removeIf(each -> failureRates.getOrDefault(each, NOTHING).operations() > 0);
     }
-    return unjudged;
+    return unchecked;
   }
 
   String progress(int of, long elapsedNanos) {
@@ -176,7 +176,7 @@ final class SweepReport {
     json.put("invalid", invalid);
     json.put("invalid_reasons", invalidReasons);
     json.put("judged", judged());
-    json.put("not_judged", meanings(unjudged()));
+    json.put("not_judged", meanings(unchecked()));
     json.put("failed_of", failedOf());
     json.put("violations", violations);
     json.put("failing_seeds", failed);
@@ -211,7 +211,7 @@ final class SweepReport {
     lines.add("storage     " + formatted(storage()));
     lines.add("invalid     " + invalid + (invalid == 0 ? "" : ": " + formatted(invalidReasons)));
     lines.add("judged      " + formatted(judged()));
-    meanings(unjudged()).forEach(each -> lines.add("not judged  " + each));
+    meanings(unchecked()).forEach(each -> lines.add("not judged  " + each));
     lines.add("failed of   " + formatted(failedOf()));
     lines.add("violations  " + violations + (violations == 0 ? "" : ": " + formatted(broken)));
     return lines;

@@ -275,10 +275,10 @@ public final class SessionLoad {
       return sessions.get(any);
     }
     int localRegion = asking.localRegion();
-    int place = any - any % regionalClients.size() + localRegion;
-    if (place >= sessions.size()) {
-      place = localRegion;
+    int position = any - any % regionalClients.size() + localRegion;
+    if (position >= sessions.size()) {
+      position = localRegion;
     }
-    return place < sessions.size() ? sessions.get(place) : asking;
+    return position < sessions.size() ? sessions.get(position) : asking;
   }
 }

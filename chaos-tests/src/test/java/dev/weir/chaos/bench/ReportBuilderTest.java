@@ -32,10 +32,10 @@ class ReportBuilderTest {
     ReportBuilder builder = new ReportBuilder("storm");
     ReportBuilder.Load load =
         builder.add("10/s", Map.of("weir", round(100), "equal", round(100), "slow", round(200)));
-    load.divide("weir", "equal").judgePercentile("carried", 99, Threshold.atMost(1));
+    load.divide("weir", "equal").evaluatePercentile("carried", 99, Threshold.atMost(1));
     assertThat(builder.build().exitStatus()).isZero();
 
-    load.divide("weir", "slow").judgePercentile("flattering", 99, Threshold.atMost(1));
+    load.divide("weir", "slow").evaluatePercentile("flattering", 99, Threshold.atMost(1));
     BenchReport report = builder.build();
     assertThat(report.ratios()).extracting(MeasuredRatio::id).containsExactly("carried");
     assertThat(report.withheld()).containsExactly("flattering");

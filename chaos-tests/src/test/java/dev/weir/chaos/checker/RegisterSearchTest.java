@@ -53,7 +53,7 @@ class RegisterSearchTest {
           search(presence(operations), 0, NOT_YET) && search(text(operations), 0, NOT_YET);
       RunBuilder ops = new RunBuilder();
       operations.forEach(ops::add);
-      long violated = ops.verdict().tally(Invariant.STRONG_ORDER).violated();
+      long violated = ops.verdict().countsOf(Invariant.STRONG_ORDER).violated();
       assertThat(violated == 0).as("seed %d: %s", seed, operations).isEqualTo(ordered);
       without += ordered ? 0 : 1;
     }

@@ -121,8 +121,10 @@ final class RunBuilder {
 
   void assertViolates(Invariant invariant) {
     Verdict verdict = verdict();
-    Assertions.assertThat(verdict.tally(invariant).violated()).as(verdict.describe()).isPositive();
-    Assertions.assertThat(verdict.tally(invariant).judged()).isPositive();
+    Assertions.assertThat(verdict.countsOf(invariant).violated())
+        .as(verdict.describe())
+        .isPositive();
+    Assertions.assertThat(verdict.countsOf(invariant).judged()).isPositive();
   }
 
   /** Asserts that the invariant was checked and that none was violated. */
@@ -130,10 +132,10 @@ final class RunBuilder {
     Verdict verdict = verdict();
     Assertions.assertThat(verdict.describe()).isEmpty();
     Assertions.assertThat(verdict.violated()).isZero();
-    Assertions.assertThat(verdict.tally(judged).judged()).isPositive();
+    Assertions.assertThat(verdict.countsOf(judged).judged()).isPositive();
   }
 
   void assertUnjudged(Invariant invariant) {
-    Assertions.assertThat(verdict().unjudged()).contains(invariant);
+    Assertions.assertThat(verdict().unchecked()).contains(invariant);
   }
 }

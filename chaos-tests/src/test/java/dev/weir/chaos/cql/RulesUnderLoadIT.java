@@ -194,7 +194,7 @@ class RulesUnderLoadIT {
             2_000,
             128);
 
-    assertThat(verdict.tally(Invariant.STALE_STRONG).violated()).isPositive();
+    assertThat(verdict.countsOf(Invariant.STALE_STRONG).violated()).isPositive();
   }
 
   /**

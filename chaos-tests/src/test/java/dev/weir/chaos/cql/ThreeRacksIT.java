@@ -297,7 +297,7 @@ class ThreeRacksIT {
     assertThat(verdict.violations())
         .filteredOn(violation -> levels.promises(violation.invariant()))
         .isEmpty();
-    assertThat(verdict.tally(Invariant.STALE_STRONG).judged()).isEqualTo(reads);
+    assertThat(verdict.countsOf(Invariant.STALE_STRONG).judged()).isEqualTo(reads);
     assertThat(verdict.seen().edits()).as("edits that readers saw").isGreaterThan(reads / 100);
     assertThat(testbed.metric("weir_cql_reads_joined_total") - joinedBefore)
         .isGreaterThan(reads / 2.0);

@@ -310,10 +310,10 @@ final class ChaosRun implements AutoCloseable {
     notes.add(
         "%d operations, failures %s; %s"
             .formatted(history.size(), load.failuresByCode(), verdict.seen()));
-    Set<Invariant> unjudged = verdict.unjudged();
+    Set<Invariant> unchecked = verdict.unchecked();
     // ChaosCql reports these.
-    unjudged.removeAll(Set.of(Invariant.CQL_STALE, Invariant.CQL_LOCK));
-    notes.add("not checked: " + unjudged);
+    unchecked.removeAll(Set.of(Invariant.CQL_STALE, Invariant.CQL_LOCK));
+    notes.add("not checked: " + unchecked);
     return new ChaosRunResult(schedule, invalid, breaches, late, evidence, notes);
   }
 

@@ -28,10 +28,10 @@ public record RangesView(
     }
   }
 
-  private static void requireMember(int range, int place, int least, int members) {
-    if (place < least || place >= members) {
+  private static void requireMember(int range, int position, int least, int members) {
+    if (position < least || position >= members) {
       throw new IllegalArgumentException(
-          "range %d: %d is not the index of one of %d members".formatted(range, place, members));
+          "range %d: %d is not the index of one of %d members".formatted(range, position, members));
     }
   }
 
@@ -42,7 +42,7 @@ public record RangesView(
 
   /** Returns the name of a range's standby. */
   public Optional<String> standby(int range) {
-    int place = standbys.get(range);
-    return place < 0 ? Optional.empty() : Optional.of(members.get(place));
+    int position = standbys.get(range);
+    return position < 0 ? Optional.empty() : Optional.of(members.get(position));
   }
 }

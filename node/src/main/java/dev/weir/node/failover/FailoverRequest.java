@@ -144,7 +144,7 @@ final class FailoverRequest<A extends Answer> extends CompletableFuture<Served<A
     }
     GuardedLocalRegion local = context.local();
     AdmissionResult admission = AdmissionResult.OPEN;
-    if (traits.regional() || local.serves(traits.place())) {
+    if (traits.regional() || local.serves(traits.percentile())) {
       admission = local.tryAcquire(traits);
       if (admission == AdmissionResult.ADMITTED) {
         return tryRegion(local, now, false, false);

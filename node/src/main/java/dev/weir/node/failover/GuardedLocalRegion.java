@@ -58,11 +58,11 @@ final class GuardedLocalRegion extends GuardedRegion {
   }
 
   /**
-   * Whether channels at this {@linkplain RequestTraits#place percentile} are currently served
+   * Whether channels at this {@linkplain RequestTraits#percentile percentile} are currently served
    * locally.
    */
-  boolean serves(int place) {
-    return place < percent();
+  boolean serves(int percentile) {
+    return percentile < percent();
   }
 
   /** The percentage of channels that are neither evacuated nor failed over. */

@@ -69,7 +69,7 @@ record RequestTraits(
    * The channel's fixed percentile, 0 to 99. A region that takes p percent of its traffic serves
    * the percentiles below p. Requests without a channel are evacuated first and return last.
    */
-  int place() {
+  int percentile() {
     return channel.map(ChannelId::place).orElse(99);
   }
 }

@@ -44,9 +44,9 @@ final class RangeCounts {
   }
 
   private int countOf(NodeId node, int... counts) {
-    for (int place = 0; place < counts.length; place++) {
-      if (members.get(place).node().equals(node)) {
-        return counts[place];
+    for (int position = 0; position < counts.length; position++) {
+      if (members.get(position).node().equals(node)) {
+        return counts[position];
       }
     }
     return 0;

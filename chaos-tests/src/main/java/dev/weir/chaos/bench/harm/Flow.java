@@ -94,7 +94,7 @@ record Flow(
     return new Flow(name, kind, delayMillis, costMillis, keys, arrivals, seconds, bar);
   }
 
-  Flow judged(Bar by) {
+  Flow withBar(Bar by) {
     return new Flow(name, kind, delayMillis, costMillis, keys, arrivals, fromSeconds, by);
   }
 

@@ -55,7 +55,7 @@ public enum Workload {
       12,
       elsewhere(300),
       neighbours(),
-      steady("crowd", Kind.WRITE, 1, 500).costing(4).on(Keys.HOT).judged(Bar.NONE)),
+      steady("crowd", Kind.WRITE, 1, 500).costing(4).on(Keys.HOT).withBar(Bar.NONE)),
   /** The readers saturate that shard through 500 partitions. */
   HOT_RANGE(8, elsewhere(300), crowd(1).on(Keys.SAME_SHARD)),
   /**
@@ -102,15 +102,15 @@ public enum Workload {
   }
 
   private static Flow neighbours() {
-    return steady("same shard", Kind.READ, 1, 50).on(Keys.SAME_SHARD).judged(Bar.PROTECTED);
+    return steady("same shard", Kind.READ, 1, 50).on(Keys.SAME_SHARD).withBar(Bar.PROTECTED);
   }
 
   private static Flow crowd(double costMillis) {
-    return Flow.of("crowd", Kind.READ, 1, new Callers(1_000)).costing(costMillis).judged(Bar.NONE);
+    return Flow.of("crowd", Kind.READ, 1, new Callers(1_000)).costing(costMillis).withBar(Bar.NONE);
   }
 
   private static Flow busyPartition(double perSecond) {
-    return steady("busy partition", Kind.WRITE, 1, perSecond).on(Keys.HOT).judged(Bar.TESTED);
+    return steady("busy partition", Kind.WRITE, 1, perSecond).on(Keys.HOT).withBar(Bar.TESTED);
   }
 
   /** Starts the workload's fault, if it has one. {@link FleetModel#heal} ends it. */

@@ -1,4 +1,4 @@
 package dev.weir.chaos.cluster.network;
 
 /** A virtual host: its network namespace and IP address. */
-record Host(NetworkNamespace place, String address) {}
+record Host(NetworkNamespace namespace, String address) {}

@@ -89,7 +89,7 @@ final class LinkRouter implements AutoCloseable {
     bySender.forEach((from, all) -> {
       Host sender = hosts.get(from);
       sender
-          .place()
+          .namespace()
           .configure(
               all.stream()
                   .map(pair -> hosts.get(pair.to()).address())
@@ -124,11 +124,11 @@ final class LinkRouter implements AutoCloseable {
   private TunDevice plug(int number) {
     Host host = hosts.get(number);
     try {
-      TunDevice port = TunDevice.open(host.place(), device);
+      TunDevice port = TunDevice.open(host.namespace(), device);
       ports.put(number, port);
       // Without an address on the device, reverse path filtering drops asymmetrically routed
       // packets.
-      host.place()
+      host.namespace()
           .configure(
               List.of(
                   "addr add %s/32 dev %s".formatted(host.address(), device),
@@ -148,7 +148,7 @@ final class LinkRouter implements AutoCloseable {
   public synchronized void close() {
     ports
         .keySet()
-        .forEach(host -> hosts.get(host).place().configure(List.of("link del " + device)));
+        .forEach(host -> hosts.get(host).namespace().configure(List.of("link del " + device)));
     try {
       for (TunDevice port : ports.values()) {
         port.awaitEnd();

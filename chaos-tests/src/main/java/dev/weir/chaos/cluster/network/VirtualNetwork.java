@@ -79,7 +79,7 @@ public final class VirtualNetwork implements AutoCloseable {
   }
 
   private void build() {
-    NetworkNamespace here = place(HUB);
+    NetworkNamespace here = namespaceOf(HUB);
     here.configure(
         List.of(
             "link add %s type bridge".formatted(bridge),
@@ -92,7 +92,7 @@ public final class VirtualNetwork implements AutoCloseable {
           List.of(
               "link add %s type veth peer name eth0 netns %s".formatted(port, namespace(host)),
               "link set %s master %s up".formatted(port, bridge)));
-      place(host)
+      namespaceOf(host)
           .configure(
               List.of(
                   "link set lo up",
@@ -109,8 +109,8 @@ public final class VirtualNetwork implements AutoCloseable {
     return hosts.get(number);
   }
 
-  private NetworkNamespace place(int host) {
-    return host(host).place();
+  private NetworkNamespace namespaceOf(int host) {
+    return host(host).namespace();
   }
 
   /** Returns this process's address, which all hosts can reach. */
@@ -125,7 +125,7 @@ public final class VirtualNetwork implements AutoCloseable {
 
   /** The namespace that a host's processes run in; {@link #HUB} has none. */
   public String namespace(int host) {
-    return place(host)
+    return namespaceOf(host)
         .name()
         .orElseThrow(() -> WeirException.invalid("this process has no namespace of its own"));
   }
@@ -136,7 +136,7 @@ public final class VirtualNetwork implements AutoCloseable {
    * @throws IOException if the task fails
    */
   public <T> T inside(int host, Callable<T> task) throws IOException {
-    return place(host).inside(task);
+    return namespaceOf(host).inside(task);
   }
 
   /** Returns the current conditions from one host to another. */

@@ -108,7 +108,7 @@ public record DataFindings(
   }
 
   private static long violated(Verdict verdict, List<Invariant> invariants) {
-    return invariants.stream().mapToLong(each -> verdict.tally(each).violated()).sum();
+    return invariants.stream().mapToLong(each -> verdict.countsOf(each).violated()).sum();
   }
 
   /**

@@ -83,7 +83,7 @@ public record DrillRecording(
 
   /** Counts violated invariants, except missed deadlines, which count as latency. */
   public long violated() {
-    return verdict.violated() - verdict.tally(Invariant.ONE_OUTCOME).violated();
+    return verdict.violated() - verdict.countsOf(Invariant.ONE_OUTCOME).violated();
   }
 
   /** Returns the circuit breaker transitions into a state since the fault, oldest first. */

@@ -180,9 +180,9 @@ final class ScriptedNode {
     };
   }
 
-  private int reachableIn(int place) {
+  private int reachableIn(int regionNumber) {
     int count = 0;
-    for (ScriptedNode other : database.nodes(place)) {
+    for (ScriptedNode other : database.nodes(regionNumber)) {
       count +=
           other.host.isRunning() && !cluster.network().link(host, other.host).isBlocked() ? 1 : 0;
     }

@@ -91,11 +91,11 @@ final class MergedPartition {
       this.up = up;
       this.at = new int[replicas.length];
       for (int i = 0; i < at.length; i++) {
-        int place = replicas[i].find(from);
-        if (place < 0) {
-          place = up ? -place - 1 : -place - 2;
+        int position = replicas[i].find(from);
+        if (position < 0) {
+          position = up ? -position - 1 : -position - 2;
         }
-        at[i] = place;
+        at[i] = position;
       }
     }
 

@@ -66,14 +66,14 @@ final class PartitionRows {
       changed[at] = merged;
       return new PartitionRows(ids, changed, size, bounds, boundMicros);
     }
-    int place = -at - 1;
-    int capacity = size < ids.length && place == size ? ids.length : size + 8 + size / 4;
+    int position = -at - 1;
+    int capacity = size < ids.length && position == size ? ids.length : size + 8 + size / 4;
     long[] moreIds = Arrays.copyOf(ids, capacity);
     RowCells[] moreCells = Arrays.copyOf(cells, capacity);
-    System.arraycopy(ids, place, moreIds, place + 1, size - place);
-    System.arraycopy(cells, place, moreCells, place + 1, size - place);
-    moreIds[place] = id;
-    moreCells[place] = mine;
+    System.arraycopy(ids, position, moreIds, position + 1, size - position);
+    System.arraycopy(cells, position, moreCells, position + 1, size - position);
+    moreIds[position] = id;
+    moreCells[position] = mine;
     return new PartitionRows(moreIds, moreCells, size + 1, bounds, boundMicros);
   }
 

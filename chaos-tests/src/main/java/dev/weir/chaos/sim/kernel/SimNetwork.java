@@ -36,7 +36,7 @@ public final class SimNetwork {
   private final TraceHash trace;
   private final Latencies latencies;
   private final List<SimHost> hosts = new ArrayList<>();
-  private final List<Integer> places = new ArrayList<>();
+  private final List<Integer> regionNumbers = new ArrayList<>();
   private final List<List<SimLink>> links = new ArrayList<>();
   private final Map<NodeAddress, SimHost> machines = new HashMap<>();
   private final Map<NodeAddress, Listener> listeners = new HashMap<>();
@@ -49,28 +49,28 @@ public final class SimNetwork {
     this.latencies = latencies;
   }
 
-  /** Adds a host whose ticker has a random origin. {@code place} is its region's number. */
-  public SimHost host(String name, int place) {
+  /** Adds a host whose ticker has a random origin. */
+  public SimHost host(String name, int regionNumber) {
     // The origin may be negative, like that of System.nanoTime.
-    return add(new SimHost(hosts.size(), name, events, random.nextLong() >> 4), place);
+    return add(new SimHost(hosts.size(), name, events, random.nextLong() >> 4), regionNumber);
   }
 
   /** Adds a host whose ticker equals virtual time, so that its timestamps are comparable. */
-  public SimHost measuringHost(String name, int place) {
-    return add(new SimHost(hosts.size(), name, events, 0), place);
+  public SimHost measuringHost(String name, int regionNumber) {
+    return add(new SimHost(hosts.size(), name, events, 0), regionNumber);
   }
 
-  private SimHost add(SimHost host, int place) {
+  private SimHost add(SimHost host, int regionNumber) {
     List<SimLink> from = new ArrayList<>();
     for (int i = 0; i < hosts.size(); i++) {
-      boolean near = places.get(i) == place;
+      boolean near = regionNumbers.get(i) == regionNumber;
       long latency = latency(near);
       links.get(i).add(link(latency));
       from.add(link(latency));
     }
     from.add(new SimLink(events, random, 10_000, 0, 0));
     hosts.add(host);
-    places.add(place);
+    regionNumbers.add(regionNumber);
     links.add(from);
     return host;
   }

@@ -110,7 +110,7 @@ final class ClientBugs {
                 callGives("LeaseRow.isOver", ReplacementValue.of(true)))
             .in(
                 NODE + "ids.lease.LeaseCache",
-                "place",
+                "preference",
                 callGives("LeaseCache.rank", ReplacementValue.of(0))),
         PlantedBug.of(
                 "number-not-divided",

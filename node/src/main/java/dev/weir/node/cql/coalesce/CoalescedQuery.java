@@ -88,7 +88,7 @@ public final class CoalescedQuery extends StatementProgress {
 
   /** Records that a read gets this query's answer. */
   void serve(RequestProgress read, boolean led) {
-    read.onCoalesced(new Place(this, led));
+    read.onCoalesced(new Served(this, led));
   }
 
   @Override
@@ -101,7 +101,7 @@ public final class CoalescedQuery extends StatementProgress {
     return this;
   }
 
-  private record Place(CoalescedQuery flight, boolean led) implements FlightWaiter {
+  private record Served(CoalescedQuery flight, boolean led) implements FlightWaiter {
     @Override
     public Explanation.Role role() {
       return led ? Explanation.Role.LED : Explanation.Role.FOLLOWED;

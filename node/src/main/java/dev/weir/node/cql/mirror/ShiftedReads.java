@@ -88,7 +88,7 @@ public final class ShiftedReads {
         .filter(keys -> keys.size() == 1)
         .map(keys -> StatementKeys.hashOf(keys.getFirst()))
         .filter(hash -> Math.floorMod(hash, PERCENT) < mirror.shiftedPercent())
-        .filter(hash -> !mirror.unfinished.holdsBack(UnfinishedWrites.slotOf(hash)))
+        .filter(hash -> !mirror.unfinished.keepsAtSource(UnfinishedWrites.slotOf(hash)))
         .flatMap(_ -> active.target());
   }
 

@@ -79,7 +79,7 @@ final class UnfinishedWrites {
   }
 
   /** Whether the target may lack a write of this node in the slot's partitions. */
-  boolean holdsBack(int slot) {
+  boolean keepsAtSource(int slot) {
     return isUnfinished(slot) || isUnfinished(ANY_PARTITION);
   }
 

@@ -212,12 +212,12 @@ final class Coordinators {
         one = node;
         other = null;
       } else if (faults == fewest && !fixed) {
-        // The first two places of a shuffle, in which the new node takes a random place.
-        int place = random.nextInt(++equal);
-        if (place == 0) {
+        // The first two positions of a shuffle, in which the new node takes a random position.
+        int position = random.nextInt(++equal);
+        if (position == 0) {
           other = one;
           one = node;
-        } else if (place == 1) {
+        } else if (position == 1) {
           other = node;
         }
       }

@@ -69,9 +69,9 @@ public record Claims(List<Claim> all) {
     return !has(RoutingMode.HOME) && (!has(RoutingMode.BOTH) || has(RoutingMode.AWAY));
   }
 
-  boolean allowLwt(LwtRegion place) {
+  boolean allowLwt(LwtRegion target) {
     return all.stream()
-        .allMatch(claim -> claim.lwtRegion() == place || claim.lwtRegion() == LwtRegion.NOWHERE);
+        .allMatch(claim -> claim.lwtRegion() == target || claim.lwtRegion() == LwtRegion.NOWHERE);
   }
 
   /** Whether only the failover region may know some LWT writes. */

@@ -273,9 +273,9 @@ public final class RegionLock implements RegionDecision {
   private LwtRegion wantedLwtRegion(boolean away) {
     boolean toFailoverRegion =
         (away && orders.lost()) || (held.lwtRegion() != LwtRegion.HOME && claims.haveMovedLwt());
-    LwtRegion place = toFailoverRegion ? LwtRegion.REFUGE : LwtRegion.HOME;
-    return held.lwtRegion() == place || claims.without(holder).allowLwt(place)
-        ? place
+    LwtRegion target = toFailoverRegion ? LwtRegion.REFUGE : LwtRegion.HOME;
+    return held.lwtRegion() == target || claims.without(holder).allowLwt(target)
+        ? target
         : LwtRegion.NOWHERE;
   }
 

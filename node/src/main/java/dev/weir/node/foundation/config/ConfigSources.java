@@ -164,17 +164,17 @@ final class ConfigSources {
   private String sourceOf(String name) {
     for (ConfigSource source : config.getConfigSources()) {
       if (source.getValue(name) != null || source.getValue(name + "[0]") != null) {
-        return placeOf(name, source);
+        return locationOf(name, source);
       }
     }
     return "default";
   }
 
-  private String placeOf(String name, ConfigSource source) {
+  private String locationOf(String name, ConfigSource source) {
     return switch (source) {
       case EnvConfigSource _ -> ENVIRONMENT;
       case PropertiesConfigSource _ -> FLAGS;
-      default -> lines.place(name);
+      default -> lines.location(name);
     };
   }
 
@@ -190,10 +190,10 @@ final class ConfigSources {
                 new ConfigProblem(
                     list,
                     HIDDEN,
-                    lines.place(list),
+                    lines.location(list),
                     "write each entry as one text, in quotes if it contains ': '"));
           } else if (!known.contains(plain)) {
-            problems.add(unknown(plain, lines.place(plain)));
+            problems.add(unknown(plain, lines.location(plain)));
           }
         }
       }

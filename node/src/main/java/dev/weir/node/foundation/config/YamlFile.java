@@ -140,7 +140,7 @@ public final class YamlFile {
     return node.getTag().equals(Tag.NULL);
   }
 
-  private WeirException mistake(Mark place, String what) {
-    return WeirException.invalid("%s, line %d: %s".formatted(path, place.getLine() + 1, what));
+  private WeirException mistake(Mark location, String what) {
+    return WeirException.invalid("%s, line %d: %s".formatted(path, location.getLine() + 1, what));
   }
 }

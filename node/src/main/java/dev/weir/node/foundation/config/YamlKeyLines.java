@@ -52,7 +52,7 @@ final class YamlKeyLines {
   }
 
   /** Names the file and the key's line. A key that an anchor supplies has no line. */
-  String place(String key) {
+  String location(String key) {
     Integer line = lineByKey.get(key);
     return line == null ? file.name() : file.name() + ", line " + line;
   }

@@ -107,8 +107,8 @@ public abstract class RequestProgress implements QueuedCaller {
     route().region = remote;
   }
 
-  public final void onCoalesced(FlightWaiter place) {
-    waiter = place;
+  public final void onCoalesced(FlightWaiter joined) {
+    waiter = joined;
   }
 
   protected final void onEnded(long nowNanos) {
@@ -137,8 +137,8 @@ public abstract class RequestProgress implements QueuedCaller {
 
   /** The flight that it waited for, if any. */
   public final @Nullable RequestProgress flight() {
-    FlightWaiter place = waiter;
-    return place == null ? null : place.flight();
+    FlightWaiter joined = waiter;
+    return joined == null ? null : joined.flight();
   }
 
   /** Whether it, or its flight, was sent to a peer. */

@@ -45,7 +45,7 @@ public final class RequestTimes {
   private final RequestProgress request;
   private final long wholeNanos;
   private final List<Change> changes = new ArrayList<>();
-  private final Map<Phase, String> places = new EnumMap<>(Phase.class);
+  private final Map<Phase, String> destinations = new EnumMap<>(Phase.class);
   private final Map<Phase, Long> nanos = new EnumMap<>(Phase.class);
 
   /** Evaluates a request that has ended. */
@@ -88,13 +88,13 @@ public final class RequestTimes {
       return arrived;
     }
     if (route.peer != null) {
-      places.put(Phase.PEER, route.peer.name());
+      destinations.put(Phase.PEER, route.peer.name());
       changes.add(new Change(arrived, Phase.PEER));
     } else if (route.queued) {
       changes.add(new Change(arrived, Phase.QUEUE));
     }
     if (route.region != null) {
-      places.put(Phase.REGION, route.region.name());
+      destinations.put(Phase.REGION, route.region.name());
       add(route.regionNanos, from, Phase.REGION);
     }
     return route.admitted ? add(route.admittedNanos, from, Phase.DATABASE) : arrived;
@@ -130,7 +130,9 @@ public final class RequestTimes {
   }
 
   private String nameOf(Phase phase) {
-    return places.containsKey(phase) ? phase.words + " " + places.get(phase) : phase.words;
+    return destinations.containsKey(phase)
+        ? phase.words + " " + destinations.get(phase)
+        : phase.words;
   }
 
   /** Formats a time as {@code 412.3 ms}. */

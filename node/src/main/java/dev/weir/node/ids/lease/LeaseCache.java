@@ -28,7 +28,7 @@ final class LeaseCache {
    */
   record Free(int slot, Optional<LeaseRow> last) {}
 
-  private static final long FAILED_PLACE = 1L << Integer.SIZE;
+  private static final long FAILED_RANK = 1L << Integer.SIZE;
 
   /** A slot with unavailable replicas is tried last for this long. */
   private static final long FAILED_MICROS = TimeUnit.SECONDS.toMicros(10);
@@ -134,15 +134,15 @@ final class LeaseCache {
   private Optional<Free> reserve(UUID holder, IntStream candidates, long nowMicros) {
     failed.values().removeIf(at -> Math.abs(nowMicros - at) > FAILED_MICROS);
     Optional<Integer> first =
-        candidates.boxed().min(Comparator.comparingLong(slot -> place(holder, slot)));
+        candidates.boxed().min(Comparator.comparingLong(slot -> preference(holder, slot)));
     first.ifPresent(tried::add);
     return first.map(slot -> new Free(slot, get(slot)));
   }
 
   /** A slot's position in the holder's order; recently failed slots come last. */
-  private long place(UUID holder, int slot) {
+  private long preference(UUID holder, int slot) {
     int rank = rank(holder, slot);
-    return failed.containsKey(slot) ? FAILED_PLACE + rank : rank;
+    return failed.containsKey(slot) ? FAILED_RANK + rank : rank;
   }
 
   private static int rank(UUID holder, int slot) {

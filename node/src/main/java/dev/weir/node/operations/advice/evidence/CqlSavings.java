@@ -19,7 +19,7 @@ public final class CqlSavings {
   private final Deque<Totals> past = new ArrayDeque<>(List.of(new Totals(0, 0, 0, 0)));
 
   /** Takes the endpoint's report at the end of a window, and evaluates the last windows. */
-  public List<Advice> judge(Reporter reporter, CqlReport report) {
+  public List<Advice> evaluate(Reporter reporter, CqlReport report) {
     Totals then = past.size() < WINDOWS ? past.element() : past.remove();
     past.add(new Totals(report.seconds(), report.reads(), report.coalescable(), report.joined()));
     long reads = report.reads() - then.reads;

@@ -100,7 +100,7 @@ class FindingsTest {
   void cqlSavings(String share, long reads, long shareable, long joined, String cause) {
     List<Advice> findings =
         new CqlSavings()
-            .judge(REPORTER, new CqlReport(share, 10, reads, shareable, joined, List.of()));
+            .evaluate(REPORTER, new CqlReport(share, 10, reads, shareable, joined, List.of()));
     assertThat(findings)
         .hasSize(cause == null ? 0 : 1)
         .allMatch(advice -> advice.cause().contains(cause));
@@ -112,7 +112,7 @@ class FindingsTest {
     List<Integer> findings = new ArrayList<>();
     for (int seconds = 10; seconds <= 40; seconds += 10) {
       var idleAfterABurst = new CqlReport("on", seconds, 5_000, 5_000, 0, List.of());
-      findings.add(savings.judge(REPORTER, idleAfterABurst).size());
+      findings.add(savings.evaluate(REPORTER, idleAfterABurst).size());
     }
     assertThat(findings).containsExactly(1, 1, 1, 0);
   }

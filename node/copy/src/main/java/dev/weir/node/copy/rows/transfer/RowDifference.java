@@ -48,9 +48,9 @@ record RowDifference(
   }
 
   /** Where a cell lies in its row. */
-  private record Place(int column, ByteBuffer path) {
-    static Place of(Cell cell) {
-      return new Place(cell.column().index(), cell.path());
+  private record CellKey(int column, ByteBuffer path) {
+    static CellKey of(Cell cell) {
+      return new CellKey(cell.column().index(), cell.path());
     }
   }
 
@@ -119,7 +119,7 @@ record RowDifference(
         // An element of a side that the hash ignores gives 0, and must not change the list's hash.
         ofLists.merge(column.index(), value, (sum, next) -> next == 0 ? sum : 31 * sum + next);
       } else if (fingerprints.size() < MAX_FINGERPRINTS) {
-        fingerprints.add(Objects.hash(Place.of(mismatch.either()), value));
+        fingerprints.add(Objects.hash(CellKey.of(mismatch.either()), value));
       }
     }
     ofLists.forEach((column, sum) -> fingerprints.add(Objects.hash(column, sum)));
@@ -146,7 +146,7 @@ record RowDifference(
   }
 
   private static int hash(@Nullable Cell cell) {
-    return cell == null ? 0 : Objects.hash(Place.of(cell), cell.value(), cell.writeTime());
+    return cell == null ? 0 : Objects.hash(CellKey.of(cell), cell.value(), cell.writeTime());
   }
 
   private static boolean arePlainlyEqual(TableRow source, TableRow target) {
@@ -156,15 +156,15 @@ record RowDifference(
 
   private static void compareByPosition(
       List<Cell> inSource, List<Cell> inTarget, long expiring, List<Mismatch> mismatches) {
-    Map<Place, Cell> unmatched = new LinkedHashMap<>();
+    Map<CellKey, Cell> unmatched = new LinkedHashMap<>();
     for (Cell cell : inTarget) {
       if (cell.column().kind() != Kind.LIST) {
-        unmatched.put(Place.of(cell), cell);
+        unmatched.put(CellKey.of(cell), cell);
       }
     }
     for (Cell cell : inSource) {
       if (cell.column().kind() != Kind.LIST) {
-        Cell twin = unmatched.remove(Place.of(cell));
+        Cell twin = unmatched.remove(CellKey.of(cell));
         if (twin == null ? cell.expiry() > expiring : !areEqual(cell, twin)) {
           mismatches.add(new Mismatch(cell, twin));
         }
