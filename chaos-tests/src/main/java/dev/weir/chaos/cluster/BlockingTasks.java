@@ -29,8 +29,7 @@ public final class BlockingTasks {
     }
   }
 
-  /** Waits for a task, and throws its own exception. */
-  public static void join(CompletableFuture<Void> task) {
+  private static void join(CompletableFuture<Void> task) {
     try {
       task.join();
     } catch (CompletionException e) {

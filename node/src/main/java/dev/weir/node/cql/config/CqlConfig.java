@@ -117,8 +117,8 @@ public record CqlConfig(
       KEYS.number("cql.buffer", 256, 1, 2_000, "MiB")
           .help(
               "The memory for unanswered requests, for arriving answers and for unread answers;"
-                  + " each at most an eighth of the heap and of -XX:MaxDirectMemorySize,"
-                  + " which is 64 MiB as shipped."
+                  + " each at most an eighth of the heap (64 MiB as shipped) and of"
+                  + " -XX:MaxDirectMemorySize."
                   + " Further requests go to another node. Further reads wait until drivers have"
                   + " taken their answers.");
   private static final ConfigKey<Integer> PREPARED_CACHE =
@@ -150,6 +150,8 @@ public record CqlConfig(
   public static Optional<CqlConfig> read(Settings settings) {
     Optional<NodeAddress> listen = settings.get(LISTEN);
     long buffer =
+
+        // Answers lie in direct memory, where Netty can round a buffer up to twice its size.
         Math.min(
             withinHeap(settings.get(BUFFER)), PlatformDependent.maxDirectMemory() / HEAP_PARTS);
     // Every key is read, so that a wrong value is reported even while the endpoint is off.

@@ -13,7 +13,6 @@ public final class InPlaceReads extends AdaptiveRecvByteBufAllocator {
   private final FrameDecoder decoder;
 
   public InPlaceReads(FrameDecoder decoder) {
-
     this.decoder = decoder;
     maxMessagesPerRead(READS_PER_TURN);
   }

@@ -16,9 +16,6 @@ public final class RowBuffer {
   /** Up to this size, a copy of the rows costs less than a write of their own. */
   public static final int SMALL_BYTES = 16 * 1024;
 
-  /** Netty rounds a buffer up to a power of two, up to this size. */
-  private static final int MAX_POOLED_BYTES = 1 << 20;
-
   private final int length;
   private final boolean large;
   private final int heldBytes;
@@ -32,11 +29,7 @@ public final class RowBuffer {
     this.start = start;
     this.length = length;
     this.large = length > SMALL_BYTES && length >= buffer.capacity() / 2;
-    this.heldBytes = large ? memoryOf(buffer.capacity()) : length;
-  }
-
-  private static int memoryOf(int capacity) {
-    return capacity > MAX_POOLED_BYTES ? capacity : 2 * Integer.highestOneBit(capacity - 1);
+    this.heldBytes = large ? buffer.capacity() : length;
   }
 
   /** Whether the rows may keep their network buffer until a driver has read them. */
