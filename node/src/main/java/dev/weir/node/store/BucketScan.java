@@ -44,6 +44,9 @@ final class BucketScan {
   /** The minimum timeout for which a further read is started. */
   private static final long MIN_TIMEOUT_NANOS = 1_000_000;
 
+  /** A healthy database can miss a shorter timeout. */
+  private static final long HURRIED_NANOS = 250_000_000;
+
   /** The collaborators that all scans share. */
   record Context(
       CqlExecutor database,
@@ -87,6 +90,9 @@ final class BucketScan {
     final BucketRange range;
     final boolean removable;
     @Nullable CompletionStage<MessageTable.Rows> read;
+
+    /** Whether the read had so little time that its timeout says nothing about the database. */
+    boolean hurried;
 
     /**
      * {@code removable}: the bucket may leave the index if empty, because the scan covers it and a
@@ -320,7 +326,14 @@ final class BucketScan {
       return null;
     }
     readsLeft--;
-    CompletionStage<MessageTable.Rows> read = select(segment.range, limit, nanos);
+    // A scan that has met no trouble shortens no timeout, because the limits take one for a fault.
+    long timeoutNanos =
+        cut || lastFailure != null ? nanos : context.database().leftNanos(bounds.call());
+    segment.hurried =
+        progressed
+            && timeoutNanos
+                < Math.min(HURRIED_NANOS, context.database().requestTimeout().toNanos() / 2);
+    CompletionStage<MessageTable.Rows> read = select(segment.range, limit, timeoutNanos);
     segment.read = read;
     return read;
   }
@@ -398,8 +411,10 @@ final class BucketScan {
   }
 
   private CompletionStage<ScanResult> onFailure(Segment segment, Throwable error) {
-
     boolean isTombstoneFailure = DriverErrors.isTombstoneFailure(error);
+    if (segment.hurried && !isTombstoneFailure) {
+      return stopOr(error);
+    }
     if (isTombstoneFailure) {
       context.purged().foundTombstones(bounds.channel(), segment.range, bounds.direction());
     } else if (DriverErrors.mayNeedSmallerRange(error)

@@ -10,8 +10,9 @@ import java.time.Duration;
  * Says when a scan must stop, so that its partial page reaches the client in time.
  *
  * <p>The call's deadline cannot say that: a coalesced query has the longest possible one, because
- * more patient reads may join it. So the waiters' deadline counts. A query that another node or
- * coalescing stage has passed on does not show its waiters, so a page also has a limit of its own.
+ * more patient reads may join it. So the latest deadline of its waiters counts. A query that
+ * another node or coalescing stage has passed on does not show its waiters, so a page also has a
+ * limit of its own.
  */
 final class PageTime {
 

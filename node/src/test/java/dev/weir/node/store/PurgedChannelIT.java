@@ -184,6 +184,17 @@ final class PurgedChannelIT {
         .isTrue();
   }
 
+  /** After the first read's 1 s, the page has 50 ms left. */
+  @Test
+  void timeoutInAPagesLastMoments_narrowsNoFurtherRead() {
+    SlowTombstones time = slowTombstones(2);
+
+    Page page = reader.execute(newest(), Call.by(Deadline.in(Duration.ofMillis(1_400), time)));
+
+    assertThat(page.partial()).isTrue();
+    assertThat(events.count(StoreEvent.READ_NARROWED)).isOne();
+  }
+
   @Test
   void readThatOutlastsItsCaller_narrowsTheNextRead() {
     SlowTombstones time = slowTombstones(2);
