@@ -1,7 +1,6 @@
 package dev.weir.chaos.sim.zoo;
 
 import static dev.weir.chaos.mutation.BytecodeChange.callGives;
-import static dev.weir.chaos.mutation.BytecodeChange.fieldGives;
 import static dev.weir.chaos.mutation.BytecodeChange.returns;
 
 import dev.weir.chaos.mutation.ReplacementValue;
@@ -35,7 +34,7 @@ final class LimitBugs {
             .in(
                 NODE + "admission.InFlightLimitHandler",
                 "run",
-                fieldGives("InFlightLimitHandler.max", ReplacementValue.of(Integer.MAX_VALUE)),
+                callGives("StripedUsage.exceeds", ReplacementValue.of(false)),
                 1),
         PlantedBug.of("budget-ignored", "The retry budget is ignored.", "I17")
             .in(
