@@ -10,8 +10,8 @@ import dev.weir.messages.WeirException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -31,7 +31,7 @@ final class Demo implements AutoCloseable {
   private final ControlSocket control;
 
   /** The driver takes seconds to connect, so the demo does not wait for it. */
-  private volatile CompletableFuture<Void> cqlStart = CompletableFuture.completedFuture(null);
+  private volatile Optional<Thread> cqlStart = Optional.empty();
 
   private volatile boolean closed;
   private long startedMillis;
@@ -84,10 +84,23 @@ final class Demo implements AutoCloseable {
     if (Thread.currentThread().isInterrupted()) {
       return;
     }
-    if (rate.isEmpty()) {
+    // The lowest rate may come from a machine that was busy just then.
+    if (rate.isEmpty() && load.rate() > LoadRamp.MIN_RATE) {
       fitted.write(load.rate());
     }
-    cqlStart = CompletableFuture.runAsync(cql::start, BlockingTasks.THREADS);
+    cqlStart =
+        Optional.of(
+            Thread.ofPlatform().daemon().name("demo-cql-start").start(() -> startCql(progress)));
+  }
+
+  private void startCql(Consumer<String> progress) {
+    try {
+      cql.start();
+    } catch (RuntimeException e) {
+      if (!closed) {
+        progress.accept("the demo goes on without its CQL application: " + e.getMessage());
+      }
+    }
   }
 
   /** Returns how long the start took. */
@@ -138,9 +151,15 @@ final class Demo implements AutoCloseable {
     return load;
   }
 
-  /** Blocks until the CQL application runs, and throws if it could not start. */
+  /** Blocks until the CQL application runs, or has failed to start. */
   void awaitCql() {
-    BlockingTasks.join(cqlStart);
+    try {
+      if (cqlStart.isPresent()) {
+        cqlStart.get().join();
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   DemoCql cql() {
@@ -171,7 +190,8 @@ final class Demo implements AutoCloseable {
     if (!closed) {
       closed = true;
       load.close();
-      cqlStart.exceptionally(_ -> null).join();
+      cqlStart.ifPresent(Thread::interrupt);
+      awaitCql();
       cql.close();
       control.close();
       faults.close();

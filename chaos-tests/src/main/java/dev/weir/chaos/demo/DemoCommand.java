@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
       "",
       "On a terminal, a prompt takes commands: storm shows coalescing, and kill eu-db a failover.",
       "",
-      "The first run trains start-up caches in the background, which shorten later starts.",
+      "A first run of over a minute trains start-up caches, which shorten later starts.",
     },
     footer = {
       "  weir demo                                    a prompt; without a terminal, until Ctrl-C",

@@ -1,6 +1,8 @@
 package dev.weir.chaos.drill;
 
 import dev.weir.chaos.cluster.AdminHttpClient;
+import dev.weir.chaos.cluster.ClusterTuning;
+import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.chaos.demo.ControlClient;
 import dev.weir.chaos.demo.DemoProcess;
 import dev.weir.chaos.drill.injectors.CommandFaultInjector;
@@ -67,6 +69,8 @@ final class DrillCluster implements AutoCloseable {
       return there.get();
     }
     progress.accept("no demo is running in %s: starting one".formatted(demoDirectory));
+    // The demo would otherwise train during the timed faults.
+    LocalCluster.train(ClusterTuning.SMALL, progress);
     List<String> options = new ArrayList<>(demoOptions);
     options.addAll(neededBy(spec.mode()));
     DemoProcess process = DemoProcess.start(options, demoDirectory, progress);

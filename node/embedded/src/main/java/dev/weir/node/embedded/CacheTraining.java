@@ -34,6 +34,13 @@ public record CacheTraining(StartupCacheFile file, Function<Path, List<String>> 
   private static final Logger log = LoggerFactory.getLogger(CacheTraining.class);
   private static final Duration CANCEL_LIMIT = Duration.ofSeconds(2);
 
+  /**
+   * A shell script that runs a command at the lowest priority. Linux kills it first if memory runs
+   * out.
+   */
+  private static final String YIELDING =
+      "echo 1000 2>/dev/null >/proc/self/oom_score_adj; exec \"$(command -pv nice)\" -n 19 \"$@\"";
+
   /** Each priority has its own lock, so that no start waits for a background training. */
   private enum Priority {
     NORMAL("training", Duration.ofMinutes(3)),
@@ -110,6 +117,10 @@ public record CacheTraining(StartupCacheFile file, Function<Path, List<String>> 
       Path directory = Files.createTempDirectory(Files.createDirectory(scratch), null);
       Path output = directory.resolve("cache.aot");
       runProcess(directory, output, priority);
+      // The JVM removes this file after a success, and its exit status shows no failure.
+      if (Files.exists(Path.of(output + ".config"))) {
+        throw new IOException("the JVM has not finished the cache");
+      }
       try (var written = FileChannel.open(output)) {
         written.force(true); // The JVM trusts the content, also after a power cut.
       }
@@ -130,7 +141,7 @@ public record CacheTraining(StartupCacheFile file, Function<Path, List<String>> 
             "-XX:+UnlockDiagnosticVMOptions",
             "-XX:-AOTAdapterCaching"));
     if (priority == Priority.BACKGROUND) {
-      words.addAll(0, List.of("/bin/sh", "-c", "exec \"$(command -pv nice)\" -n 19 \"$@\"", "sh"));
+      words.addAll(0, List.of("/bin/sh", "-c", YIELDING, "sh"));
     }
     Path errors = directory.resolve("stderr.log");
     var builder =

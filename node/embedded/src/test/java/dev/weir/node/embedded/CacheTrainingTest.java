@@ -36,6 +36,13 @@ final class CacheTrainingTest {
   }
 
   @Test
+  void unfinishedCache_isNotUsed() throws IOException {
+    training(": >\"${1#*=}.config\"; " + SUCCEEDS).run();
+
+    assertThat(directory.resolve("a.aot")).doesNotExist();
+  }
+
+  @Test
   void backgroundTraining_delaysNoOther_andEndsWhenClosed() throws IOException {
     Path pid = directory.resolve("pid");
     CacheTraining endless = training("echo $$ >'%s'; read -r _".formatted(pid));
