@@ -5,8 +5,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A period with exactly one active fault. The fault must not fail requests on unrelated channels
- * (invariant I19).
+ * A period with exactly one active fault. The fault may fail 0.1 % of the single-region requests on
+ * unaffected channels (invariant I19).
  *
  * @param name such as {@code F1 eu-2}
  * @param untouched by local region, the channels whose owner node, database and network path are

@@ -36,7 +36,7 @@ final class NodeCommand implements CliCommand {
   @Option(
       names = "--listen",
       paramLabel = "HOST:PORT",
-      description = "Address for clients; short for --set listen=HOST:PORT.")
+      description = "Address for Java clients, not CQL; short for --set listen=HOST:PORT.")
   private @Nullable String listen;
 
   @Option(names = "--embedded", description = "Start an embedded Cassandra. Needs --data.")
