@@ -128,7 +128,7 @@ public final class JGroupsStack {
   }
 
   private TCP transport() {
-    TCP tcp = new TCP();
+    TCP tcp = new AbruptCloseTcp();
     tcp.setBindAddress(bind);
     tcp.setBindPort(config.listen().port());
     tcp.setPortRange(0);
