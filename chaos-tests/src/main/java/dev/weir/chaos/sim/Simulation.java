@@ -264,6 +264,7 @@ public final class Simulation {
   /** Adds the breaches that load, membership and database have recorded themselves. */
   private void collectBreaches() {
     crowd.defects().forEach(each -> breaches.add(new InvariantBreach("I13", each)));
+    crowd.lateOutcomes().forEach(each -> breaches.add(new InvariantBreach("I13", each)));
     for (int region = 0; region < plan.cluster().regions(); region++) {
       cluster
           .group(region)

@@ -35,6 +35,7 @@ public final class UnrecordedReaders {
   private final Ticker ticker;
   private final ObjLongConsumer<Explanation> explained;
   private final List<String> defects = new ArrayList<>();
+  private final List<String> lateOutcomes = new ArrayList<>();
   private long asked;
   private long answered;
   private long refused;
@@ -81,7 +82,7 @@ public final class UnrecordedReaders {
                 served.receipt().explanation().ifPresent(how -> explained.accept(how, asked));
               }
               if (ticker.nanos() - latest > 0) {
-                reportDefect(request + " ended after its deadline");
+                report(lateOutcomes, request + " ended after its deadline");
               }
             });
   }
@@ -100,13 +101,13 @@ public final class UnrecordedReaders {
     refused++;
     WeirException reason = WeirException.of(failure);
     if (reason.code() == ErrorCode.INTERNAL || reason.code() == ErrorCode.MALFORMED_FRAME) {
-      reportDefect(reason.toString());
+      report(defects, reason.toString());
     }
   }
 
-  private synchronized void reportDefect(String defect) {
-    if (defects.size() < MAX_REPORTED) {
-      defects.add(defect);
+  private synchronized void report(List<String> findings, String finding) {
+    if (findings.size() < MAX_REPORTED) {
+      findings.add(finding);
     }
   }
 
@@ -127,7 +128,12 @@ public final class UnrecordedReaders {
     return pending;
   }
 
-  /** The first few late outcomes, internal errors and protocol errors. */
+  /** The first few requests that ended after their deadline. */
+  public synchronized List<String> lateOutcomes() {
+    return List.copyOf(lateOutcomes);
+  }
+
+  /** The first few internal errors and protocol errors. */
   public synchronized List<String> defects() {
     return List.copyOf(defects);
   }

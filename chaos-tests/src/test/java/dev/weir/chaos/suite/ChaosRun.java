@@ -106,6 +106,7 @@ final class ChaosRun implements AutoCloseable {
   private final Observations observations = new Observations();
   private final List<String> invalid = new ArrayList<>();
   private final List<InvariantBreach> breaches = new ArrayList<>();
+  private final List<InvariantBreach> late = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
   private final Map<String, List<FaultEvidence>> evidence = new LinkedHashMap<>();
   private final List<Period> storms = new ArrayList<>();
@@ -181,9 +182,17 @@ final class ChaosRun implements AutoCloseable {
     metricsObserver.report(observations, storms);
     new EpochLog(regions.cluster(), regions.nodes()).report(observations);
     notes.add("longest stall of the load generator: %d ms".formatted(stallMeter.longestMillis()));
+    check(crowd);
+    return conclude(history);
+  }
+
+  private void check(UnrecordedReaders crowd) {
+    if (!Eventually.holdsWithin(TestTimings.EVENTUALLY, () -> crowd.pending() == 0, ticker)) {
+      breaches.add(new InvariantBreach("I13", crowd.pending() + " extra requests have no outcome"));
+    }
     notes.add("extra readers: %d requests, %d failed".formatted(crowd.asked(), crowd.refused()));
     crowd.defects().forEach(each -> breaches.add(new InvariantBreach("I13", each)));
-    return conclude(history);
+    crowd.lateOutcomes().forEach(each -> late.add(new InvariantBreach("I13", each)));
   }
 
   /**
@@ -300,7 +309,6 @@ final class ChaosRun implements AutoCloseable {
       invalid.add("only %d operations".formatted(history.size()));
     }
     Verdict verdict = Checkers.all(history, observations, settings());
-    List<InvariantBreach> late = new ArrayList<>();
     for (Violation each : verdict.violations()) {
       (TIMED.contains(each.invariant()) ? late : breaches)
           .add(new InvariantBreach(each.invariant().number(), each.toString()));
