@@ -14,7 +14,7 @@ import dev.weir.messages.WorkerLease;
 import dev.weir.node.ids.OwnWorkerLease;
 import dev.weir.node.ids.ServerSideMessageIds;
 import dev.weir.node.ids.WorkerLeaseService;
-import dev.weir.node.ids.lease.WorkerLeases;
+import dev.weir.node.store.lease.WorkerLeases;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.OptionalInt;

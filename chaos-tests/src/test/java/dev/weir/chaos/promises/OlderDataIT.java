@@ -9,7 +9,7 @@ import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
-import dev.weir.node.ids.lease.LeaseSlots;
+import dev.weir.node.store.lease.LeaseSlots;
 import dev.weir.topology.NodeAddress;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,10 +2,10 @@ package dev.weir.node.config;
 
 import dev.weir.client.Ground;
 import dev.weir.messages.Ticker;
-import dev.weir.node.failover.overrides.OverrideStore;
-import dev.weir.node.ids.lease.LeaseTable;
 import dev.weir.node.ownership.SharedMap;
 import dev.weir.node.store.Store;
+import dev.weir.node.store.lease.LeaseTable;
+import dev.weir.node.store.overrides.OverrideStore;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.InstantSource;
 import java.util.concurrent.ScheduledExecutorService;

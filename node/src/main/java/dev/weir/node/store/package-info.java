@@ -5,7 +5,7 @@
  * <p>Start at {@link dev.weir.node.store.CqlStore}. {@code HistoryReader} and {@code BucketScan}
  * read pages; {@code MessageAppender} and {@code MessageDeleter} write. {@code FormatMessages}
  * gives them the channel's buckets. Each table's statements are in one class. {@link
- * dev.weir.node.ids.lease.WorkerLeases} leases the worker numbers in message ids. {@link
+ * dev.weir.node.store.lease.WorkerLeases} leases the worker numbers in message ids. {@link
  * dev.weir.node.store.memory.InMemoryStore} passes the same {@code StoreContract}, which is in the
  * test jar.
  *

@@ -14,6 +14,7 @@ import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
+import dev.weir.node.BufferLeakDetector;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;

@@ -2,9 +2,9 @@ package dev.weir.node.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.node.failover.overrides.OverrideSet;
-import dev.weir.node.failover.overrides.OverrideStore;
-import dev.weir.node.failover.overrides.RegionOverride;
+import dev.weir.node.store.overrides.OverrideSet;
+import dev.weir.node.store.overrides.OverrideStore;
+import dev.weir.node.store.overrides.RegionOverride;
 import dev.weir.topology.Region;
 import java.time.Duration;
 import java.time.Instant;

@@ -105,11 +105,11 @@ final class ClientBugs {
                 "I7",
                 "I8")
             .in(
-                NODE + "ids.lease.LeaseCache",
+                NODE + "store.lease.LeaseCache",
                 "isFree",
                 callGives("LeaseRow.isOver", ReplacementValue.of(true)))
             .in(
-                NODE + "ids.lease.LeaseCache",
+                NODE + "store.lease.LeaseCache",
                 "preference",
                 callGives("LeaseCache.rank", ReplacementValue.of(0))),
         PlantedBug.of(
@@ -117,7 +117,7 @@ final class ClientBugs {
                 "An eighth is leased while its whole number stays free for others.",
                 "I8")
             .in(
-                NODE + "ids.lease.DividedNumbers",
+                NODE + "store.lease.DividedNumbers",
                 "cover",
                 callGives("DividedNumbers.covers", ReplacementValue.of(true)),
                 2),

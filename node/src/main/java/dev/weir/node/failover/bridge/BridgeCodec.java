@@ -1,7 +1,7 @@
 package dev.weir.node.failover.bridge;
 
-import dev.weir.node.failover.overrides.OverrideSet;
-import dev.weir.node.failover.overrides.RegionOverride;
+import dev.weir.node.store.overrides.OverrideSet;
+import dev.weir.node.store.overrides.RegionOverride;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.Epoch;
 import dev.weir.topology.NodeAddress;

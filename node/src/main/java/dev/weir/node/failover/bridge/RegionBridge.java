@@ -2,8 +2,8 @@ package dev.weir.node.failover.bridge;
 
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
-import dev.weir.node.failover.overrides.RegionOverrides;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
+import dev.weir.node.store.overrides.RegionOverrides;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;

@@ -1,6 +1,6 @@
 package dev.weir.node.failover.decision;
 
-import dev.weir.node.failover.overrides.OverrideSet;
+import dev.weir.node.store.overrides.OverrideSet;
 import dev.weir.topology.Region;
 import java.time.Instant;
 

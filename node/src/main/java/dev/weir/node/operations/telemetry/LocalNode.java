@@ -5,11 +5,11 @@ import dev.weir.node.cql.rules.Rule;
 import dev.weir.node.cql.statistics.CqlTraffic;
 import dev.weir.node.failover.FailoverStatus;
 import dev.weir.node.failover.bridge.NodeLoad;
-import dev.weir.node.failover.overrides.OverrideSet;
 import dev.weir.node.foundation.requests.SlowRequest;
 import dev.weir.node.operations.advice.Advice;
 import dev.weir.node.ownership.OwnershipStatus;
 import dev.weir.node.ownership.route.TopChannels;
+import dev.weir.node.store.overrides.OverrideSet;
 import java.util.List;
 import java.util.Optional;
 

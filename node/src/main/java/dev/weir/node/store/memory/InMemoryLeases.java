@@ -1,9 +1,9 @@
 package dev.weir.node.store.memory;
 
 import dev.weir.messages.Call;
-import dev.weir.node.ids.lease.LeaseOutcome;
-import dev.weir.node.ids.lease.LeaseRow;
-import dev.weir.node.ids.lease.LeaseTable;
+import dev.weir.node.store.lease.LeaseOutcome;
+import dev.weir.node.store.lease.LeaseRow;
+import dev.weir.node.store.lease.LeaseTable;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package dev.weir.node.failover.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.node.failover.overrides.OverrideSet;
-import dev.weir.node.failover.overrides.RegionOverride;
+import dev.weir.node.store.overrides.OverrideSet;
+import dev.weir.node.store.overrides.RegionOverride;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.Epoch;
 import dev.weir.topology.NodeId;

@@ -1,7 +1,7 @@
 package dev.weir.node.failover.bridge;
 
-import dev.weir.node.failover.overrides.InMemoryOverrideStore;
-import dev.weir.node.failover.overrides.RegionOverrides;
+import dev.weir.node.store.overrides.InMemoryOverrideStore;
+import dev.weir.node.store.overrides.RegionOverrides;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;

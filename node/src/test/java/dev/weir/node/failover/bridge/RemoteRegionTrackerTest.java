@@ -2,7 +2,7 @@ package dev.weir.node.failover.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.node.failover.overrides.OverrideSet;
+import dev.weir.node.store.overrides.OverrideSet;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;

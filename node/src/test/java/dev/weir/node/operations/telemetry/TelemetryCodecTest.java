@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.node.admin.ThrottledView;
-import dev.weir.node.failover.overrides.OverrideSet;
+import dev.weir.node.store.overrides.OverrideSet;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

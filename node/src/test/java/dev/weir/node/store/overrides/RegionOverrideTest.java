@@ -1,4 +1,4 @@
-package dev.weir.node.failover.overrides;
+package dev.weir.node.store.overrides;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

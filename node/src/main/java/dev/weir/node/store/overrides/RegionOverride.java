@@ -1,4 +1,4 @@
-package dev.weir.node.failover.overrides;
+package dev.weir.node.store.overrides;
 
 import dev.weir.messages.MessageId;
 import dev.weir.topology.Region;

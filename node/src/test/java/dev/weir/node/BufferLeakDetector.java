@@ -1,4 +1,4 @@
-package dev.weir.node.server;
+package dev.weir.node;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
@@ -47,7 +47,7 @@ public final class BufferLeakDetector implements BeforeAllCallback {
   }
 
   /** Makes Netty report unreachable buffers that were not released. */
-  static void search() throws InterruptedException {
+  public static void search() throws InterruptedException {
     for (int round = 0; round < ROUNDS; round++) {
       collectGarbage();
       for (int i = 0; i < PROBES; i++) {

@@ -1,4 +1,4 @@
-package dev.weir.node.server;
+package dev.weir.node;
 
 import static org.awaitility.Awaitility.await;
 

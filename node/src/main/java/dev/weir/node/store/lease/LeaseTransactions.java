@@ -1,4 +1,4 @@
-package dev.weir.node.ids.lease;
+package dev.weir.node.store.lease;
 
 import dev.weir.messages.Call;
 import dev.weir.messages.WorkerLease;

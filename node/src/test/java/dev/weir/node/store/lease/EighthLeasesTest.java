@@ -1,4 +1,4 @@
-package dev.weir.node.ids.lease;
+package dev.weir.node.store.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
