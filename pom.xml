@@ -31,6 +31,8 @@
     <module>client/bom</module>
     <module>client/spring-boot-starter</module>
     <module>node/embedded</module>
+    <module>node/foundation</module>
+    <module>node/store</module>
     <module>node</module>
     <module>node/copy</module>
     <module>node/cli</module>
@@ -266,12 +268,34 @@
       </dependency>
       <dependency>
         <groupId>dev.weir</groupId>
+        <artifactId>weir-foundation</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.weir</groupId>
+        <artifactId>weir-foundation</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>dev.weir</groupId>
         <artifactId>weir-node</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.weir</groupId>
         <artifactId>weir-node</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>dev.weir</groupId>
+        <artifactId>weir-store</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.weir</groupId>
+        <artifactId>weir-store</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>

@@ -40,12 +40,22 @@
       </dependency>
       <dependency>
         <groupId>dev.weir</groupId>
+        <artifactId>weir-foundation</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.weir</groupId>
         <artifactId>weir-node</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.weir</groupId>
         <artifactId>weir-spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.weir</groupId>
+        <artifactId>weir-store</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

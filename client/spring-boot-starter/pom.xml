@@ -80,6 +80,19 @@
     </dependency>
     <dependency>
       <groupId>dev.weir</groupId>
+      <artifactId>weir-foundation</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+      <exclusions>
+        <!-- Spring Boot brings its own version. -->
+        <exclusion>
+          <groupId>org.yaml</groupId>
+          <artifactId>snakeyaml</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.weir</groupId>
       <artifactId>weir-node</artifactId>
       <type>test-jar</type>
       <scope>test</scope>

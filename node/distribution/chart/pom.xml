@@ -35,7 +35,7 @@
     </dependency>
     <dependency>
       <groupId>dev.weir</groupId>
-      <artifactId>weir-node</artifactId>
+      <artifactId>weir-foundation</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

@@ -28,7 +28,7 @@ class ArchitectureTest {
           .withImportOption(location -> !location.contains("-tests.jar"))
           .importPackages("dev.weir");
 
-  private static final JavaClasses TOOLS = ArchitectureRules.moduleOf(DemoCommand.class);
+  private static final JavaClasses TOOLS = ArchitectureRules.modulesOf(DemoCommand.class);
 
   @Test
   void moduleDependencies_pointOneWay() {

@@ -45,6 +45,8 @@ final class DocumentLinksTest {
             "topology",
             "client",
             "node/embedded",
+            "node/foundation",
+            "node/store",
             "node",
             "node/copy",
             "node/cli",

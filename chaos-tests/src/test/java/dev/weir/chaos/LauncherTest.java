@@ -30,7 +30,15 @@ class LauncherTest {
 
   private static final List<String> MODULES =
       List.of(
-          "topology", "client", "node/embedded", "node", "node/copy", "node/cli", "chaos-tests");
+          "topology",
+          "client",
+          "node/embedded",
+          "node/foundation",
+          "node/store",
+          "node",
+          "node/copy",
+          "node/cli",
+          "chaos-tests");
 
   private static final String OPTIONS = "node/distribution/src/main/conf/jvm.options";
 

@@ -8,6 +8,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
 import java.time.Instant;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 
 /** The rules that the {@code ArchitectureTest}s of several modules check. */
 public final class ArchitectureRules {
@@ -41,9 +42,12 @@ public final class ArchitectureRules {
 
   private ArchitectureRules() {}
 
-  /** Reads the main classes of the module that holds {@code type}. */
-  public static JavaClasses moduleOf(Class<?> type) {
+  /** Reads the main classes of the modules that hold the types. */
+  public static JavaClasses modulesOf(Class<?>... types) {
     return new ClassFileImporter()
-        .importUrl(type.getProtectionDomain().getCodeSource().getLocation());
+        .importUrls(
+            Stream.of(types)
+                .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
+                .toList());
   }
 }

@@ -10,8 +10,10 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import dev.weir.node.config.NodeConfig;
+import dev.weir.node.foundation.WeirVersion;
 import dev.weir.node.foundation.config.ConfigSection;
 import dev.weir.node.foundation.metrics.MetricGroup;
+import dev.weir.node.store.CqlStore;
 import java.io.IOException;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
@@ -82,7 +84,8 @@ class ArchitectureTest {
 
   @Test
   void folders_followTheMap() throws IOException {
-    new FolderMap("### node", "dev.weir.node").check(ArchitectureRules.moduleOf(Node.class));
+    new FolderMap("### node", "dev.weir.node")
+        .check(ArchitectureRules.modulesOf(WeirVersion.class, CqlStore.class, Node.class));
   }
 
   @Test

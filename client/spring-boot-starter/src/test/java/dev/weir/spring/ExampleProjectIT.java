@@ -23,25 +23,18 @@ class ExampleProjectIT {
 
   /** The directory of each artifact with a jar. */
   private static final Map<String, String> MODULES =
-      Map.of(
-          "weir-topology",
-          "topology",
-          "weir-client",
-          "client",
-          "weir-node",
-          "node",
-          "weir-copy",
-          "node/copy",
-          "weir-embedded",
-          "node/embedded",
-          "weir-cli",
-          "node/cli",
-          "weir-cassandra-test",
-          "node/cassandra-test",
-          "weir-test",
-          "node/test-kit",
-          "weir-spring-boot-starter",
-          "client/spring-boot-starter");
+      Map.ofEntries(
+          Map.entry("weir-topology", "topology"),
+          Map.entry("weir-client", "client"),
+          Map.entry("weir-foundation", "node/foundation"),
+          Map.entry("weir-store", "node/store"),
+          Map.entry("weir-node", "node"),
+          Map.entry("weir-copy", "node/copy"),
+          Map.entry("weir-embedded", "node/embedded"),
+          Map.entry("weir-cli", "node/cli"),
+          Map.entry("weir-cassandra-test", "node/cassandra-test"),
+          Map.entry("weir-test", "node/test-kit"),
+          Map.entry("weir-spring-boot-starter", "client/spring-boot-starter"));
 
   @Test
   void bom_managesOnlyWeirsArtifacts() throws IOException {

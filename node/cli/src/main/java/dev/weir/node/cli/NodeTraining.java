@@ -4,7 +4,9 @@ import com.sun.management.OperatingSystemMXBean;
 import dev.weir.node.Node;
 import dev.weir.node.embedded.CacheTraining;
 import dev.weir.node.embedded.StartupCacheFile;
+import dev.weir.node.foundation.WeirVersion;
 import dev.weir.node.foundation.auth.SecretFile;
+import dev.weir.node.store.CqlStore;
 import dev.weir.node.training.StubDatabase;
 import dev.weir.node.training.TrainingLoad;
 import java.io.IOException;
@@ -99,7 +101,9 @@ public final class NodeTraining {
   private static void exercise(int port, int requests) {
     try {
       TrainingLoad.run(port, requests);
-      loadNodeClasses();
+      for (Class<?> type : List.of(WeirVersion.class, CqlStore.class, Node.class)) {
+        loadJarOf(type);
+      }
       System.out.println(CacheTraining.READY);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
@@ -110,14 +114,14 @@ public final class NodeTraining {
   }
 
   /** Adds the classes that a proxy leaves unused, such as the message store's. */
-  private static void loadNodeClasses()
+  private static void loadJarOf(Class<?> type)
       throws IOException, URISyntaxException, ClassNotFoundException {
-    Path path = Path.of(Node.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    Path path = Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
     try (var jar = new ZipFile(path.toFile())) {
       for (String file : jar.stream().map(ZipEntry::getName).toList()) {
         if (file.endsWith(".class")) {
           String name = file.substring(0, file.lastIndexOf('.')).replace('/', '.');
-          var _ = Class.forName(name, false, Node.class.getClassLoader());
+          var _ = Class.forName(name, false, type.getClassLoader());
         }
       }
     }

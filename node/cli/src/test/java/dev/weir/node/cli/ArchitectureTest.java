@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Enforces the layout of the command line. */
 class ArchitectureTest {
-  private static final JavaClasses CLASSES = ArchitectureRules.moduleOf(Weir.class);
+  private static final JavaClasses CLASSES = ArchitectureRules.modulesOf(Weir.class);
 
   @Test
   void folders_followTheMap() throws IOException {

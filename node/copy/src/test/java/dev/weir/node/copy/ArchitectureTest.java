@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Enforces the layout of the copy. */
 class ArchitectureTest {
-  private static final JavaClasses CLASSES = ArchitectureRules.moduleOf(CopyProvider.class);
+  private static final JavaClasses CLASSES = ArchitectureRules.modulesOf(CopyProvider.class);
 
   @Test
   void folders_followTheMap() throws IOException {

@@ -5,10 +5,10 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Properties;
 
-/** The version that Maven puts into the node's jar. */
+/** The version that Maven puts into this module's jar. */
 public final class WeirVersion {
 
-  private static final String POM = "/META-INF/maven/dev.weir/weir-node/pom.properties";
+  private static final String POM = "/META-INF/maven/dev.weir/weir-foundation/pom.properties";
 
   private WeirVersion() {}
 
