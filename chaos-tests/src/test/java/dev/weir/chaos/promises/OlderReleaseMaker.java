@@ -13,6 +13,7 @@ import dev.weir.node.Node;
 import dev.weir.node.cli.Weir;
 import dev.weir.node.copy.CopyProvider;
 import dev.weir.node.embedded.EmbeddedCassandra;
+import dev.weir.node.foundation.WeirVersion;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.store.CqlStore;
 import dev.weir.node.store.StoreEvents;
@@ -115,6 +116,8 @@ final class OlderReleaseMaker {
     Path node = Files.createDirectories(folder.resolve("node"));
     copyJar(WeirClient.class, client);
     copyJar(ChannelId.class, client);
+    copyJar(WeirVersion.class, node);
+    copyJar(CqlStore.class, node);
     copyJar(Node.class, node);
     copyJar(Weir.class, node);
     copyJar(CopyProvider.class, node);

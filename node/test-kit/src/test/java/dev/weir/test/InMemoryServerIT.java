@@ -65,7 +65,9 @@ final class InMemoryServerIT extends ServerContract {
     String classPath =
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
             .filter(entry ->
-                new File(entry).getName().matches("test-classes|junit-.*|weir-(?!node|copy).*"))
+                new File(entry)
+                    .getName()
+                    .matches("test-classes|junit-.*|weir-(?!node|copy|foundation|store).*"))
             .collect(Collectors.joining(File.pathSeparator));
     Path java = oldestJava();
     var builder =
