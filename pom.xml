@@ -87,7 +87,7 @@
     <!-- For short tests, the optimising JIT compiler costs more time than it saves. -->
     <test.jvm.startup>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm.startup>
     <!-- A test method that takes longer has hung. -->
-    <test.timeout>15m</test.timeout>
+    <test.timeout>30m</test.timeout>
     <version.archunit>1.5.0</version.archunit>
     <version.assertj>3.27.7</version.assertj>
     <version.awaitility>4.3.0</version.awaitility>

@@ -5,6 +5,7 @@ import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.type.DataTypes;
+import dev.weir.node.TestScale;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -25,7 +26,9 @@ final class RowCheck {
   private static final int TTL_TOLERANCE_SECONDS = 60;
 
   private static final List<String> CELLS = List.of("author", "body", "reactions", "tags", "links");
-  private static final int PAGE = 5_000;
+
+  /** The load's deletions add up with its duration, and the database limits them for each page. */
+  private static final int PAGE = TestScale.pick(200, 5_000);
 
   private final CqlSession source;
   private final CqlSession target;

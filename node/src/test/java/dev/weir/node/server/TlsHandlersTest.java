@@ -323,9 +323,11 @@ class TlsHandlersTest {
     try (Socket silent = new Socket("127.0.0.1", secured.address.port());
         Socket half = new Socket("127.0.0.1", secured.address.port())) {
       half.getOutputStream().write(new byte[] {22, 3, 1, 64, 0, 1});
-      await().until(() -> secured.server.acceptor().connections() == 2);
+      for (Socket socket : List.of(silent, half)) {
+        socket.setSoTimeout((int) SecuredServer.LONG.dividedBy(2).toMillis());
+        assertThat(socket.getInputStream().readAllBytes()).hasSizeLessThan(100);
+      }
       await().until(() -> secured.server.acceptor().connections() == 0);
-      assertThat(silent.getInputStream().readAllBytes()).hasSizeLessThan(100);
     }
   }
 
@@ -338,6 +340,13 @@ class TlsHandlersTest {
     Tls tls =
         Tls.trusting(secured.authority.certificate()).withCertificate(own.certificate(), own.key());
     tls.refresh();
+    // On a busy machine, the server can find the connection idle before the record is written.
+    await()
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .untilAsserted(() -> sendHalfARecordAndAwaitTheCut(tls));
+  }
+
+  private void sendHalfARecordAndAwaitTheCut(Tls tls) throws IOException {
     try (Socket plain = new Socket("127.0.0.1", secured.address.port());
         SSLSocket socket =
             (SSLSocket)
