@@ -29,12 +29,14 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -43,13 +45,15 @@ import org.junit.jupiter.params.provider.CsvSource;
  * acknowledged write may be lost.
  */
 @Tag("chaos")
-@ResourceLock("VirtualNetwork")
+@Isolated("needs the processors")
 class RegionUnderFaultsIT {
 
   private static final int PER_SECOND = TestScale.pick(100, 300);
   private static final int READS = 300;
 
-  @TempDir private static Path directory;
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private static Path directory;
+
   @AutoClose private static VirtualNetwork network;
   private static RegionUnderLoad trial;
 
@@ -65,6 +69,11 @@ class RegionUnderFaultsIT {
             .with(
                 TestPlans.patient(Map.of("cluster.hold-down", "1s", "hot.reads-per-second", "20")));
     trial = RegionUnderLoad.start(region, PER_SECOND, directory, System::nanoTime, step -> {});
+  }
+
+  @AfterEach
+  void thaw() {
+    trial.cluster().faults().thawAll();
   }
 
   @AfterAll
