@@ -42,6 +42,9 @@ final class SteadyApplication implements AutoCloseable {
   static final String TABLE =
       "CREATE TABLE chat.%s (k int PRIMARY KEY) WITH speculative_retry = '20ms'";
 
+  /** Bounds a query's work. With a filter, one page could read the whole table and time out. */
+  private static final int SCAN_PAGE_ROWS = 500;
+
   private final UUID run = UUID.randomUUID();
   private final String table;
   private final CqlSession session;
@@ -108,11 +111,15 @@ final class SteadyApplication implements AutoCloseable {
     Map<Integer, Long> counters = new HashMap<>();
     for (var member : direct.getMetadata().getNodes().values()) {
       var scan =
-          SimpleStatement.newInstance(
-                  "SELECT k, n FROM chat.increments WHERE run = ? ALLOW FILTERING", run)
+          SimpleStatement.newInstance("SELECT run, k, n FROM chat.increments")
+              .setPageSize(SCAN_PAGE_ROWS)
               .setNode(member);
       await().atMost(Duration.ofMinutes(1)).until(() -> member.getOpenConnections() > 0);
-      direct.execute(scan).forEach(row -> counters.merge(row.getInt(0), row.getLong(1), Math::max));
+      for (var row : direct.execute(scan)) {
+        if (run.equals(row.getUuid("run"))) {
+          counters.merge(row.getInt("k"), row.getLong("n"), Math::max);
+        }
+      }
     }
     System.out.printf(
         "  %s: %,d reads, the slowest %,d ms, failed %s; increments: %,d acknowledged, %,d applied,"
