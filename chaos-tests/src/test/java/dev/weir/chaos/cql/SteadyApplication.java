@@ -42,7 +42,6 @@ final class SteadyApplication implements AutoCloseable {
   static final String TABLE =
       "CREATE TABLE chat.%s (k int PRIMARY KEY) WITH speculative_retry = '20ms'";
 
-  /** Bounds a query's work. With a filter, one page could read the whole table and time out. */
   private static final int SCAN_PAGE_ROWS = 500;
 
   private final UUID run = UUID.randomUUID();
@@ -116,6 +115,7 @@ final class SteadyApplication implements AutoCloseable {
               .setNode(member);
       await().atMost(Duration.ofMinutes(1)).until(() -> member.getOpenConnections() > 0);
       for (var row : direct.execute(scan)) {
+        // With this filter in the query, one page could read the whole table and time out.
         if (run.equals(row.getUuid("run"))) {
           counters.merge(row.getInt("k"), row.getLong("n"), Math::max);
         }

@@ -159,7 +159,10 @@ final class Window {
   private boolean isBestOutdated(long toleratedNanos) {
     double farNanos = 2 * FAST_STEP * targetNanos(toleratedNanos);
     if (phase == Phase.RESUMED) {
-      return round.lowNanos() > farNanos || 2 * round.lowNanos() < bestNanos;
+      // One of three answers can be quick by chance, so the slow ones must be quicker too.
+      boolean quicker =
+          2 * round.lowNanos() < bestNanos && Round.isMuchLower(round.highNanos(), bestNanos);
+      return quicker || round.lowNanos() > farNanos;
     }
     return Math.min(latencyNanos, round.lowNanos()) > farNanos
         && factor <= 1

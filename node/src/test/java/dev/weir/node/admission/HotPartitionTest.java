@@ -206,10 +206,16 @@ class HotPartitionTest {
   }
 
   private int medianInFlight(double seconds) {
+    List<Integer> counts = inFlight(seconds);
+    return counts.stream().sorted().toList().get(counts.size() / 2);
+  }
+
+  /** Lets time pass, and samples the number of requests in flight. */
+  private List<Integer> inFlight(double seconds) {
     List<Integer> counts = new ArrayList<>();
     every(10, () -> counts.add(admission.count()));
     database.pass(seconds);
-    return counts.stream().sorted().toList().get(counts.size() / 2);
+    return counts;
   }
 
   /**
@@ -272,6 +278,26 @@ class HotPartitionTest {
     assertThat(burst(hot())).isLessThan(30);
     database.pass(610);
     assertThat(burst(hot())).isEqualTo(500);
+  }
+
+  /** A round of costly reads has only three answers. After the return, each nth is quick. */
+  @ParameterizedTest
+  @CsvSource({"3, 1, 4, 9", "1, 0.5, 16, 60"})
+  void returningCrowd_getsALargeWindow_onlyIfAllItsReadsAreQuicker(
+      int nth, double seconds, int least, int most) {
+    bystander(20);
+    DoubleSupplier costly = () -> 100.0 * Math.max(CrowdLimit.MIN_PERMITS, admission.count());
+    Load first = hot().taking(costly).closedLoop(30);
+    database.pass(40);
+    first.stopped = true;
+    database.pass(20);
+    var reads = new AtomicLong();
+
+    Load returned =
+        hot().taking(() -> reads.incrementAndGet() % nth == 0 ? 100 : costly.getAsDouble());
+    assertThat(returned.closedLoop(50).started).isLessThan(8);
+
+    assertThat(Collections.max(inFlight(seconds))).isBetween(least, most);
   }
 
   /** Returns how many of 500 requests start at once. */
