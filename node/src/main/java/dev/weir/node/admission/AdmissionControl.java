@@ -31,15 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides when native and CQL requests go to the local database. Each passes the {@link Gate} of
- * its shard.
- *
- * <ol>
- *   <li>Without a standing delay in the database, nothing waits at a gate.
- *   <li>A limit stays only if it lowers latency, or if callers are already timing out.
- *   <li>A congested shard delays no request that avoids it.
- *   <li>A request that is alone on its partition waits only in an overload.
- *   <li>A waiting request is refused before its caller gives up.
- * </ol>
+ * its shard. The invariants are in {@code docs/design/admission.md}.
  *
  * <p>Thread-safe, without a lock that all requests take. A waiting request starts on the thread
  * that frees its permit.
@@ -182,12 +174,10 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
             baselines.get(work.fingerprint(), now),
             now);
     request.client = work.port() == Port.NATIVE ? clients.get(work.caller()) : null;
-    if (request.client == null || request.client.arrive()) {
-      if (request.gate.offer(request, now)) {
-        dispatch(request);
-      }
-    } else {
+    if (request.client != null && !request.client.arrive()) {
       refuse(request, Reason.CLIENT);
+    } else if (request.gate.offer(request, now)) {
+      dispatch(request);
     }
   }
 

@@ -51,7 +51,7 @@ final class FailoverRamp {
       calm(nowNanos);
     } else if (nowNanos - stepNanos >= STEP_NANOS) {
       if (stepPeak > fraction / 2) {
-        fraction = Math.min(Priority.OTHER_REGION.part(), 2 * fraction);
+        fraction = Math.min(Priority.OTHER_REGION.part, 2 * fraction);
         calm(nowNanos);
       } else if (nowNanos - calmNanos >= CALM_NANOS) {
         fraction = calmPeak < fraction / 4 ? Math.max(FIRST_FRACTION, fraction / 2) : fraction;

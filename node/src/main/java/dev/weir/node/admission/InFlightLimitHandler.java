@@ -45,12 +45,9 @@ public final class InFlightLimitHandler implements RequestHandler, SharedStage {
     return inFlight.get() > 0;
   }
 
-  /**
-   * The most statements that fit beside a number of native requests. A part of a request does not
-   * count.
-   */
+  /** The most statements that fit beside this many native requests. Only whole requests count. */
   private long statementsBeside(int requests) {
-    return (max - requests + 1L) * Port.NATIVE.weight / Port.CQL.weight - 1;
+    return (max - requests + 1L) * Port.STATEMENTS_PER_REQUEST - 1;
   }
 
   /** Whether a re-entered request has returned to a full node, or a request is being refused. */

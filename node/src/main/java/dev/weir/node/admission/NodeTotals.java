@@ -56,7 +56,6 @@ final class NodeTotals {
   NodeTotals(AdmissionLimits limits, AdmissionEvents events, long nowNanos) {
     this.limits = limits;
     this.events = events;
-
     this.recentNanos = nowNanos;
   }
 
@@ -97,8 +96,7 @@ final class NodeTotals {
   }
 
   private double usedFraction() {
-    return (nativeRequests.sum()
-            + waitingStatements.doubleValue() * Port.CQL.weight / Port.NATIVE.weight)
+    return (nativeRequests.sum() + waitingStatements.doubleValue() / Port.STATEMENTS_PER_REQUEST)
         / limits.inFlight();
   }
 

@@ -2,18 +2,12 @@ package dev.weir.node.admission;
 
 /** Where a request has entered the node. */
 public enum Port {
-  NATIVE(16),
+  NATIVE,
+  CQL;
 
   /**
-   * A driver does not send a refused request again, so more of its requests may wait. The endpoint
-   * bounds their bytes, and those of their answers.
+   * This many CQL statements count as one request of {@code limits.in-flight}. A driver repeats no
+   * refused statement, so more may wait. The endpoint bounds their bytes and their answers'.
    */
-  CQL(1);
-
-  /** What a request counts against {@code limits.in-flight}, in sixteenths. */
-  final int weight;
-
-  Port(int weight) {
-    this.weight = weight;
-  }
+  static final int STATEMENTS_PER_REQUEST = 16;
 }

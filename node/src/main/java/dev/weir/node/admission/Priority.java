@@ -17,7 +17,8 @@ public enum Priority {
   /** Bulk requests, imports and EVENTUAL reads. */
   DEFERRABLE(0.6);
 
-  private final double part;
+  /** Requests of this priority start only while less than this fraction of the limit is in use. */
+  final double part;
 
   Priority(double part) {
     this.part = part;
@@ -32,11 +33,6 @@ public enum Priority {
       return DEFERRABLE;
     }
     return call.regional() ? OTHER_REGION : HOME;
-  }
-
-  /** Requests of this priority start only while less than this fraction of the limit is in use. */
-  double part() {
-    return part;
   }
 
   /** {@link #part} of {@code limit}, at least 1. */
