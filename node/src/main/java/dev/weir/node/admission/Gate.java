@@ -115,6 +115,8 @@ final class Gate {
   private void join(QueuedRequest<?> request, long nowNanos) {
     if (crowds.isEmpty() && request.key != latestCrowd) {
       limit = new CrowdLimit.Open();
+    } else if (crowds.isEmpty() && limit instanceof CrowdLimit.Limiting(Window window)) {
+      window.restartStallTimer(nowNanos);
     }
     if (crowds.join(request)) {
       node.beforeCrowds.add(crowds.before(request));
@@ -434,10 +436,7 @@ final class Gate {
     return ready;
   }
 
-  /**
-   * A crowd's limit stays while the crowd is still in the database, although none of its requests
-   * waits.
-   */
+  /** A crowd's limit stays while the crowd is in the database, even if no request waits. */
   private boolean awaitsAnswers(long nowNanos) {
     return overload == null
         && switch (limit) {

@@ -7,7 +7,7 @@ public enum Port {
 
   /**
    * This many CQL statements count as one request of {@code limits.in-flight}. A driver repeats no
-   * refused statement, so more may wait. The endpoint bounds their bytes and their answers'.
+   * refused statement, so more may wait. The endpoint bounds the memory that they take.
    */
   static final int STATEMENTS_PER_REQUEST = 16;
 }

@@ -52,10 +52,7 @@ final class Window {
     return new Window(CrowdLimit.MIN_PERMITS, size, 2 * FAST_STEP, 0, nowNanos);
   }
 
-  /**
-   * Returns a window that grows with care, because an overloaded database works in bursts between
-   * its pauses.
-   */
+  /** Returns a window that grows with care, because an overloaded database works in bursts. */
   static Window ofOverload(int size, long nowNanos) {
     return new Window(1, size, 1.5, Gate.CALM_NANOS, nowNanos);
   }
@@ -91,6 +88,11 @@ final class Window {
     size = least;
     phase = bestNanos == Long.MAX_VALUE ? Phase.STEADY : Phase.RESUMED;
     startRound(nowNanos);
+  }
+
+  /** Call this after a time without requests, which is no stall. */
+  synchronized void restartStallTimer(long nowNanos) {
+    progressNanos = nowNanos;
   }
 
   private void startRound(long nowNanos) {
@@ -193,12 +195,10 @@ final class Window {
     return bestNanos + Math.max(toleratedNanos, SLACK * bestNanos);
   }
 
-  /**
-   * Call this regularly while requests wait. Returns true if those in flight seem to hang at a
-   * frozen database node.
-   */
+  /** Call this regularly while requests wait. Returns true if those in flight seem to hang. */
   synchronized boolean growIfStalled(long nowNanos) {
-    boolean stalled = nowNanos - progressNanos > 2 * Math.max(Sample.LONG_DELAY_NANOS, latestNanos);
+    long usualNanos = bestNanos == Long.MAX_VALUE ? latestNanos : Math.max(bestNanos, latestNanos);
+    boolean stalled = nowNanos - progressNanos > 2 * Math.max(Sample.LONG_DELAY_NANOS, usualNanos);
     if (stalled) {
       progressNanos = nowNanos;
       size++;

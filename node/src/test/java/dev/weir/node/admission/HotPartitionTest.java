@@ -215,7 +215,7 @@ class HotPartitionTest {
     List<Integer> counts = new ArrayList<>();
     every(10, () -> counts.add(admission.count()));
     database.pass(seconds);
-    return counts;
+    return List.copyOf(counts);
   }
 
   /**
@@ -280,7 +280,7 @@ class HotPartitionTest {
     assertThat(burst(hot())).isEqualTo(500);
   }
 
-  /** A round of costly reads has only three answers. After the return, each nth is quick. */
+  /** A round of costly reads has only three answers. Each nth read of the return is quick. */
   @ParameterizedTest
   @CsvSource({"3, 1, 4, 9", "1, 0.5, 16, 60"})
   void returningCrowd_getsALargeWindow_onlyIfAllItsReadsAreQuicker(
@@ -298,6 +298,24 @@ class HotPartitionTest {
     assertThat(returned.closedLoop(50).started).isLessThan(8);
 
     assertThat(Collections.max(inFlight(seconds))).isBetween(least, most);
+  }
+
+  /** The pause is too short to end the crowd's limit. */
+  @Test
+  void pauseOfACrowd_isNotTakenForAFrozenDatabase() {
+    bystander(20);
+    DoubleSupplier costly = () -> 20.0 * admission.count();
+    Load first = hot().taking(costly).closedLoop(30);
+    database.pass(40);
+    first.stopped = true;
+    while (admission.waiting() > 0) {
+      database.pass(0.01);
+    }
+    database.pass(0.8 * Gate.CALM_NANOS / 1e9);
+
+    hot().taking(costly).closedLoop(30);
+
+    assertThat(Collections.max(inFlight(0.7))).isBetween(4, 8);
   }
 
   /** Returns how many of 500 requests start at once. */
