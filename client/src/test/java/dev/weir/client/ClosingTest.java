@@ -95,7 +95,7 @@ class ClosingTest extends ClientFixture {
 
     await().until(() -> node.peers().stream().allMatch(FakeNode.Peer::hasEnded));
     await().until(() -> mute.peers().stream().allMatch(FakeNode.Peer::hasEnded));
-    await().until(() -> clientThreads().isEmpty());
+    await().untilAsserted(() -> assertThat(clientThreads()).isEmpty());
   }
 
   @Test
@@ -139,10 +139,11 @@ class ClosingTest extends ClientFixture {
     await().until(() -> mute.lastPeer().hasEnded());
   }
 
+  /** Leaves out the pool that all clients share. It retires one idle thread every five seconds. */
   private static Set<String> clientThreads() {
     return Thread.getAllStackTraces().keySet().stream()
         .map(Thread::getName)
-        .filter(name -> name.startsWith("weir-client"))
+        .filter(name -> name.startsWith("weir-client") && !name.startsWith("weir-client-chore"))
         .collect(Collectors.toSet());
   }
 }
