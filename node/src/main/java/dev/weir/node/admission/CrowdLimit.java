@@ -95,7 +95,7 @@ sealed interface CrowdLimit {
       Round ended = round;
       round = new Round();
       if (isDrainingSlowly(ended, sample) && running > ended.concurrency() / 2) {
-        return new Limiting(0, now);
+        return new Limiting(now);
       }
       if (!ended.isDelayed()
           || running <= MIN_PERMITS
@@ -144,17 +144,14 @@ sealed interface CrowdLimit {
       Round fewer = halved ? second : first;
       Round more = halved ? first : second;
       if (Round.isMuchLower(fewer.upperQuartileNanos(), more.medianNanos())) {
-        return new Limiting(fewer.concurrency(), now);
+        long testedNanos = halved ? Long.MAX_VALUE : more.medianNanos();
+        return new Limiting(Window.ofCrowds(fewer.concurrency(), testedNanos, now));
       }
-      // Threads that share a processor slow the first requests of a burst too, so only halving
-      // refutes.
+      // A shared processor slows the first requests of a burst too, so only halving refutes.
       return halved ? before.accepting(more.medianNanos(), now) : before;
     }
 
-    /**
-     * A test that takes several latencies ends, because its requests may hang at a frozen database
-     * node.
-     */
+    /** A test ends after several latencies, because a frozen database node may hold it up. */
     boolean isStalled(long nowNanos) {
       return nowNanos - sinceNanos > 4 * (expectedNanos() + Sample.LONG_DELAY_NANOS);
     }
@@ -163,8 +160,8 @@ sealed interface CrowdLimit {
   /** The crowds have been shown to queue in the database. */
   record Limiting(Window window) implements CrowdLimit {
 
-    Limiting(int permits, long nowNanos) {
-      this(Window.ofCrowds(permits, nowNanos));
+    Limiting(long nowNanos) {
+      this(Window.ofCrowds(MIN_PERMITS, Long.MAX_VALUE, nowNanos));
     }
 
     @Override

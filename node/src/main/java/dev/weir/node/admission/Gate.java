@@ -63,9 +63,7 @@ final class Gate {
   private final List<FairQueue> queues =
       Stream.generate(FairQueue::new).limit(PRIORITIES.length).toList();
 
-  /**
-   * By {@link Work#key}, or 0 for the requests outside crowds. The least recently used comes first.
-   */
+  /** By {@link Work#key}, or 0 for requests outside crowds. The least recently used comes first. */
   private final SequencedMap<Long, ThrottledPartition> throttled = new LinkedHashMap<>();
 
   /** The requests in flight that have taken a permit, by priority. */
@@ -367,13 +365,11 @@ final class Gate {
 
   private void limitCrowds(long nowNanos) {
     if (!(limit instanceof CrowdLimit.Limiting)) {
-      setLimit(new CrowdLimit.Limiting(0, nowNanos), nowNanos);
+      setLimit(new CrowdLimit.Limiting(nowNanos), nowNanos);
     }
   }
 
-  /**
-   * Queues the waiting requests anew, because other ones wait in an overload, and in another order.
-   */
+  /** Queues the waiting requests anew, because an overload changes who waits, and the order. */
   private void setOverload(@Nullable Window window, long nowNanos, List<QueuedRequest<?>> ready) {
     overload = window;
     dequeueIf(_ -> true).forEach(request -> startOrQueue(request, nowNanos, ready));

@@ -33,6 +33,7 @@ final class Window {
   private final int least;
   private final double maxGrowth;
   private final long minRoundNanos;
+  private final long testedNanos;
   private double size;
   private long bestNanos = Long.MAX_VALUE;
   private Round round = new Round();
@@ -47,17 +48,19 @@ final class Window {
 
   private double factor = 1;
 
-  /** Returns a window that follows the shard within milliseconds. */
-  static Window ofCrowds(int size, long nowNanos) {
-    return new Window(CrowdLimit.MIN_PERMITS, size, 2 * FAST_STEP, 0, nowNanos);
+  /** Returns a quickly adapting window. A test has seen {@code testedNanos} at twice its size. */
+  static Window ofCrowds(int size, long testedNanos, long nowNanos) {
+    return new Window(CrowdLimit.MIN_PERMITS, size, 2 * FAST_STEP, 0, testedNanos, nowNanos);
   }
 
   /** Returns a window that grows with care, because an overloaded database works in bursts. */
   static Window ofOverload(int size, long nowNanos) {
-    return new Window(1, size, 1.5, Gate.CALM_NANOS, nowNanos);
+    return new Window(1, size, 1.5, Gate.CALM_NANOS, Long.MAX_VALUE, nowNanos);
   }
 
-  private Window(int least, int size, double maxGrowth, long minRoundNanos, long nowNanos) {
+  private Window(
+      int least, int size, double maxGrowth, long minRoundNanos, long testedNanos, long nowNanos) {
+    this.testedNanos = testedNanos;
     this.minRoundNanos = minRoundNanos;
     this.maxGrowth = maxGrowth;
     this.least = least;
@@ -144,7 +147,9 @@ final class Window {
     }
     // After a pause of the database, a distant crowd starts at the smallest size for no reason.
     boolean untried = size() == least && (phase == Phase.RESUMED || bestNanos == Long.MAX_VALUE);
-    if ((untried && round.isAtBaseline()) || isBestOutdated(toleratedNanos)) {
+    // A gradually rising delay raises the concurrency too, and so passes the test for a queue.
+    boolean refuted = latencyNanos == 0 && !Round.isMuchLower(round.lowNanos(), testedNanos);
+    if (refuted || (untried && round.isAtBaseline()) || isBestOutdated(toleratedNanos)) {
       bestNanos = round.highNanos();
       phase = Phase.GROWING;
       return FAST_STEP;
@@ -161,10 +166,10 @@ final class Window {
   private boolean isBestOutdated(long toleratedNanos) {
     double farNanos = 2 * FAST_STEP * targetNanos(toleratedNanos);
     if (phase == Phase.RESUMED) {
-      // One of three answers can be quick by chance, so the slow ones must be quicker too.
-      boolean quicker =
-          2 * round.lowNanos() < bestNanos && Round.isMuchLower(round.highNanos(), bestNanos);
-      return quicker || round.lowNanos() > farNanos;
+      // Three answers can be quick by chance, so they need a wider margin.
+      boolean sure = round.count() > least || 2 * round.lowNanos() < bestNanos;
+      return round.lowNanos() > farNanos
+          || (sure && Round.isMuchLower(round.highNanos(), bestNanos));
     }
     return Math.min(latencyNanos, round.lowNanos()) > farNanos
         && factor <= 1
@@ -172,17 +177,20 @@ final class Window {
   }
 
   private double steadyFactor(long toleratedNanos) {
-    boolean smallest = size() == least;
+    if (size() == least) {
+      // This size causes no queue, so only here may the best latency rise. Growth waits for that.
+      bestNanos = (long) Math.min(round.highNanos(), 2.0 * bestNanos);
+      return Math.min(1 + SLACK, targetNanos(toleratedNanos) / round.highNanos());
+    }
     boolean improved = Round.isMuchLower(round.highNanos(), bestNanos);
-    // The smallest window causes no queue, so only there may the best latency rise.
-    bestNanos = (long) Math.min(round.highNanos(), (smallest ? 2.0 : 1) * bestNanos);
-    if (!smallest && (improved || isProbeDue())) {
+    bestNanos = Math.min(round.highNanos(), bestNanos);
+    if (improved || isProbeDue()) {
       return 0.5;
     }
     double target = targetNanos(toleratedNanos);
     boolean harmless =
         size() >= 2 * least && round.highNanos() - bestNanos < SLACK * (target - bestNanos);
-    return harmless ? 2 : Math.clamp(target / round.lowNanos(), 0.5, smallest ? 1 + SLACK : 2);
+    return harmless ? 2 : Math.clamp(target / round.lowNanos(), 0.5, 2);
   }
 
   /** Whether to try half the size. Rounds of growth do not count, as a probe would undo it. */

@@ -383,6 +383,23 @@ class HotPartitionTest {
     assertThat(admission.throttleReports().getFirst().throttled()).isPositive();
   }
 
+  /** While the delay rises, the concurrency rises with it, as in a queue. */
+  @ParameterizedTest
+  @CsvSource({"100, 100", "400, 50", "400, 400"})
+  void delayThatSetsInGradually_causesNoRefusals(double millis, double onsetMillis) {
+    bystander(20);
+    long begun = database.nowNanos();
+    Load crowd =
+        hot().taking(() -> millis * Math.min(1, (database.nowNanos() - begun) / 1e6 / onsetMillis));
+    crowd.timeoutNanos = 2_000_000_000L;
+
+    crowd.perSecond(500);
+    database.pass(15);
+
+    assertThat(crowd.refusedMillis.size()).isZero();
+    assertThat(crowd.percentile(99)).isLessThan(4 * millis);
+  }
+
   @Test
   void delayNearTheTimeout_isNotTested() {
     bystander(20);
