@@ -107,14 +107,10 @@ sealed interface CrowdLimit {
         // The crowd has doubled by itself, so the test only has to stop its growth.
         return new Testing(this, ended, new Round(), running, now);
       }
+      int half = Math.max(MIN_PERMITS, Math.max(running, ended.concurrency()) / 2);
       // Halving makes a request wait for up to one more latency, which must not cause a timeout.
       return Round.isMuchLower(2 * ended.medianNanos(), sample.timeoutNanos())
-          ? new Testing(
-              this,
-              ended,
-              new Round(),
-              Math.max(MIN_PERMITS, Math.max(running, ended.concurrency()) / 2),
-              now)
+          ? new Testing(this, ended, new Round(), half, now)
           : this;
     }
   }

@@ -33,7 +33,6 @@ final class Window {
   private final int least;
   private final double maxGrowth;
   private final long minRoundNanos;
-  private final long testedNanos;
   private double size;
   private long bestNanos = Long.MAX_VALUE;
   private Round round = new Round();
@@ -46,9 +45,12 @@ final class Window {
   /** The median of the previous round, and the change that has followed it. */
   private long latencyNanos;
 
+  /** The latency at twice the size, until a round has checked it; otherwise the largest long. */
+  private long testedNanos;
+
   private double factor = 1;
 
-  /** Returns a quickly adapting window. A test has seen {@code testedNanos} at twice its size. */
+  /** Returns a window that follows the shard within milliseconds. */
   static Window ofCrowds(int size, long testedNanos, long nowNanos) {
     return new Window(CrowdLimit.MIN_PERMITS, size, 2 * FAST_STEP, 0, testedNanos, nowNanos);
   }
@@ -60,12 +62,12 @@ final class Window {
 
   private Window(
       int least, int size, double maxGrowth, long minRoundNanos, long testedNanos, long nowNanos) {
-    this.testedNanos = testedNanos;
     this.minRoundNanos = minRoundNanos;
     this.maxGrowth = maxGrowth;
     this.least = least;
     this.size = Math.max(least, size);
     startRound(nowNanos);
+    this.testedNanos = testedNanos;
   }
 
   synchronized int size() {
@@ -99,6 +101,7 @@ final class Window {
   }
 
   private void startRound(long nowNanos) {
+    testedNanos = Long.MAX_VALUE;
     round = new Round();
     roundNanos = nowNanos;
     progressNanos = nowNanos;
@@ -148,7 +151,7 @@ final class Window {
     // After a pause of the database, a distant crowd starts at the smallest size for no reason.
     boolean untried = size() == least && (phase == Phase.RESUMED || bestNanos == Long.MAX_VALUE);
     // A gradually rising delay raises the concurrency too, and so passes the test for a queue.
-    boolean refuted = latencyNanos == 0 && !Round.isMuchLower(round.lowNanos(), testedNanos);
+    boolean refuted = !Round.isMuchLower(round.lowNanos(), testedNanos);
     if (refuted || (untried && round.isAtBaseline()) || isBestOutdated(toleratedNanos)) {
       bestNanos = round.highNanos();
       phase = Phase.GROWING;
@@ -166,7 +169,7 @@ final class Window {
   private boolean isBestOutdated(long toleratedNanos) {
     double farNanos = 2 * FAST_STEP * targetNanos(toleratedNanos);
     if (phase == Phase.RESUMED) {
-      // Three answers can be quick by chance, so they need a wider margin.
+      // The first answers alone can be quick by chance, so they need a wider margin.
       boolean sure = round.count() > least || 2 * round.lowNanos() < bestNanos;
       return round.lowNanos() > farNanos
           || (sure && Round.isMuchLower(round.highNanos(), bestNanos));
@@ -180,7 +183,7 @@ final class Window {
     if (size() == least) {
       // This size causes no queue, so only here may the best latency rise. Growth waits for that.
       bestNanos = (long) Math.min(round.highNanos(), 2.0 * bestNanos);
-      return Math.min(1 + SLACK, targetNanos(toleratedNanos) / round.highNanos());
+      return Math.clamp(targetNanos(toleratedNanos) / round.highNanos(), 1, 1 + SLACK);
     }
     boolean improved = Round.isMuchLower(round.highNanos(), bestNanos);
     bestNanos = Math.min(round.highNanos(), bestNanos);
@@ -209,6 +212,7 @@ final class Window {
     boolean stalled = nowNanos - progressNanos > 2 * Math.max(Sample.LONG_DELAY_NANOS, usualNanos);
     if (stalled) {
       progressNanos = nowNanos;
+      testedNanos = Long.MAX_VALUE;
       size++;
     }
     return stalled;

@@ -35,7 +35,7 @@ class WindowTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"7, 16", "3, 5"})
+  @CsvSource({"5, 16", "4, 5"})
   void returningCrowd_thatIsSomewhatQuicker_growsFastOnlyAfterManyAnswers(int answers, int size) {
     answer(4, 30, 120);
     window.resume(nanos(5_000));
@@ -70,6 +70,26 @@ class WindowTest {
     answer(8, 200 - slowMillis, 200);
 
     assertThat(window.size()).isEqualTo(size);
+  }
+
+  @Test
+  void returningCrowd_isNotComparedWithAnOldTest() {
+    window = Window.ofCrowds(16, nanos(100), 0);
+    window.resume(nanos(5_000));
+
+    answer(4, 5_000, 5_200);
+
+    assertThat(window.size()).isEqualTo(5);
+  }
+
+  @Test
+  void roundBehindStalledRequests_refutesNoTest() {
+    window = Window.ofCrowds(16, nanos(100), 0);
+    assertThat(window.growIfStalled(nanos(600))).isTrue();
+
+    answer(17, 600, 900);
+
+    assertThat(window.size()).isEqualTo(8);
   }
 
   private void answer(int count, long sentMillis, long endMillis) {
