@@ -39,6 +39,7 @@ record Headline(String id, String label, boolean higherIsBetter) {
           rate("single_flight_50", "The same, against single flight"),
           rate("single_flight", "The same in one client, against single flight"),
           rate("spread", "Many small channels: operations per CPU second, against a direct driver"),
+          cost("P9", "500 appends a second: p99, against a direct driver"),
           cost("P5_equal", "Answers of 8 KiB: the server's CPU time, against gRPC"));
 
   static final List<Headline> COPY =
