@@ -55,22 +55,23 @@ public final class LocalCluster implements AutoCloseable {
     this.faults = new ClusterFaults(this, regions, database);
   }
 
-  /** Trains the missing start-up caches, then acts like {@link #startWithoutTraining}. */
+  /** Trains the missing start-up caches, then acts like {@link #startWhileTraining}. */
   public static LocalCluster start(
       List<RegionPlan> regions, ClusterTuning tuning, Path directory, Consumer<String> progress) {
     train(tuning, progress);
-    return startWithoutTraining(regions, tuning, directory, progress);
+    return startWhileTraining(regions, tuning, directory, progress);
   }
 
   /**
    * Starts the databases and the nodes, and blocks until all are ready. If this build has run on
    * the data before, the nodes start beside the databases. Otherwise they start afterwards, because
-   * a schema change must reach every database.
+   * a schema change must reach every database. Such a first start also trains the nodes' start-up
+   * cache, but not the databases'.
    *
    * @param directory holds data, configuration and logs; a later start reuses the data
    * @param progress receives short progress messages
    */
-  public static LocalCluster startWithoutTraining(
+  public static LocalCluster startWhileTraining(
       List<RegionPlan> regions, ClusterTuning tuning, Path directory, Consumer<String> progress) {
     LocalCluster cluster = launchDatabases(regions, tuning, directory, progress);
     return cluster.closeOnFailure(() -> {
@@ -82,11 +83,33 @@ public final class LocalCluster implements AutoCloseable {
         cluster.database.awaitReady();
         cluster.awaitNodes();
       } else {
-        cluster.database.awaitReady();
+        cluster
+            .java
+            .training()
+            .filter(CacheTraining::isNeeded)
+            .ifPresentOrElse(
+                training -> cluster.createSchemaDuring(training, progress),
+                cluster.database::awaitReady);
         cluster.startNodes(progress);
         mark.set();
       }
     });
+  }
+
+  /**
+   * Lets one node create the schema while the cache trains. On a small machine, the other nodes
+   * save as much processor time as the training takes, and a background training would starve.
+   */
+  private void createSchemaDuring(CacheTraining training, Consumer<String> progress) {
+    try (var running = training.start()) {
+      database.awaitReady();
+      progress.accept("preparing the tables and a start-up cache, once for each build");
+      start(regions.getFirst(), regions.getFirst().nodes().getFirst());
+      running.await();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new WeirException(ErrorCode.UNAVAILABLE, "the start was interrupted", e);
+    }
   }
 
   /** Starts only the databases. Call {@link #startNodes} next. */
@@ -136,7 +159,7 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  /** Starts all nodes at once and blocks until they are ready. */
+  /** Starts the nodes that do not run yet, and blocks until all are ready. */
   public void startNodes(Consumer<String> progress) {
     launchNodes(Map.of(), progress);
     awaitNodes();
@@ -144,9 +167,9 @@ public final class LocalCluster implements AutoCloseable {
 
   private void launchNodes(Map<String, String> defaults, Consumer<String> progress) {
     progress.accept(
-        "starting " + regions.stream().mapToInt(r -> r.nodes().size()).sum() + " nodes");
+        "starting " + regions.stream().mapToInt(r -> stopped(r).size()).sum() + " nodes");
     for (RegionPlan region : regions) {
-      region.nodes().forEach(node -> launch(region, node, defaults));
+      stopped(region).forEach(node -> launch(region, node, defaults));
     }
   }
 
@@ -212,12 +235,15 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Like {@link #startNodes(RegionPlan)}, with settings that the region's own override. */
   public void startNodes(RegionPlan region, Map<String, String> defaults) {
-    Set<NodeId> running =
-        alive(region).stream().map(node -> node.plan().id()).collect(Collectors.toSet());
-    List<NodePlan> missing =
-        region.nodes().stream().filter(node -> !running.contains(node.id())).toList();
+    List<NodePlan> missing = stopped(region);
     missing.forEach(node -> launch(region, node, defaults));
     missing.forEach(node -> process(node.id()).awaitReady(READY_LIMIT));
+  }
+
+  private List<NodePlan> stopped(RegionPlan region) {
+    Set<NodeId> running =
+        alive(region).stream().map(node -> node.plan().id()).collect(Collectors.toSet());
+    return region.nodes().stream().filter(node -> !running.contains(node.id())).toList();
   }
 
   List<NodeProcess> alive(RegionPlan region) {

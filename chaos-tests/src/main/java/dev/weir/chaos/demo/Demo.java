@@ -61,7 +61,7 @@ final class Demo implements AutoCloseable {
       Consumer<String> progress) {
     long begun = ticker.nanos();
     LocalCluster cluster =
-        LocalCluster.startWithoutTraining(
+        LocalCluster.startWhileTraining(
             topology.regions(), tuning.withNodeJvm(topology.nodeJvm()), directory, progress);
     Demo demo = new Demo(ticker, cluster, topology);
     try {
@@ -84,8 +84,7 @@ final class Demo implements AutoCloseable {
     if (Thread.currentThread().isInterrupted()) {
       return;
     }
-    // The lowest rate may come from a machine that was busy just then.
-    if (rate.isEmpty() && load.rate() > LoadRamp.MIN_RATE) {
+    if (rate.isEmpty()) {
       fitted.write(load.rate());
     }
     cqlStart =

@@ -35,7 +35,8 @@ import picocli.CommandLine.Option;
       "",
       "On a terminal, a prompt takes commands: storm shows coalescing, and kill eu-db a failover.",
       "",
-      "A first run of over a minute trains start-up caches, which shorten later starts.",
+      "Start-up caches shorten later starts. The databases' cache trains in the background, which"
+          + " can take some minutes.",
     },
     footer = {
       "  weir demo                                    a prompt; without a terminal, until Ctrl-C",

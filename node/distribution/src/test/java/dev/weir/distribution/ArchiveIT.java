@@ -158,6 +158,9 @@ class ArchiveIT {
     assertThat(nobody.with("drill", "ls").run()).contains("region-loss");
     assertThat(nobody.with("demo", "--prompt", "--base-port", 17400, "--network", "127.0.42").run())
         .contains("in a second terminal: weir history", directory + "/cache/weir/demo");
+    assertThat(directory.resolve("cache/weir/start-up"))
+        .as("even the shortest first run leaves the nodes' cache")
+        .isDirectoryContaining("glob:**.aot");
   }
 
   @Test

@@ -55,27 +55,38 @@ public record CacheTraining(StartupCacheFile file, Function<Path, List<String>> 
     }
   }
 
-  /** Trainings in the background. Closing kills the one that runs, and skips the others. */
-  public interface Background extends AutoCloseable {
-    @Override
-    void close();
-  }
+  /** Trainings on a thread of their own. Closing kills the one that runs, and skips the others. */
+  public static final class Running implements AutoCloseable {
+    private final Thread thread;
 
-  /** Trains the missing caches in turn, at the lowest processor priority. Does not block. */
-  public static Background inBackground(List<CacheTraining> trainings) {
-    Thread thread =
-        Thread.ofPlatform()
-            .daemon()
-            .name("weir-cache-training")
-            .start(() -> trainings.forEach(each -> each.run(Priority.BACKGROUND)));
-    return () -> {
+    private Running(Runnable trainings) {
+      thread = Thread.ofPlatform().daemon().name("weir-cache-training").start(trainings);
+    }
+
+    /** Blocks until the trainings have ended, with or without a cache. */
+    public void await() throws InterruptedException {
+      thread.join();
+    }
+
+    @Override
+    public void close() {
       thread.interrupt();
       try {
         var _ = thread.join(CANCEL_LIMIT);
       } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
       }
-    };
+    }
+  }
+
+  /** Trains the missing caches in turn, at the lowest processor priority. Does not block. */
+  public static Running inBackground(List<CacheTraining> trainings) {
+    return new Running(() -> trainings.forEach(each -> each.run(Priority.BACKGROUND)));
+  }
+
+  /** Like {@link #run()}, but does not block. */
+  public Running start() {
+    return new Running(this::run);
   }
 
   /** Whether the cache is missing, and no training has failed recently. */
