@@ -6,8 +6,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 /** Forwards TCP connections to a server, which gives it a second address. */
 public final class TcpForwarder implements AutoCloseable {
@@ -15,6 +18,7 @@ public final class TcpForwarder implements AutoCloseable {
   private final ServerSocket listener;
   private final InetSocketAddress server;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+  private volatile CompletableFuture<?> resumed = CompletableFuture.completedFuture(null);
 
   /** Port 0 picks a free port. */
   public TcpForwarder(InetAddress address, int port, InetSocketAddress server) {
@@ -29,6 +33,13 @@ public final class TcpForwarder implements AutoCloseable {
 
   public int port() {
     return listener.getLocalPort();
+  }
+
+  /** Holds back all bytes for a while, as a pause of the server would. Does not block. */
+  public void pause(Duration duration) {
+    resumed =
+        new CompletableFuture<>()
+            .completeOnTimeout(null, duration.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private void listen() {
@@ -46,10 +57,15 @@ public final class TcpForwarder implements AutoCloseable {
     }
   }
 
-  private static void copy(Socket from, Socket to) {
+  private void copy(Socket from, Socket to) {
     try (from;
         to) {
-      var _ = from.getInputStream().transferTo(to.getOutputStream());
+      byte[] buffer = new byte[16_384];
+      int count;
+      while ((count = from.getInputStream().read(buffer)) >= 0) {
+        resumed.join();
+        to.getOutputStream().write(buffer, 0, count);
+      }
     } catch (IOException _) {
       // Closing both sockets propagates the disconnect.
     }

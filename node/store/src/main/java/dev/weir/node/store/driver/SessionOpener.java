@@ -16,13 +16,14 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Opens driver sessions that detect a dead database within two seconds and never fail over to a
- * remote region.
+ * Opens driver sessions that detect a dead database by heartbeats, and never fail over to a remote
+ * region.
  */
 final class SessionOpener {
 
@@ -32,7 +33,7 @@ final class SessionOpener {
    * With the interval, closes a connection after two seconds of silence. A shorter GC pause ends
    * sooner than reconnecting would. Circuit breakers protect requests in the meantime.
    */
-  private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration MIN_HEARTBEAT_TIMEOUT = Duration.ofSeconds(1);
 
   private static final int REQUESTS_PER_CONNECTION = 2_048;
 
@@ -169,11 +170,16 @@ final class SessionOpener {
     return found;
   }
 
+  /** A missed heartbeat fails the connection's statements, so it waits as long as they may. */
+  private Duration heartbeatTimeout() {
+    return Collections.max(List.of(MIN_HEARTBEAT_TIMEOUT, connection.requestTimeout()));
+  }
+
   private DriverConfigLoader configuration(List<String> keyspaces) {
     return DriverOptions.forKeyspaces(keyspaces)
         .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, connection.requestTimeout())
         .withDuration(DefaultDriverOption.HEARTBEAT_INTERVAL, HEARTBEAT)
-        .withDuration(DefaultDriverOption.HEARTBEAT_TIMEOUT, HEARTBEAT_TIMEOUT)
+        .withDuration(DefaultDriverOption.HEARTBEAT_TIMEOUT, heartbeatTimeout())
         .withInt(DefaultDriverOption.CONNECTION_MAX_REQUESTS, REQUESTS_PER_CONNECTION)
         .withInt(DefaultDriverOption.CONNECTION_MAX_ORPHAN_REQUESTS, ABANDONED_PER_CONNECTION)
         .withString(DefaultDriverOption.METRICS_FACTORY_CLASS, METRICS_FACTORY)

@@ -109,7 +109,9 @@ public record StoreConnection(
           .help("A file with that user's password on its first line. Read again for each login.");
   private static final ConfigKey<Duration> REQUEST_TIMEOUT =
       KEYS.duration("database.request-timeout", "1s", "50ms", "30s")
-          .help("The timeout of one statement. A nearer request deadline shortens it.");
+          .help(
+              "The timeout of one statement. A nearer request deadline shortens it. Heartbeats wait"
+                  + " as long, and at least 1 s.");
   public static final ConfigKey<Duration> WAIT =
       KEYS.duration("database.wait", "60s", "0s", "1h")
           .help(
