@@ -33,6 +33,10 @@ public final class LogSetup {
   /** Logs every failed reconnection; the store reports the outage once. */
   private static final String POOL = "com.datastax.oss.driver.internal.core.pool.ChannelPool";
 
+  /** Warns each second, for each connection, while a heartbeat waits for its answer. */
+  private static final String HEARTBEATS =
+      "com.datastax.oss.driver.internal.core.channel.HeartbeatHandler";
+
   /** Warns about late messages whenever a member leaves. */
   private static final String MEMBERSHIP = "org.jgroups.protocols.pbcast";
 
@@ -64,6 +68,7 @@ public final class LogSetup {
       context.getLogger(library).setLevel(Level.WARN);
     }
     context.getLogger(POOL).setLevel(Level.ERROR);
+    context.getLogger(HEARTBEATS).setLevel(Level.ERROR);
     context.getLogger(MEMBERSHIP).setLevel(Level.ERROR);
     context.getLogger(AUDIT).setLevel(Level.INFO);
   }

@@ -170,7 +170,7 @@ final class SessionOpener {
     return found;
   }
 
-  /** A missed heartbeat fails the connection's statements, so it waits as long as they may. */
+  /** A missed heartbeat fails the connection's statements, so it must not shorten the timeout. */
   private Duration heartbeatTimeout() {
     return Collections.max(List.of(MIN_HEARTBEAT_TIMEOUT, connection.requestTimeout()));
   }

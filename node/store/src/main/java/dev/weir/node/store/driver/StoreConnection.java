@@ -110,8 +110,8 @@ public record StoreConnection(
   private static final ConfigKey<Duration> REQUEST_TIMEOUT =
       KEYS.duration("database.request-timeout", "1s", "50ms", "30s")
           .help(
-              "The timeout of one statement. A nearer request deadline shortens it. Heartbeats wait"
-                  + " as long, and at least 1 s.");
+              "The timeout of one statement. A nearer request deadline shortens it. Above 1 s, it"
+                  + " delays detecting a frozen database node.");
   public static final ConfigKey<Duration> WAIT =
       KEYS.duration("database.wait", "60s", "0s", "1h")
           .help(
