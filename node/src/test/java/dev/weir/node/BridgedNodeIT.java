@@ -86,6 +86,7 @@ class BridgedNodeIT {
     flags.put("database.contact-points", database.host() + ":" + database.port());
     flags.put("database.local-datacenter", database.dataCenter());
     flags.put("database.keyspace", "bridged_node_it");
+    flags.put("database.request-timeout", "10s");
     flags.put("database.create-replication", database.dataCenter() + "=1");
     return Node.start(NodeConfig.read(Optional.empty(), Map.of(), flags));
   }

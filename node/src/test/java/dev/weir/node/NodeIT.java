@@ -77,6 +77,7 @@ class NodeIT {
     flags.put("database.contact-points", database.host() + ":" + database.port());
     flags.put("database.local-datacenter", database.dataCenter());
     flags.put("database.keyspace", "node_it");
+    flags.put("database.request-timeout", "10s");
     flags.put("database.create-replication", database.dataCenter() + "=1");
     flags.putAll(more);
     return NodeConfig.read(Optional.empty(), Map.of(), flags);

@@ -133,6 +133,7 @@ class SecuredNodesIT {
     flags.put("database.contact-points", database.host() + ":" + database.port());
     flags.put("database.local-datacenter", database.dataCenter());
     flags.put("database.keyspace", "secured_it");
+    flags.put("database.request-timeout", "10s");
     flags.put("database.create-replication", database.dataCenter() + "=1");
     return NodeConfig.read(Optional.empty(), Map.of(), flags);
   }

@@ -151,6 +151,7 @@ class TracingIT {
     flags.put("database.contact-points", database.host() + ":" + database.port());
     flags.put("database.local-datacenter", database.dataCenter());
     flags.put("database.keyspace", "tracing_it");
+    flags.put("database.request-timeout", "10s");
     flags.put("database.create-replication", database.dataCenter() + "=1");
     return Node.start(NodeConfig.read(Optional.empty(), Map.of(), flags));
   }

@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import com.datastax.oss.driver.api.core.AllNodesFailedException;
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
+import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.ResultSet;
 import com.datastax.oss.driver.api.core.cql.Row;
@@ -109,8 +111,7 @@ class StartWithoutDatabaseIT {
 
   /** Repeats a write that reaches the other region before its table does. */
   private static void everywhere(CqlSession session, String cql) {
-    var statement =
-        SimpleStatement.newInstance(cql).setConsistencyLevel(ConsistencyLevel.ALL).setTimeout(SOON);
+    var statement = SimpleStatement.newInstance(cql).setConsistencyLevel(ConsistencyLevel.ALL);
     await()
         .atMost(SOON)
         .ignoreException(WriteFailureException.class)
@@ -135,6 +136,7 @@ class StartWithoutDatabaseIT {
     flags.put("bridge.members", "eu = %s:7900; us = %s:7900".formatted(host(0), host(1)));
     flags.put("database.contact-points", host(number));
     flags.put("database.keyspace", "late");
+    flags.put("database.request-timeout", "10s");
     flags.put("database.create-replication", "eu=1, us=1");
     flags.put("database.wait", wait);
     return Node.start(NodeConfig.read(Optional.empty(), Map.of(), flags));
@@ -146,6 +148,10 @@ class StartWithoutDatabaseIT {
         .addContactPoint(new InetSocketAddress(address.host(), address.port()))
         .withLocalDatacenter(datacenter)
         .withKeyspace("late")
+        .withConfigLoader(
+            DriverConfigLoader.programmaticBuilder()
+                .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, SOON)
+                .build())
         .build();
   }
 

@@ -315,6 +315,7 @@ class CopyControlIT {
             "drain.timeout", "0s",
             "database.contact-points", database.host() + ":" + database.port(),
             "database.keyspace", KEYSPACE,
+            "database.request-timeout", "10s",
             "database.create-replication", database.dataCenter() + "=1");
     Node started = Node.start(NodeConfig.read(Optional.empty(), Map.of(), flags));
     opened.addFirst(started);

@@ -113,6 +113,7 @@ class CopyIntoWeirIT {
             "database.contact-points", database.host() + ":" + database.port(),
             "database.local-datacenter", database.dataCenter(),
             "database.keyspace", "copy_into_node",
+            "database.request-timeout", "10s",
             "database.create-replication", database.dataCenter() + "=1");
     return Node.start(NodeConfig.read(Optional.empty(), Map.of(), flags));
   }

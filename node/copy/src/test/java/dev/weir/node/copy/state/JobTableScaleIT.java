@@ -3,10 +3,11 @@ package dev.weir.node.copy.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
+import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.datastax.oss.driver.api.core.cql.BatchStatement;
 import com.datastax.oss.driver.api.core.cql.BatchType;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
-import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import dev.weir.node.copy.rows.RangeResult;
 import dev.weir.node.copy.rows.TokenRange;
 import dev.weir.node.embedded.SharedCassandra;
@@ -35,6 +36,10 @@ class JobTableScaleIT {
       CqlSession.builder()
           .addContactPoint(SharedCassandra.get().contactPoint())
           .withLocalDatacenter(SharedCassandra.get().dataCenter())
+          .withConfigLoader(
+              DriverConfigLoader.programmaticBuilder()
+                  .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, PATIENCE)
+                  .build())
           .build();
 
   private final JobTable jobs = new JobTable(new StateKeyspace(session));
@@ -44,12 +49,10 @@ class JobTableScaleIT {
   @Test
   void tenTimesTheRanges_costNoMoreReads() {
     session.execute(
-        SimpleStatement.newInstance(
-                "CREATE KEYSPACE job_scale_it"
-                    + " WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}")
-            .setTimeout(PATIENCE));
+        "CREATE KEYSPACE job_scale_it"
+            + " WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}");
     session.execute("USE job_scale_it");
-    session.execute(SimpleStatement.newInstance(JobTable.SCHEMA).setTimeout(PATIENCE));
+    session.execute(JobTable.SCHEMA);
     List<CopyRecord> copies = List.of(fill(15_000), fill(150_000));
 
     compare("status", copies, copy -> jobs.totals(copy, copy.proof().history()));
@@ -118,7 +121,7 @@ class JobTableScaleIT {
                 + " VALUES (?, 1, ?, ?, 2, ?)");
     int tried = ranges - UNTRIED;
     for (int first = 0; first < tried; first += JobTable.BLOCK) {
-      var batch = BatchStatement.builder(BatchType.UNLOGGED).setTimeout(PATIENCE);
+      var batch = BatchStatement.builder(BatchType.UNLOGGED);
       for (int number = first; number < Math.min(first + JobTable.BLOCK, tried); number++) {
         batch.addStatement(
             insert.bind(copy.id(), number / JobTable.BLOCK, number, outcome(number)));
