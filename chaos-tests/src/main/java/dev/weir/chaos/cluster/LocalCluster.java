@@ -97,8 +97,8 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /**
-   * Lets one node create the schema while the cache trains. On a small machine, the other nodes
-   * save as much processor time as the training takes, and a background training would starve.
+   * Lets one node create the schema while the cache trains. The other nodes wait for the cache,
+   * because on a small machine a training in the background would starve.
    */
   private void createSchemaDuring(CacheTraining training, Consumer<String> progress) {
     try (var running = training.start()) {
