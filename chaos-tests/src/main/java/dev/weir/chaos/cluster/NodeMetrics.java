@@ -31,8 +31,13 @@ public final class NodeMetrics {
 
   /** Fetches the metrics of a node that may require TLS or an access token. */
   public static NodeMetrics of(NodePlan node, AdminHttpClient port) {
+    return of(node, port, TIMEOUT);
+  }
+
+  /** Fetches the metrics, and blocks for {@code timeout} at most. */
+  public static NodeMetrics of(NodePlan node, AdminHttpClient port, Duration timeout) {
     String body =
-        port.poll(node.admin(), "/metrics", TIMEOUT)
+        port.poll(node.admin(), "/metrics", timeout)
             .map(bytes -> new String(bytes, UTF_8))
             .orElse("");
     return new NodeMetrics(

@@ -315,7 +315,7 @@ class PartitionOwnerIT {
   void drainedOwner_failsNoWrite() {
     // Writes are forwarded only while they congest the database.
     gauge.startQueueing();
-    PreparedStatement write = reader.prepare("UPDATE hot.t SET v = 0 WHERE k = ? AND c = ?");
+    PreparedStatement write = prepareWithBaseline("UPDATE hot.t SET v = 0 WHERE k = ? AND c = ?");
     try (var writes =
         new Load(150, number -> reader.executeAsync(write.bind(HOT, number % ROWS)))) {
       NodePlan owner = findOwner();
@@ -341,28 +341,31 @@ class PartitionOwnerIT {
   @Test
   @Order(7)
   void killedOwner_failsNoRead_andDoublesNoCounter() {
-    PreparedStatement add = reader.prepare("UPDATE hot.n SET n = n + 1 WHERE k = ? AND c = ?");
+    gauge.startQueueing();
+    PreparedStatement add = prepareWithBaseline("UPDATE hot.n SET n = n + 1 WHERE k = ? AND c = ?");
     PreparedStatement get = reader.prepare("SELECT n FROM hot.n WHERE k = ? AND c = ?");
     var writes = new Load(150, number -> reader.executeAsync(add.bind(HOT, number)));
-    NodePlan owner = findOwner();
-    var reads =
-        new Load(
-            150,
-            number ->
-                reader.executeAsync(
-                    get.bind(HOT, number).setIdempotent(true).setTimeout(DRIVERS_TIMEOUT)));
-    try (writes;
-        reads) {
-      awaitHops(1_000);
-      group.kill(owner);
-      awaitHops(2_000);
+    Load reads;
+    try (writes) {
+      NodePlan owner = findOwner();
+      reads =
+          new Load(
+              150,
+              number ->
+                  reader.executeAsync(
+                      get.bind(HOT, number).setIdempotent(true).setTimeout(DRIVERS_TIMEOUT)));
+      try (reads) {
+        awaitHops(1_000);
+        group.kill(owner);
+        awaitHops(2_000);
+      }
     }
 
     List<Long> counters =
         testbed
             .database()
             .session()
-            .execute("SELECT n FROM hot.n")
+            .execute("SELECT n FROM hot.n WHERE k = ?", HOT)
             .map(row -> row.getLong(0))
             .all();
     System.out.printf(
@@ -380,13 +383,25 @@ class PartitionOwnerIT {
         .anyMatch(failure -> failure.toString().contains("partition's owner"));
   }
 
+  /**
+   * Lets each node measure the write's latency without a queue. A cold database can answer a
+   * crowd's first writes as late as all further ones, and no node would then see a delay.
+   */
+  private static PreparedStatement prepareWithBaseline(String write) {
+    PreparedStatement prepared = reader.prepare(write);
+    for (int row = 0; row < 150; row++) {
+      reader.execute(prepared.bind("quiet", row));
+    }
+    return prepared;
+  }
+
   private static NodePlan findOwner() {
     Map<NodePlan, Double> before = new HashMap<>();
-    group.nodes().forEach(node -> before.put(node, NodeMetrics.of(node).value(OWNED)));
+    group.nodes().forEach(node -> before.put(node, Testbed.metrics(node).value(OWNED)));
     awaitHops(1_000);
     return Collections.max(
         group.nodes(),
-        Comparator.comparingDouble(node -> NodeMetrics.of(node).value(OWNED) - before.get(node)));
+        Comparator.comparingDouble(node -> Testbed.metrics(node).value(OWNED) - before.get(node)));
   }
 
   private static void awaitHops(int count) {

@@ -9,7 +9,6 @@ import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.datastax.oss.driver.api.core.config.ProgrammaticDriverConfigLoaderBuilder;
 import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.LocalCluster;
-import dev.weir.chaos.cluster.NodeMetrics;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.chaos.cluster.TestPlans;
@@ -106,7 +105,7 @@ final class ReplicatedRegion implements AutoCloseable {
 
   /** Sums a metric over the running nodes. */
   long metric(String name) {
-    return (long) nodes().stream().mapToDouble(node -> NodeMetrics.of(node).sum(name)).sum();
+    return (long) nodes().stream().mapToDouble(node -> Testbed.metrics(node).sum(name)).sum();
   }
 
   /** Kills the processes, because the data is discarded and a graceful stop takes seconds. */

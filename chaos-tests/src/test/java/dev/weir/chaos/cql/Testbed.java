@@ -3,6 +3,7 @@ package dev.weir.chaos.cql;
 import static java.util.stream.Collectors.joining;
 import static org.awaitility.Awaitility.await;
 
+import dev.weir.chaos.cluster.AdminHttpClient;
 import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.NodeGroup;
 import dev.weir.chaos.cluster.NodeMetrics;
@@ -225,7 +226,12 @@ final class Testbed implements AutoCloseable {
 
   /** Sums a metric over the nodes. */
   double metric(String name) {
-    return plans.stream().mapToDouble(node -> NodeMetrics.of(node).sum(name)).sum();
+    return plans.stream().mapToDouble(node -> metrics(node).sum(name)).sum();
+  }
+
+  /** Waits for a busy node, whose metrics would otherwise read as 0. */
+  static NodeMetrics metrics(NodePlan node) {
+    return NodeMetrics.of(node, AdminHttpClient.PLAIN, Duration.ofSeconds(30));
   }
 
   void stopNodes() {
