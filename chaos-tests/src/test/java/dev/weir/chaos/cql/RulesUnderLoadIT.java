@@ -1,6 +1,7 @@
 package dev.weir.chaos.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DefaultConsistencyLevel;
@@ -14,7 +15,6 @@ import dev.weir.chaos.checker.Invariant;
 import dev.weir.chaos.checker.Verdict;
 import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.NodeGroup;
-import dev.weir.chaos.cluster.NodeMetrics;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.cqlproxy.DatabaseFaultProxy;
 import dev.weir.chaos.cluster.cqlproxy.SlowAnswerProxy;
@@ -254,12 +254,18 @@ class RulesUnderLoadIT {
   @Order(3)
   void distinctStatements_leaveTheMemoryFlat() throws Exception {
     startNode(List.of(), Map.of());
+    var aliases = new AtomicLong();
+    RequestSender distinct =
+        n ->
+            application.executeAsync(
+                "SELECT v AS v" + aliases.getAndIncrement() + " FROM shop.versions WHERE k = " + n);
+    // The statistics fill over time: first three slices of 5 s, and then the totals.
+    await()
+        .pollInterval(Duration.ofSeconds(1))
+        .during(Duration.ofSeconds(25))
+        .untilAsserted(() -> distinct.sendAll(250, 128));
 
-    assertFlat(
-        "distinct statements",
-        READS,
-        128,
-        n -> application.executeAsync("SELECT v AS v" + n + " FROM shop.versions WHERE k = " + n));
+    assertFlat("distinct statements", READS, 128, distinct);
 
     assertThat(operator.statements())
         .filteredOn(each -> each.path("text").asString().contains(" AS v"))
@@ -304,13 +310,7 @@ class RulesUnderLoadIT {
     String pid = Long.toString(group.pid(NODE));
     for (int sample = 0; sample < SAMPLES; sample++) {
       numbered.sendAll(requests / SAMPLES, concurrency);
-      ExternalCommand.run(
-          "a JDK",
-          Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
-          pid,
-          "GC.run");
-      NodeMetrics metrics = NodeMetrics.of(NODE);
-      double heap = metrics.sum("jvm_memory_used_bytes{area=\"heap\"") / MEGABYTE;
+      double heap = liveMegabytes(pid);
       live.add(heap);
       System.out.printf(
           "%,d %s: live heap %.1f MB, resident at most %d MB%n",
@@ -319,6 +319,13 @@ class RulesUnderLoadIT {
     assertThat(live)
         .allSatisfy(each -> assertThat(each).isPositive().isLessThan(1.25 * live.getFirst()));
     assertThat(peakMegabytes(pid)).as("resident megabytes, with native buffers").isLessThan(768);
+  }
+
+  /** A histogram counts no garbage, and ends with the total of its bytes. */
+  private static double liveMegabytes(String pid) {
+    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    String histogram = ExternalCommand.output(jcmd, pid, "GC.class_histogram").strip();
+    return Double.parseDouble(histogram.substring(histogram.lastIndexOf(' '))) / MEGABYTE;
   }
 
   private static long peakMegabytes(String pid) throws IOException {
