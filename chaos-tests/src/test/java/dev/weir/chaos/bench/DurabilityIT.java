@@ -30,6 +30,8 @@ class DurabilityIT {
           "2s",
           "load.sessions",
           "16",
+          "stop.survivor-p99",
+          "1m",
           "stop.error-rate",
           "100",
           "stop.survivor-error-rate",

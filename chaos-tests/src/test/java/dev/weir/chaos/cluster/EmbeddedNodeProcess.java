@@ -3,6 +3,7 @@ package dev.weir.chaos.cluster;
 import dev.weir.topology.NodeAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -26,16 +27,19 @@ public final class EmbeddedNodeProcess implements AutoCloseable {
    */
   public static EmbeddedNodeProcess start(NodePlan plan, NodeAddress database, Path directory) {
     List<String> arguments =
-        List.of(
-            "--embedded",
-            "--data",
-            directory.toString(),
-            "--listen",
-            plan.listen().toString(),
-            "--set",
-            "admin.listen=" + plan.admin(),
-            "--set",
-            "database.contact-points=" + database);
+        new ArrayList<>(
+            List.of(
+                "--embedded",
+                "--data",
+                directory.toString(),
+                "--listen",
+                plan.listen().toString(),
+                "--set",
+                "admin.listen=" + plan.admin(),
+                "--set",
+                "database.contact-points=" + database));
+    TestPlans.PATIENT.forEach(
+        (key, value) -> arguments.addAll(List.of("--set", key + "=" + value)));
     NodeProcess process =
         NodeProcess.launch(
             plan,

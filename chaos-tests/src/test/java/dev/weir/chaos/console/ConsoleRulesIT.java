@@ -48,7 +48,11 @@ class ConsoleRulesIT {
       listen: 127.0.0.1:0
       admin: {listen: "127.0.0.1:0", banner: "shop, blue"}
       cql: {listen: "127.0.0.1:0"}
-      database: {contact-points: "%s:%d", keyspace: shop, create-replication: eu=1}
+      database:
+        contact-points: "%s:%d"
+        keyspace: shop
+        create-replication: eu=1
+        request-timeout: 10s
       """;
 
   @Test

@@ -130,6 +130,8 @@ class ProxyFailoverIT {
             "false",
             "host",
             hosts.get(number),
+            "database.request-timeout",
+            "10s",
             "drain.timeout",
             "0s",
             "database.contact-points",

@@ -15,6 +15,7 @@ import com.datastax.oss.protocol.internal.request.Query;
 import com.datastax.oss.protocol.internal.request.Register;
 import com.datastax.oss.protocol.internal.request.Startup;
 import com.datastax.oss.protocol.internal.response.Supported;
+import dev.weir.chaos.cluster.TestPlans;
 import dev.weir.chaos.cluster.cqlproxy.ScyllaShards;
 import dev.weir.chaos.cluster.cqlproxy.ScyllaStandIn;
 import dev.weir.chaos.cluster.cqlproxy.ScyllaTablets;
@@ -32,7 +33,6 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -93,7 +93,7 @@ class ScyllaEndpointIT {
   }
 
   private static CqlTrial endpoint(Map<String, String> more) {
-    Map<String, String> settings = new HashMap<>(more);
+    Map<String, String> settings = TestPlans.patient(more);
     settings.putAll(
         Map.of(
             "cql.listen",

@@ -222,6 +222,8 @@ class StatementRulesIT {
   void limit_holdsForTheRegion() {
     int free = mostAtOnce();
     String id = operator.add("--table", "shop.events", "--limit", "4");
+    eventually(
+        () -> group.nodes().stream().noneMatch(node -> new RuleOperator(node).rules().isEmpty()));
 
     int limited = mostAtOnce();
 

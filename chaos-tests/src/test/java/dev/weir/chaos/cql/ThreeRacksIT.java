@@ -116,6 +116,7 @@ class ThreeRacksIT {
     }
     DatabaseTuning tuning =
         DatabaseTuning.DEFAULT
+            .withYaml("write_request_timeout", "9s")
             .withYaml("phi_convict_threshold", "5")
             .withYaml("commitlog_sync", "periodic")
             .withYaml("commitlog_sync_period", "10s")

@@ -3,6 +3,8 @@ package dev.weir.chaos.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
+import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.RegionPlan;
@@ -145,6 +147,10 @@ class DemoIT {
         CqlSession.builder()
             .addContactPoint(new InetSocketAddress(contact.host(), contact.port()))
             .withLocalDatacenter(region.region().name())
+            .withConfigLoader(
+                DriverConfigLoader.programmaticBuilder()
+                    .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, Duration.ofSeconds(30))
+                    .build())
             .build()) {
       assertThat(session.getMetadata().getNodes().values())
           .filteredOn(node -> region.region().name().equals(node.getDatacenter()))

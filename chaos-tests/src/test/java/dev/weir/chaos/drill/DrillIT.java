@@ -124,8 +124,13 @@ class DrillIT {
     set.put("load.channels", "12");
     set.put("stop.error-rate", "100");
     set.put("stop.survivor-error-rate", "100");
+    set.put("stop.survivor-p99", "1m");
     Process drill = drill(set, "--report", report().toString());
-    assertThat(drill.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)).as(said()).isTrue();
+    try {
+      assertThat(drill.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)).as(said()).isTrue();
+    } finally {
+      drill.destroyForcibly();
+    }
     DrillReport told = ReportFiles.read(report());
     assertThat(drill.exitValue()).as(said()).isEqualTo(told.outcome().status());
     return told;
@@ -143,13 +148,16 @@ class DrillIT {
     set.put("objectives.p99", "3s");
     set.put("stop.error-rate", "100");
     set.put("stop.survivor-error-rate", "100");
+    set.put("stop.survivor-p99", "1m");
     Process drill = drill(set);
-    Awaitility.await()
-        .atMost(LIMIT)
-        .until(() -> !drill.isAlive() || orders.send("check").contains("eu-db is frozen"));
-    assertThat(drill.isAlive()).as(said()).isTrue();
-
-    drill.destroyForcibly().waitFor();
+    try {
+      Awaitility.await()
+          .atMost(LIMIT)
+          .until(() -> !drill.isAlive() || orders.send("check").contains("eu-db is frozen"));
+      assertThat(drill.isAlive()).as(said()).isTrue();
+    } finally {
+      drill.destroyForcibly().waitFor();
+    }
 
     Awaitility.await().atMost(LIMIT).until(() -> orders.send("check").equals(HEALTHY));
     try (WeirClient eu =

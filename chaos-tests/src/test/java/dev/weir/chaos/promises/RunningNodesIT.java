@@ -217,7 +217,6 @@ class RunningNodesIT {
       Pattern.compile("^weir_(failover_(hedges|transitions)|hot_channel_|tls_certificate_)");
 
   private static final Duration SOON = Duration.ofSeconds(40);
-  private static final Duration SETTLED = Duration.ofSeconds(15);
   private static final long READ_EVERY_MILLIS = 50;
 
   @TempDir private static Path directory;
@@ -361,10 +360,6 @@ class RunningNodesIT {
 
   /** Nodes need a moment to count reads and to discover each other. */
   private static void settled(ThrowingRunnable check) {
-    await()
-        .atMost(SETTLED)
-        .pollInSameThread()
-        .ignoreExceptionsInstanceOf(WeirException.class)
-        .untilAsserted(check);
+    await().pollInSameThread().ignoreExceptionsInstanceOf(WeirException.class).untilAsserted(check);
   }
 }

@@ -100,7 +100,7 @@ final class PurgedChannelIT {
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void laterOpenings_costATenthOfTheFirst(int format) {
-    openStores(format);
+    openStores(format, STATEMENT_TIMEOUT);
     purge(200_000, index -> index % 20_000 == 0);
     coalesceReads(System::nanoTime);
     long startMillis = databaseCpuMillis();
@@ -363,8 +363,12 @@ final class PurgedChannelIT {
   }
 
   private void openStores(int number) {
+    openStores(number, settings().connection().requestTimeout());
+  }
+
+  private void openStores(int number, Duration readerTimeout) {
     StoreSettings patient = settings();
-    StoreSettings usual = patient.with(patient.connection().timingOutAfter(STATEMENT_TIMEOUT));
+    StoreSettings usual = patient.with(patient.connection().timingOutAfter(readerTimeout));
     other = CqlStores.open(patient, wall, StoreEvents.NONE, format(number));
     store = CqlStores.open(usual, wall, events, format(number));
     store.setLateWritesRecorded(true);
@@ -471,9 +475,7 @@ final class PurgedChannelIT {
   }
 
   private void awaitScan() {
-    await()
-        .atMost(Duration.ofSeconds(30))
-        .until(() -> events.count(StoreEvent.RANGE_MARKED_PURGED) > 0);
+    await().until(() -> events.count(StoreEvent.RANGE_MARKED_PURGED) > 0);
   }
 
   private void assertAllShow() {

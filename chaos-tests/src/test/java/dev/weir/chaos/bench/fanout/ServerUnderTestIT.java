@@ -26,7 +26,7 @@ class ServerUnderTestIT {
             ServerUnderTest::grpc)) {
       try (ServerUnderTest contender = each.start()) {
         ServerUnderTest.Measurement measurement =
-            contender.measure(Duration.ofMillis(500), System::nanoTime);
+            contender.measure(Duration.ofSeconds(3), System::nanoTime);
         assertThat(measurement.perSecond()).as(contender.name()).isPositive();
         assertThat(measurement.cpuMicros()).as(contender.name()).isPositive();
         if (!contender.name().equals("weir")) {

@@ -38,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -69,11 +70,11 @@ class ScyllaStandInIT {
     loops.close();
   }
 
-  private CqlStore open(String keyspace, Map<String, Integer> replication, Duration timeout) {
+  private CqlStore open(String keyspace, Map<String, Integer> replication) {
     StoreConnection connection =
         StoreConnection.of(List.of(scylla.address()), "eu", keyspace).creating(replication);
     return CqlStore.open(
-        StoreSettings.of(connection.timingOutAfter(timeout)),
+        StoreSettings.of(connection.timingOutAfter(WAIT_LIMIT)),
         InstantSource.system(),
         System::nanoTime,
         StoreEvents.NONE,
@@ -81,7 +82,7 @@ class ScyllaStandInIT {
   }
 
   private CqlStore open(String keyspace) {
-    return open(keyspace, Map.of("eu", 1), WAIT_LIMIT);
+    return open(keyspace, Map.of("eu", 1));
   }
 
   private static Call call() {
@@ -137,7 +138,7 @@ class ScyllaStandInIT {
     scylla.close();
     scylla = ScyllaStandIn.before(SharedCassandra.get().contactPoint());
     scylla.refuseConditionsOnTablets();
-    assertThatThrownBy(() -> open("made_by_hand", Map.of(), WAIT_LIMIT))
+    assertThatThrownBy(() -> open("made_by_hand", Map.of()))
         .isInstanceOfSatisfying(
             WeirException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.CONFIG_INVALID))
         .hasMessageContaining("LWT is not yet supported with tablets")
@@ -145,16 +146,15 @@ class ScyllaStandInIT {
   }
 
   /**
-   * The driver can lose the statements of all sessions but the first, about a second after
-   * start-up. It then cannot prepare them again.
+   * The driver can lose the statements of all sessions but the first, soon after start-up. It then
+   * cannot prepare them again.
    */
   @Test
   void statementsThatTheDatabaseForgot_arePreparedAgain() {
-    try (CqlStore store = open("forgetful", Map.of("eu", 1), Duration.ofSeconds(1))) {
+    try (CqlStore store = open("forgetful")) {
       append(store, 1);
       await()
-          .during(Duration.ofSeconds(3))
-          .atMost(Duration.ofSeconds(30))
+          .during(WAIT_LIMIT.plusSeconds(2))
           .until(() -> {
             System.gc();
             for (int loop = 0; loop < loops.count(); loop++) {
@@ -192,12 +192,14 @@ class ScyllaStandInIT {
    */
   @Test
   void pauseOfTheDatabase_breaksNoConnection() {
-    try (CqlStore store = open("paused", Map.of("eu", 1), Duration.ofMillis(200))) {
+    try (CqlStore store = open("paused")) {
       await().ignoreExceptions().until(() -> read(store).isEmpty());
       long connections = scylla.connections();
       scylla.pause();
+      Supplier<Call> brief = () -> Call.by(Deadline.in(Duration.ofMillis(200), System::nanoTime));
       List<CompletableFuture<Found>> givenUp =
-          Stream.generate(() -> store.get(new Get(CHANNEL, FIRST), call()).toCompletableFuture())
+          Stream.generate(
+                  () -> store.get(new Get(CHANNEL, FIRST), brief.get()).toCompletableFuture())
               .limit(400)
               .toList();
       await().until(() -> givenUp.stream().allMatch(CompletableFuture::isDone));

@@ -146,7 +146,7 @@ class LinkConditionsIT {
 
   @Test
   void cut_dropsPacketsInTransit() throws IOException {
-    network.set(1, 2, LinkConditions.PERFECT.withLatency(Duration.ofMillis(300), Duration.ZERO));
+    network.set(1, 2, LinkConditions.PERFECT.withLatency(Duration.ofSeconds(5), Duration.ZERO));
     PacketCounts before = network.traffic(1, 2);
     send(first, 2, 5);
     Awaitility.await().until(() -> network.traffic(1, 2).packets() == before.packets() + 5);
