@@ -39,6 +39,7 @@ final class ProtectedDrillIT {
       steps: 100
       baseline: 3s
       objectives: {p99: 3s}
+      stop: {error-rate: 100, survivor-error-rate: 100, survivor-p99: 1m}
       load: {sessions: 8, channels: 4}
       """;
 
