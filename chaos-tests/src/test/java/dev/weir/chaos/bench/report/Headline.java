@@ -46,7 +46,8 @@ record Headline(String id, String label, boolean higherIsBetter) {
   static final List<Headline> COPY =
       List.of(
           rate("rows_total", "Backfill: rows per CPU second of tool and databases, against DSBulk"),
-          cost("full_p99", "The target database is full: the application's p99, against no copy"));
+          cost(
+              "frozen_p99", "The target database freezes: the application's p99, against no copy"));
 
   private static Headline rate(String id, String label) {
     return new Headline(id, label, true);
