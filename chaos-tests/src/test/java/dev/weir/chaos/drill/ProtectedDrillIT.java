@@ -87,6 +87,9 @@ final class ProtectedDrillIT {
         .as(DrillProcess.said(directory))
         .isIn(DrillOutcome.PASS, DrillOutcome.DEVIATED);
     assertThat(report.data().acknowledged()).isPositive();
+    assertThat(List.of(report.data().violated(), report.data().missing(), report.data().unswept()))
+        .as(DrillProcess.said(directory))
+        .containsOnly(0L);
     assertThat(report.usage().get(DrillRecording.DURING).requests()).isPositive();
   }
 
