@@ -115,6 +115,25 @@ class CqlDeadlinesTest {
   }
 
   @Test
+  void crowdThatFailsOver_sparesTheSurvivorsCallers() {
+    start(Map.of("cql.failover", "region"));
+    List<ScriptedDriver> crowded = drivers;
+    drivers = deployment.endpoints(1).stream().map(each -> connect(each, Kind.JAVA)).toList();
+    deployment.database.nodes(1).forEach(node -> delayBeyond(15, node));
+    begin(Outage.DATABASE_KILLED, 0);
+
+    List<Request> hot = new ArrayList<>();
+    List<Request> own = new ArrayList<>();
+    for (int round = 0; round < 100; round++) {
+      hot.addAll(repeat(PACE, () -> crowded.forEach(driver -> crowd(driver, Operation.READ))));
+      own.addAll(load(PACE));
+    }
+
+    assertServed(own, ofMillis(50));
+    assertServed(hot, DRIVERS_TIMEOUT);
+  }
+
+  @Test
   void cutBetweenRegions_delaysNothing_andALaterOutageFailsFast() {
     start(Map.of("cql.failover", "region"));
     Runnable reconnect = Outage.REGIONS_CUT.begin(deployment, 0, 0);
@@ -250,6 +269,17 @@ class CqlDeadlinesTest {
   private void script(List<ScriptedNode> nodes, Behaviour behaviour) {
     nodes.forEach(node -> node.script = () -> behaviour);
     repair = () -> nodes.forEach(node -> node.script = () -> Behaviour.SERVES);
+  }
+
+  /** Makes a node slow while it gets more than this many statements within 40 ms. */
+  private void delayBeyond(int statements, ScriptedNode node) {
+    List<Long> arrivals = new ArrayList<>();
+    node.script =
+        () -> {
+          arrivals.removeIf(nanos -> nanos < deployment.nanos() - ofMillis(40).toNanos());
+          arrivals.add(deployment.nanos());
+          return arrivals.size() > statements ? Behaviour.DELAYS : Behaviour.SERVES;
+        };
   }
 
   private void heal() {

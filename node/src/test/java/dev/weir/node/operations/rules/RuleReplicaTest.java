@@ -57,6 +57,22 @@ class RuleReplicaTest {
   }
 
   @Test
+  void rule_reachesAnIdleNodeWithinTwoSeconds_thoughItsFirstWriteIsLost() {
+    RuleReplica one = node(map);
+    RuleReplica idle = node(map);
+    Instant deadline = now.plusSeconds(2);
+    one.add(block("a"), "");
+    var _ = map.put(new byte[0]);
+
+    now = now.plus(one.pause());
+    one.exchange();
+    now = now.plus(idle.pause());
+
+    assertThat(rules(idle)).containsExactly(block("a"));
+    assertThat(now).isBefore(deadline);
+  }
+
+  @Test
   void concurrentAdds_bothHold_inTheMap() {
     RuleReplica one = node(map);
     RuleReplica two = node(map);
