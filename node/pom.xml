@@ -138,11 +138,6 @@
     </dependency>
 
     <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>dev.weir</groupId>
       <artifactId>weir-embedded</artifactId>
       <scope>test</scope>

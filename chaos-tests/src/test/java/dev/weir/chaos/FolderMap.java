@@ -1,4 +1,4 @@
-package dev.weir.node;
+package dev.weir.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,7 +19,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /** One module's table of folders in {@code docs/design/README.md}, with what each may use. */
-public final class FolderMap {
+final class FolderMap {
   private static final Pattern NAME = Pattern.compile("`([a-z.]+)`");
   private static final String ALL = "all";
 
@@ -31,7 +31,7 @@ public final class FolderMap {
    *
    * @param root the package that holds the folders
    */
-  public FolderMap(String heading, String root) throws IOException {
+  FolderMap(String heading, String root) throws IOException {
     this.root = root;
     Files.readAllLines(Path.of(System.getProperty("weir.home"), "docs/design/README.md")).stream()
         .dropWhile(line -> !line.equals(heading))
@@ -50,7 +50,7 @@ public final class FolderMap {
   }
 
   /** Fails for a folder without a row, a row without a folder, and a use that no row allows. */
-  public void check(JavaClasses module) {
+  void check(JavaClasses module) {
     Set<String> faults = new TreeSet<>();
     List<String> empty = new ArrayList<>(mayUse.keySet());
     for (JavaClass type : module) {
