@@ -8,6 +8,8 @@ import dev.weir.chaos.cluster.AdminHttpClient;
 import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.Message;
+import dev.weir.messages.MessageId;
+import dev.weir.messages.TraceContext;
 import dev.weir.node.Node;
 import dev.weir.node.TestAddresses;
 import dev.weir.node.admin.MemberView;
@@ -27,13 +29,21 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A region is upgraded node by node, and can go back: nodes of both versions are one cluster. */
+/**
+ * A region of each release and storage format serves the current client, is upgraded node by node,
+ * and can go back: nodes of both versions are one cluster.
+ *
+ * <p>A release's folder has the node's jar and the names of its libraries, which {@link
+ * OlderLibraries} locates.
+ */
 @Tag("releases")
 @Tag("core")
 @ResourceLock("OlderDatabase")
 class UpgradeIT {
 
   private static final int CHANNELS = 40;
+  private static final long PROGRAM_CHANNEL = 7_000_001;
+  private static final long TRACED_CHANNEL = 7_000_007;
   private static final Duration ONE_REGION = Duration.ofSeconds(60);
 
   private final String network = TestAddresses.network();
@@ -45,22 +55,54 @@ class UpgradeIT {
     OlderRelease release = data.release();
     String database = OlderDatabase.of(release).database();
     Path log = directory.resolve("node.log");
-    try (Node newer = newer(database, data)) {
-      try (OlderNode older = OlderNode.start(release, database, log, member(1, data))) {
+    try (OlderNode older = OlderNode.start(release, database, log, member(1, data))) {
+      OlderProgram.run(older.contact(), PROGRAM_CHANNEL);
+      assertSkipsTraceContexts(older.contact());
+
+      try (Node newer = newer(database, data, member(2, data))) {
         awaitMembers(newer, 2);
         writeAndRead(older.contact(), newer.address().toString(), "both");
         writeAndRead(newer.address().toString(), older.contact(), "both again");
         assertTelemetrySparesTheOlderNode(newer, log);
-      }
-      awaitMembers(newer, 1);
-      writeAndRead(newer.address().toString(), newer.address().toString(), "upgraded");
 
-      // The newer node has changed the schema by now.
-      try (OlderNode older = OlderNode.start(release, database, log, member(1, data))) {
-        awaitMembers(newer, 2);
-        newer.close();
-        writeAndRead(older.contact(), older.contact(), "back");
+        older.close();
+        awaitMembers(newer, 1);
+        writeAndRead(newer.address().toString(), newer.address().toString(), "upgraded");
+
+        // The newer node has changed the schema by now.
+        try (OlderNode returned = OlderNode.start(release, database, log, member(1, data))) {
+          awaitMembers(newer, 2);
+          writeAndRead(returned.contact(), newer.address().toString(), "rejoined");
+          writeAndRead(newer.address().toString(), returned.contact(), "rejoined again");
+          assertTelemetrySparesTheOlderNode(newer, log);
+          newer.close();
+          writeAndRead(returned.contact(), returned.contact(), "back");
+        }
       }
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("dev.weir.chaos.promises.OlderData#all")
+  void olderNode_servesAKeyspaceThatTheNewerCreated(OlderData data, @TempDir Path directory)
+      throws Exception {
+    String database = OlderDatabase.of(data.release()).database();
+    Map<String, String> flags = new HashMap<>(data.emptyKeyspace());
+    flags.merge("database.keyspace", "_of_newer", String::concat);
+    newer(database, data, flags).close();
+    try (OlderNode older =
+        OlderNode.start(data.release(), database, directory.resolve("node.log"), flags)) {
+      writeAndRead(older.contact(), older.contact(), "back");
+    }
+  }
+
+  private static void assertSkipsTraceContexts(String contact) {
+    ClientConfig config = ClientConfig.of(contact).withTrace(new TraceContext(1, 2, 3)::toString);
+    try (WeirClient weir = WeirClient.connect(config)) {
+      MessageId id = weir.channel(TRACED_CHANNEL).append(7, "traced");
+      assertThat(weir.channel(TRACED_CHANNEL).latest(1).messages())
+          .extracting(Message::id)
+          .containsExactly(id);
     }
   }
 
@@ -102,8 +144,8 @@ class UpgradeIT {
             present -> present == count);
   }
 
-  private Node newer(String database, OlderData data) {
-    Map<String, String> flags = member(2, data);
+  private static Node newer(String database, OlderData data, Map<String, String> settings) {
+    Map<String, String> flags = new HashMap<>(settings);
     flags.put("listen", "127.0.0.1:0");
     flags.put("admin.listen", "127.0.0.1:0");
     flags.put("database.contact-points", database);
