@@ -40,10 +40,13 @@ import java.util.OptionalInt;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An endpoint before the stand-in for ScyllaDB, with one node of eight shards. */
+@Tag("drivers")
+@Tag("core")
 class ScyllaEndpointIT {
   private static final int SHARDS = 8;
   private static final List<String> KEYSPACES =

@@ -280,6 +280,8 @@ class OverloadTest {
   /** The small database stays below {@code limits.least-in-flight}. */
   @ParameterizedTest
   @ValueSource(ints = {1, 16})
+  @Tag("simulator")
+  @Tag("core")
   void twoLoginsInOneOverload_getEqualParts(int servers) {
     double capacity = CAPACITY * servers / SERVERS;
     database(servers, SERVICE_NANOS, true);

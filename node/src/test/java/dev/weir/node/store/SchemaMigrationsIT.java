@@ -20,9 +20,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Schema creation, migration and version checks. */
+@Tag("store")
+@Tag("core")
 final class SchemaMigrationsIT {
 
   private final SettableClock wall = CqlStores.wall();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -60,6 +61,8 @@ class HarmTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 30})
+  @Tag("simulator")
+  @Tag("core")
   void twiceTheFleetsCapacity_givesThreeTimesTheDirectGoodput_andLeavesNothingBehind(
       int weirNodes) {
     var direct = new VirtualFleet(6, 8, 0);

@@ -8,10 +8,13 @@ import dev.weir.node.cli.CommandFixture;
 import dev.weir.node.cli.command.SessionCliClient;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands against a node with a real database. */
+@Tag("tools")
+@Tag("core")
 class RoundTripIT {
 
   @Test

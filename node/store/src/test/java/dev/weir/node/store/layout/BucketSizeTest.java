@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Appends to one channel in virtual time, and adds up the bytes of each partition. */
@@ -55,6 +56,8 @@ class BucketSizeTest {
   }
 
   @Test
+  @Tag("simulator")
+  @Tag("core")
   void liveChat() {
     append(100, 250, ofSeconds(5), ofDays(10));
 

@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -80,6 +81,8 @@ final class WorkerLeasesTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  @Tag("simulator")
+  @Tag("core")
   void whateverClocksAndNetworksDo_leasesOfANumberNeverOverlap(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     UnreliableLeases table = new UnreliableLeases(random);
