@@ -517,6 +517,12 @@
                 junit.jupiter.execution.parallel.config.fixed.parallelism = 4
                 junit.jupiter.execution.parallel.config.fixed.max-pool-size = 4</configurationParameters>
             </properties>
+            <!-- This order starts the long tests of admission control early, so the JVMs end together. -->
+            <runOrder>alphabetical</runOrder>
+            <systemPropertyVariables>
+              <!-- Each TLS setup encrypts its key in memory, by default with 10,000 iterations. -->
+              <keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
+            </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -595,6 +601,9 @@
             <!-- javac runs for seconds, and would spend half of them in the optimising JIT compiler. -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:+UseSerialGC</arg>
+            <!-- This class data archive shortens each start of javac, which also runs without it. -->
+            <arg>-J-XX:SharedArchiveFile=${maven.multiModuleProjectDirectory}/topology/target/javac.jsa</arg>
+            <arg>-J-Xlog:disable</arg>
             <arg>-Xlint:all,-classfile,-processing,-missing-explicit-ctor,-requires-automatic,-requires-transitive-automatic,-options,-serial,-exports</arg>
             <arg>${compiler.werror}</arg>
           </compilerArgs>

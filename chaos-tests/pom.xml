@@ -18,6 +18,7 @@
     <!-- Every build puts the jars that ./weir runs here. -->
     <launcher.jars>${project.basedir}/target</launcher.jars>
     <release.skip>true</release.skip>
+    <test.forks>2</test.forks>
     <!-- Most classes start a cluster. -->
     <test.it.parallelism>2</test.it.parallelism>
     <test.jvm.arguments>-XX:+EnableDynamicAgentLoading ${test.jvm.startup} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dweir.home=${project.basedir}/.. -Djunit.jupiter.extensions.autodetection.enabled=true</test.jvm.arguments>

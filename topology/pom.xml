@@ -12,6 +12,7 @@
   <properties>
     <javadoc.classpath>false</javadoc.classpath>
     <maven.compiler.release>17</maven.compiler.release>
+    <test.forks>1</test.forks>
     <test.java17.skip>false</test.java17.skip>
     <!-- These tests compute placements often enough to need the optimising JIT compiler. -->
     <test.jvm.startup>-XX:+UseSerialGC</test.jvm.startup>
@@ -33,4 +34,18 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <compilerArgs combine.children="append">
+            <!-- This module compiles first and alone, so it writes the archive that all modules read. -->
+            <arg>-J-XX:+AutoCreateSharedArchive</arg>
+          </compilerArgs>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

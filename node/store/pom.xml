@@ -14,7 +14,7 @@
     <!-- The driver's class files refer to annotations that are not on the class path. -->
     <compiler.werror>-Xlint:-options</compiler.werror>
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
-    <test.forks>1</test.forks>
+    <test.forks>2</test.forks>
     <!-- Most classes run for seconds: the optimizing compiler would take more time than it saves.
          Netty tracks every buffer, but records no accesses, because each would cost a stack trace. -->
     <test.jvm.arguments>-XX:+EnableDynamicAgentLoading ${test.jvm.startup} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dweir.home=${project.basedir}/../.. -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Djunit.jupiter.extensions.autodetection.enabled=true</test.jvm.arguments>
