@@ -5,8 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
-import dev.weir.node.config.NodeConfig;
-import dev.weir.node.embedded.SharedCassandra;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -15,7 +13,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -74,21 +71,13 @@ class BridgedNodeIT {
   }
 
   private static Node start(String region, int number) {
-    SharedCassandra database = SharedCassandra.get();
     Map<String, String> flags = new HashMap<>();
     flags.put("id", region + "-1");
     flags.put("region", region);
     flags.put("ids.region", Integer.toString(number));
-    flags.put("listen", "127.0.0.1:0");
-    flags.put("admin.listen", "127.0.0.1:0");
     flags.put("bridge.listen", "127.0.0.1:" + (PORT + number));
     flags.put("bridge.members", "eu = 127.0.0.1:%d; us = 127.0.0.1:%d".formatted(PORT, PORT + 1));
-    flags.put("database.contact-points", database.host() + ":" + database.port());
-    flags.put("database.local-datacenter", database.dataCenter());
-    flags.put("database.keyspace", "bridged_node_it");
-    flags.put("database.request-timeout", "10s");
-    flags.put("database.create-replication", database.dataCenter() + "=1");
-    return Node.start(NodeConfig.read(Optional.empty(), Map.of(), flags));
+    return SharedDatabaseNode.start("bridged_node_it", flags);
   }
 
   private String states(Node node) throws Exception {

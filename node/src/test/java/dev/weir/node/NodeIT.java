@@ -9,10 +9,7 @@ import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.Append;
 import dev.weir.messages.Body;
-import dev.weir.messages.Call;
-import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
-import dev.weir.messages.Get;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
@@ -103,11 +100,6 @@ class NodeIT {
   }
 
   @Test
-  void channelWithoutMessages_isAnEmptyPage() {
-    assertThat(channel().latest(50)).isEqualTo(Page.EMPTY);
-  }
-
-  @Test
   void pages_followOneAnother_everyMessageOnce() {
     Channel channel = channel();
     List<MessageId> written = new ArrayList<>();
@@ -143,15 +135,6 @@ class NodeIT {
         .isInstanceOfSatisfying(
             WeirException.class,
             e -> assertThat(e.code()).isEqualTo(ErrorCode.TIMESTAMP_IN_FUTURE));
-  }
-
-  @Test
-  void passedDeadline_isReported() {
-    Get get = new Get(new ChannelId(1), MessageId.MIN);
-    Call late = Call.by(new Deadline(System.nanoTime() - 1));
-    assertThatThrownBy(() -> join(client.get(get, late)))
-        .isInstanceOfSatisfying(
-            WeirException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED));
   }
 
   @Test

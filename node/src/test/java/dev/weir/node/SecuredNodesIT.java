@@ -14,7 +14,6 @@ import dev.weir.messages.Payload;
 import dev.weir.node.admin.AdminJson;
 import dev.weir.node.admin.NodeView;
 import dev.weir.node.config.NodeConfig;
-import dev.weir.node.embedded.SharedCassandra;
 import dev.weir.node.foundation.auth.ChannelScope;
 import dev.weir.node.foundation.auth.Permissions;
 import dev.weir.node.foundation.auth.Role;
@@ -34,7 +33,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -116,12 +114,9 @@ class SecuredNodesIT {
   }
 
   private NodeConfig config(TestCertificateAuthority authority, int number) {
-    SharedCassandra database = SharedCassandra.get();
     TestCertificateAuthority.Leaf own = authority.issue("eu-" + number, true);
     Map<String, String> flags = new HashMap<>();
     flags.put("id", "eu-" + number);
-    flags.put("listen", "127.0.0.1:0");
-    flags.put("admin.listen", "127.0.0.1:0");
     flags.put("server.tls.certificate", own.certificate().toString());
     flags.put("server.tls.key", own.key().toString());
     flags.put("server.tls.authorities", authority.certificate().toString());
@@ -130,12 +125,7 @@ class SecuredNodesIT {
     flags.put("cluster.listen", "127.0.0.1:" + (PORT + number));
     flags.put("cluster.members", "127.0.0.1:%d,127.0.0.1:%d".formatted(PORT + 1, PORT + 2));
     flags.put("cluster.hold-down", "0s");
-    flags.put("database.contact-points", database.host() + ":" + database.port());
-    flags.put("database.local-datacenter", database.dataCenter());
-    flags.put("database.keyspace", "secured_it");
-    flags.put("database.request-timeout", "10s");
-    flags.put("database.create-replication", database.dataCenter() + "=1");
-    return NodeConfig.read(Optional.empty(), Map.of(), flags);
+    return SharedDatabaseNode.config("secured_it", flags);
   }
 
   private static HttpResponse<byte[]> get(Tls tls, Node node, String path, String token)

@@ -20,7 +20,13 @@ public final class SharedDatabaseNode {
     return start(keyspace, Map.of());
   }
 
-  static Node start(String keyspace, Map<String, String> more) {
+  /** Starts one with the settings of {@link #config}. */
+  public static Node start(String keyspace, Map<String, String> more) {
+    return Node.start(config(keyspace, more));
+  }
+
+  /** Returns the settings of such a node, which {@code more} extends or replaces. */
+  static NodeConfig config(String keyspace, Map<String, String> more) {
     SharedCassandra database = SharedCassandra.get();
     Map<String, String> settings =
         new HashMap<>(
@@ -42,6 +48,6 @@ public final class SharedDatabaseNode {
                 "database.create-replication",
                 database.dataCenter() + "=1"));
     settings.putAll(more);
-    return Node.start(NodeConfig.read(Optional.empty(), Map.of(), settings));
+    return NodeConfig.read(Optional.empty(), Map.of(), settings);
   }
 }

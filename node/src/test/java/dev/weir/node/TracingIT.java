@@ -7,7 +7,6 @@ import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.TraceContext;
-import dev.weir.node.config.NodeConfig;
 import dev.weir.node.embedded.SharedCassandra;
 import dev.weir.node.operations.tracing.OtlpReceiver;
 import dev.weir.node.operations.tracing.OtlpReceiver.Received;
@@ -25,7 +24,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -138,21 +136,12 @@ class TracingIT {
   }
 
   private Node start(String region, int number, String peers) {
-    SharedCassandra database = SharedCassandra.get();
     Map<String, String> flags = new HashMap<>();
     flags.put("id", region + "-1");
     flags.put("region", region);
     flags.put("ids.region", Integer.toString(number));
     flags.put("regions.peers", peers);
-    flags.put("listen", "127.0.0.1:0");
-    flags.put("admin.listen", "127.0.0.1:0");
-    flags.put("warm-up", "0s");
     flags.put("tracing.endpoint", collector.endpoint());
-    flags.put("database.contact-points", database.host() + ":" + database.port());
-    flags.put("database.local-datacenter", database.dataCenter());
-    flags.put("database.keyspace", "tracing_it");
-    flags.put("database.request-timeout", "10s");
-    flags.put("database.create-replication", database.dataCenter() + "=1");
-    return Node.start(NodeConfig.read(Optional.empty(), Map.of(), flags));
+    return SharedDatabaseNode.start("tracing_it", flags);
   }
 }

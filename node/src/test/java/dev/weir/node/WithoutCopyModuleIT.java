@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.datastax.oss.driver.api.core.CqlSession;
-import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import dev.weir.messages.WeirException;
-import dev.weir.node.embedded.SharedCassandra;
-import java.net.InetSocketAddress;
+import dev.weir.node.embedded.TestSessions;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,32 +19,21 @@ class WithoutCopyModuleIT {
   @Test
   void node_refusesToStart_onlyWhileACopyIsActive() {
     start().close();
-    SharedCassandra database = SharedCassandra.get();
-    try (CqlSession session =
-        CqlSession.builder()
-            .addContactPoint(new InetSocketAddress(database.host(), database.port()))
-            .withLocalDatacenter(database.dataCenter())
-            .withKeyspace(KEYSPACE)
-            .build()) {
-      run(
-          session,
+    try (CqlSession session = TestSessions.atSharedDatabase().withKeyspace(KEYSPACE).build()) {
+      session.execute(
           "CREATE TABLE copy_control (region text PRIMARY KEY, version bigint, record text)");
       String update = "UPDATE copy_control SET record = '{\"state\": \"%s\"}' WHERE region = 'eu'";
 
-      run(session, update.formatted("PAUSED"));
+      session.execute(update.formatted("PAUSED"));
       assertThatExceptionOfType(WeirException.class)
           .isThrownBy(() -> start().close())
           .withMessageContainingAll("a copy is active", "weir-copy");
 
-      run(session, update.formatted("STOPPED"));
+      session.execute(update.formatted("STOPPED"));
       try (Node node = start()) {
         assertThat(node.cqlAddress()).isPresent();
       }
     }
-  }
-
-  private static void run(CqlSession session, String cql) {
-    session.execute(SimpleStatement.newInstance(cql).setTimeout(TestTimings.EVENTUALLY));
   }
 
   private static Node start() {

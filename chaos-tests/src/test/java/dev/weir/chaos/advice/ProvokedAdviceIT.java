@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.CqlSession;
-import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
-import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import dev.weir.chaos.cluster.cqlproxy.SlowAnswerProxy;
@@ -25,6 +23,7 @@ import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.node.embedded.EmbeddedCassandra;
+import dev.weir.node.embedded.TestSessions;
 import dev.weir.node.foundation.config.ConfigFile;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -222,19 +221,7 @@ class ProvokedAdviceIT {
   }
 
   private static CqlSession driver(InetSocketAddress contact) {
-    return CqlSession.builder()
-        .addContactPoint(contact)
-        .withLocalDatacenter("eu")
-        .withConfigLoader(
-            DriverConfigLoader.programmaticBuilder()
-                .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, PATIENCE)
-                .withDuration(DefaultDriverOption.CONNECTION_INIT_QUERY_TIMEOUT, PATIENCE)
-                .withBoolean(DefaultDriverOption.METADATA_SCHEMA_ENABLED, false)
-                .withInt(DefaultDriverOption.SESSION_LEAK_THRESHOLD, 0)
-                .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
-                .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0)
-                .build())
-        .build();
+    return TestSessions.at(contact).build();
   }
 
   @Test

@@ -61,10 +61,10 @@ class WholeRunsTest {
   void singleCorruption_isUsuallyDetected() {
     Map<HistoryCorruption, int[]> found = new EnumMap<>(HistoryCorruption.class);
     for (long seed = 0; seed < SEEDS; seed++) {
+      RegionsModel model = new RegionsModel(seed);
+      List<Operation> operations = model.run(OPERATIONS);
+      HistoryCorruption.Run run = new HistoryCorruption.Run(operations, model.finalContents());
       for (HistoryCorruption corruption : HistoryCorruption.values()) {
-        RegionsModel model = new RegionsModel(seed);
-        List<Operation> operations = model.run(OPERATIONS);
-        HistoryCorruption.Run run = new HistoryCorruption.Run(operations, model.finalContents());
         Optional<HistoryCorruption.Run> corrupted =
             corruption.corrupt(run, new SplittableRandom(seed));
         int[] counts = found.computeIfAbsent(corruption, ignored -> new int[2]);

@@ -4,19 +4,17 @@ import static dev.weir.chaos.console.ConsoleTab.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.CqlSession;
-import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
-import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import dev.weir.node.Node;
 import dev.weir.node.cli.CommandsInProcess;
 import dev.weir.node.config.NodeConfig;
 import dev.weir.node.embedded.SharedCassandra;
+import dev.weir.node.embedded.TestSessions;
 import dev.weir.node.foundation.config.ConfigFile;
 import dev.weir.topology.NodeAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -135,16 +133,8 @@ class ConsoleRulesIT {
 
   private static CqlSession connect(Node node, String application) {
     NodeAddress cql = node.cqlAddress().orElseThrow();
-    return CqlSession.builder()
-        .addContactPoint(new InetSocketAddress(cql.host(), cql.port()))
-        .withLocalDatacenter("eu")
+    return TestSessions.at(new InetSocketAddress(cql.host(), cql.port()), "shop")
         .withApplicationName(application)
-        .withConfigLoader(
-            DriverConfigLoader.programmaticBuilder()
-                .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, Duration.ofSeconds(30))
-                .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
-                .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0)
-                .build())
         .build();
   }
 

@@ -16,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -73,20 +72,7 @@ class OtherDataCenterIT {
 
   @Test
   void dataCenterWithEndpoints_disturbsNoDriver() throws Exception {
-    Map<String, String> shared =
-        Map.of(
-            "database.keyspace", "bridged",
-            "database.create-replication", "eu=1, us=1",
-            "bridge.members",
-                "eu = %s, %s; us = %s"
-                    .formatted(EU.getFirst().bridge(), EU.getLast().bridge(), US.bridge()));
-    testbed.startRegion(EU, shared);
-    Map<String, String> us = new HashMap<>(shared);
-    us.put("region", "us");
-    us.put("ids.region", "1");
-    us.put("database.contact-points", Testbed.advertised(MEMBERS.getLast()).toString());
-    us.put("database.local-datacenter", "us");
-    testbed.startRegion(List.of(US), us);
+    testbed.startBridged(EU, US);
     for (NodePlan node : EU) {
       awaitUsAmongPeers(node);
     }

@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -79,19 +78,7 @@ class OtherRegionCopyIT {
         .changeSchema(
             "CREATE TABLE app.said (channel_id bigint, message_id bigint, author_id bigint,"
                 + " content text, PRIMARY KEY (channel_id, message_id))");
-    Map<String, String> settings = new HashMap<>();
-    settings.put("database.keyspace", "bridged");
-    settings.put("database.create-replication", "eu=1, us=1");
-    settings.put(
-        "bridge.members",
-        "eu = %s, %s; us = %s"
-            .formatted(EU.getFirst().bridge(), EU.getLast().bridge(), US.bridge()));
-    testbed.startRegion(EU, settings);
-    settings.put("region", "us");
-    settings.put("ids.region", "1");
-    settings.put("database.contact-points", Testbed.advertised(MEMBERS.getLast()).toString());
-    settings.put("database.local-datacenter", "us");
-    testbed.startRegion(List.of(US), settings);
+    testbed.startBridged(EU, US);
   }
 
   private static void prove() {

@@ -133,6 +133,24 @@ final class Testbed implements AutoCloseable {
                 .allMatch(node -> node.members() == region.size() && node.owned() > 0));
   }
 
+  /** Starts two bridged regions. The database's last member is the data centre us. */
+  void startBridged(List<NodePlan> eu, NodePlan us) {
+    Map<String, String> settings = new HashMap<>();
+    settings.put("database.keyspace", "bridged");
+    settings.put("database.create-replication", "eu=1, us=1");
+    settings.put(
+        "bridge.members",
+        "eu = %s, %s; us = %s"
+            .formatted(eu.getFirst().bridge(), eu.getLast().bridge(), us.bridge()));
+    startRegion(eu, settings);
+    settings.put("region", "us");
+    settings.put("ids.region", "1");
+    settings.put(
+        "database.contact-points", advertised(cassandra().spec().members().getLast()).toString());
+    settings.put("database.local-datacenter", "us");
+    startRegion(List.of(us), settings);
+  }
+
   /** Starts a lone node as a process with the default limits, and returns its endpoint. */
   NodeAddress startProcess(List<String> jvm, Map<String, String> settings) {
     NodePlan plan = node("eu", plans.size() + 1);

@@ -3,12 +3,11 @@ package dev.weir.chaos.promises;
 import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.CqlSession;
-import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
-import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import dev.weir.chaos.promises.ReleasedList.Seal;
 import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.WeirException;
+import dev.weir.node.embedded.TestSessions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -263,18 +262,7 @@ class RunningNodesIT {
 
   /** Gives the CQL report a partition and a caller, and the region a dead node's claim. */
   private static void useTheEndpoint() {
-    DriverConfigLoader patient =
-        DriverConfigLoader.programmaticBuilder()
-            .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, SOON)
-            .withDuration(DefaultDriverOption.CONNECTION_INIT_QUERY_TIMEOUT, SOON)
-            .withBoolean(DefaultDriverOption.METADATA_SCHEMA_ENABLED, false)
-            .build();
-    session =
-        CqlSession.builder()
-            .addContactPoint(deployment.cql(0))
-            .withLocalDatacenter("eu")
-            .withConfigLoader(patient)
-            .build();
+    session = TestSessions.at(deployment.cql(0)).build();
     var read =
         session.prepare("SELECT name FROM weir.channel_names WHERE channel_id = ?").bind(42L);
     session.execute(read);

@@ -7,8 +7,6 @@ import dev.weir.messages.Request;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
-import dev.weir.node.foundation.requests.RetryBudget;
-import dev.weir.node.ownership.route.HotKeys;
 import dev.weir.node.ownership.route.OwnerRouting;
 import dev.weir.node.ownership.route.OwnerRouting.PeerCalls;
 import dev.weir.topology.Member;
@@ -48,16 +46,7 @@ final class ThreeNodeFixture {
       RequestHandler origin =
           design.origin(store, TwoRegionFixture.HOME, nodes.size() + 1, () -> ++sequence);
       OwnerRouting ownerRouting =
-          new OwnerRouting(
-              self,
-              origin,
-              () -> nodes.get(self),
-              new Others(),
-              () -> Optional.of(tables.get(self)),
-              outcome -> {},
-              new RetryBudget(0),
-              () -> false,
-              new HotKeys((_, _) -> false, () -> 0));
+          TwoRegionFixture.routing(self, origin, nodes, new Others(), tables);
       OwnershipView ownership = new OwnershipView(self, () -> Optional.of(tables.get(self)));
       nodes.put(self, design.sharing(ownerRouting, TwoRegionFixture.HOME, ownership));
     }

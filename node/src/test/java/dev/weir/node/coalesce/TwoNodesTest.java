@@ -1,5 +1,8 @@
 package dev.weir.node.coalesce;
 
+import static dev.weir.node.coalesce.TwoRegionFixture.A;
+import static dev.weir.node.coalesce.TwoRegionFixture.B;
+import static dev.weir.node.coalesce.TwoRegionFixture.ownedBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.messages.Acknowledged;
@@ -12,15 +15,11 @@ import dev.weir.messages.Served;
 import dev.weir.messages.Token;
 import dev.weir.messages.Tokens;
 import dev.weir.node.foundation.requests.RetryBudget;
-import dev.weir.node.ownership.route.HotKeys;
 import dev.weir.node.ownership.route.OwnerRouting;
 import dev.weir.node.ownership.route.OwnerRouting.PeerCalls;
-import dev.weir.topology.Epoch;
 import dev.weir.topology.Member;
-import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.RangeTable;
-import dev.weir.topology.Region;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -33,9 +32,6 @@ import org.junit.jupiter.api.Test;
 /** Each node coalesces its own reads, and the owner coalesces those of all nodes. */
 class TwoNodesTest {
 
-  private static final Member A = member("a");
-  private static final Member B = member("b");
-
   private final Map<NodeId, RangeTable> tables = new HashMap<>();
   private final Map<NodeId, Coalescer> nodes = new HashMap<>();
   private final CoalescerFixture database = new CoalescerFixture();
@@ -46,16 +42,7 @@ class TwoNodesTest {
       tables.put(self, ownedBy(A, B));
       OwnershipView ownership = new OwnershipView(self, () -> table(self));
       OwnerRouting ownerRouting =
-          new OwnerRouting(
-              self,
-              database,
-              () -> nodes.get(self),
-              new OtherNode(),
-              () -> table(self),
-              outcome -> {},
-              new RetryBudget(0),
-              () -> false,
-              new HotKeys((_, _) -> false, () -> 0));
+          TwoRegionFixture.routing(self, database, nodes, new OtherNode(), tables);
       nodes.put(
           self,
           new Coalescer(
@@ -153,18 +140,5 @@ class TwoNodesTest {
         .get(node.node())
         .handle(CoalescerFixture.LATEST, database.call())
         .toCompletableFuture();
-  }
-
-  private static RangeTable ownedBy(Member owner, Member standby) {
-    return RangeTable.of(
-        new Region("eu"),
-        new Epoch(1, owner.node()),
-        List.of(owner, standby),
-        new int[] {0},
-        new int[] {1});
-  }
-
-  private static Member member(String name) {
-    return new Member(new NodeId(name), new NodeAddress("127.0.0.1", 7_400));
   }
 }

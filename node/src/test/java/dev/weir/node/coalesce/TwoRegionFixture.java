@@ -74,17 +74,7 @@ final class TwoRegionFixture {
     OwnershipView ownership = new OwnershipView(self, () -> Optional.of(tables.get(self)));
     RequestHandler origin =
         design.retrying(design.origin(store, region, nodes.size() + 1, () -> ++sequence));
-    OwnerRouting ownerRouting =
-        new OwnerRouting(
-            self,
-            origin,
-            () -> nodes.get(self),
-            new Others(),
-            () -> Optional.of(tables.get(self)),
-            outcome -> {},
-            new RetryBudget(0),
-            () -> false,
-            new HotKeys((_, _) -> false, () -> 0));
+    OwnerRouting ownerRouting = routing(self, origin, nodes, new Others(), tables);
     nodes.put(self, design.sharing(ownerRouting, region, ownership));
   }
 
@@ -125,6 +115,25 @@ final class TwoRegionFixture {
       }
       return arrival.thenCompose(arrived -> nodes.get(node).handle(request, call));
     }
+  }
+
+  /** Routes a node's requests by its entry in {@code tables}, without retries or hot keys. */
+  static OwnerRouting routing(
+      NodeId self,
+      RequestHandler origin,
+      Map<NodeId, ? extends RequestHandler> nodes,
+      PeerCalls others,
+      Map<NodeId, RangeTable> tables) {
+    return new OwnerRouting(
+        self,
+        origin,
+        () -> nodes.get(self),
+        others,
+        () -> Optional.of(tables.get(self)),
+        outcome -> {},
+        new RetryBudget(0),
+        () -> false,
+        new HotKeys((_, _) -> false, () -> 0));
   }
 
   static RangeTable ownedBy(Member owner, Member standby) {

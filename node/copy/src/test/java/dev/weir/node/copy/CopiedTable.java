@@ -3,8 +3,6 @@ package dev.weir.node.copy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.datastax.oss.driver.api.core.CqlSession;
-import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
-import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import dev.weir.messages.Answer;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
@@ -23,6 +21,7 @@ import dev.weir.node.copy.rows.RangeResult;
 import dev.weir.node.copy.rows.TableCopier;
 import dev.weir.node.copy.rows.TokenRange;
 import dev.weir.node.embedded.SharedCassandra;
+import dev.weir.node.embedded.TestSessions;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.store.CqlStore;
 import dev.weir.node.store.SettableClock;
@@ -78,21 +77,7 @@ final class CopiedTable implements RangeProgress, AutoCloseable {
             new DriverResources(
                 EventLoops.start("weir-copy-test"), new SimpleMeterRegistry(), new Random(1)));
     wall.advance(Duration.ofDays(30));
-    session =
-        CqlSession.builder()
-            .addContactPoint(database.contactPoint())
-            .withLocalDatacenter(database.dataCenter())
-            .withKeyspace(keyspace)
-            .withConfigLoader(
-                DriverConfigLoader.programmaticBuilder()
-                    .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, Duration.ofSeconds(30))
-                    .withDuration(DefaultDriverOption.METADATA_SCHEMA_WINDOW, Duration.ofMillis(1))
-                    .withStringList(
-                        DefaultDriverOption.METADATA_SCHEMA_REFRESHED_KEYSPACES, List.of(keyspace))
-                    .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
-                    .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0)
-                    .build())
-            .build();
+    session = TestSessions.atSharedDatabase(keyspace).withKeyspace(keyspace).build();
     run("CREATE TYPE IF NOT EXISTS file (name text, size bigint, alt text)");
     run(
         """

@@ -8,12 +8,12 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
 import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import dev.weir.node.Node;
+import dev.weir.node.SharedDatabaseNode;
 import dev.weir.node.TestAddresses;
 import dev.weir.node.admin.AdminJson;
 import dev.weir.node.admin.CopyPlanView;
 import dev.weir.node.admin.CopyView;
 import dev.weir.node.admin.ErrorView;
-import dev.weir.node.config.NodeConfig;
 import dev.weir.node.copy.state.CopyRecord;
 import dev.weir.node.copy.state.CopyTables;
 import dev.weir.node.copy.state.Job;
@@ -24,6 +24,7 @@ import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.node.embedded.EmbeddedCassandra;
 import dev.weir.node.embedded.SharedCassandra;
+import dev.weir.node.embedded.TestSessions;
 import dev.weir.node.operations.telemetry.TimelineEvent;
 import dev.weir.topology.NodeAddress;
 import java.net.InetSocketAddress;
@@ -32,7 +33,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -304,20 +304,9 @@ class CopyControlIT {
   }
 
   private Node startNode(String id) {
-    SharedCassandra database = SharedCassandra.get();
-    Map<String, String> flags =
-        Map.of(
-            "id", id,
-            "listen", "127.0.0.1:0",
-            "admin.listen", "127.0.0.1:0",
-            "cql.listen", "127.0.0.1:0",
-            "warm-up", "0s",
-            "drain.timeout", "0s",
-            "database.contact-points", database.host() + ":" + database.port(),
-            "database.keyspace", KEYSPACE,
-            "database.request-timeout", "10s",
-            "database.create-replication", database.dataCenter() + "=1");
-    Node started = Node.start(NodeConfig.read(Optional.empty(), Map.of(), flags));
+    Node started =
+        SharedDatabaseNode.start(
+            KEYSPACE, Map.of("id", id, "cql.listen", "127.0.0.1:0", "drain.timeout", "0s"));
     opened.addFirst(started);
     return started;
   }
@@ -328,26 +317,11 @@ class CopyControlIT {
 
   private CqlSession connect(InetSocketAddress address, String keyspace) {
     DriverConfigLoader config =
-        DriverConfigLoader.programmaticBuilder()
+        TestSessions.options(KEYSPACE)
             .withString(DefaultDriverOption.REQUEST_CONSISTENCY, "LOCAL_QUORUM")
-            .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, Duration.ofMinutes(1))
-            .withDuration(DefaultDriverOption.CONNECTION_INIT_QUERY_TIMEOUT, Duration.ofMinutes(1))
-            .withStringList(
-                DefaultDriverOption.METADATA_SCHEMA_REFRESHED_KEYSPACES, List.of(KEYSPACE))
-            .withDuration(DefaultDriverOption.METADATA_SCHEMA_WINDOW, Duration.ofMillis(10))
-            .withDuration(
-                DefaultDriverOption.METADATA_SCHEMA_REQUEST_TIMEOUT, Duration.ofMinutes(1))
-            .withInt(DefaultDriverOption.SESSION_LEAK_THRESHOLD, 0)
-            .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
-            .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0)
             .build();
     CqlSession session =
-        CqlSession.builder()
-            .addContactPoint(address)
-            .withLocalDatacenter("eu")
-            .withKeyspace(keyspace)
-            .withConfigLoader(config)
-            .build();
+        TestSessions.at(address).withKeyspace(keyspace).withConfigLoader(config).build();
     opened.addFirst(session);
     return session;
   }

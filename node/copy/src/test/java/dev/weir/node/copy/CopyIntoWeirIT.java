@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.CqlSession;
-import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
-import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.History;
@@ -14,11 +12,11 @@ import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Slice;
 import dev.weir.node.Node;
+import dev.weir.node.SharedDatabaseNode;
 import dev.weir.node.admin.AdminJson;
 import dev.weir.node.admin.CopyPlanView;
 import dev.weir.node.admin.CopyView;
-import dev.weir.node.config.NodeConfig;
-import dev.weir.node.embedded.SharedCassandra;
+import dev.weir.node.embedded.TestSessions;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeAddress;
 import java.net.InetSocketAddress;
@@ -30,7 +28,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -102,35 +99,12 @@ class CopyIntoWeirIT {
   }
 
   private static Node startNode() {
-    SharedCassandra database = SharedCassandra.get();
-    Map<String, String> flags =
-        Map.of(
-            "listen", "127.0.0.1:0",
-            "admin.listen", "127.0.0.1:0",
-            "cql.listen", "127.0.0.1:0",
-            "warm-up", "0s",
-            "drain.timeout", "0s",
-            "database.contact-points", database.host() + ":" + database.port(),
-            "database.local-datacenter", database.dataCenter(),
-            "database.keyspace", "copy_into_node",
-            "database.request-timeout", "10s",
-            "database.create-replication", database.dataCenter() + "=1");
-    return Node.start(NodeConfig.read(Optional.empty(), Map.of(), flags));
+    return SharedDatabaseNode.start(
+        "copy_into_node", Map.of("cql.listen", "127.0.0.1:0", "drain.timeout", "0s"));
   }
 
   private static CqlSession connect(NodeAddress endpoint) {
-    return CqlSession.builder()
-        .addContactPoint(new InetSocketAddress(endpoint.host(), endpoint.port()))
-        .withLocalDatacenter(SharedCassandra.get().dataCenter())
-        .withConfigLoader(
-            DriverConfigLoader.programmaticBuilder()
-                .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, PATIENCE)
-                .withDuration(DefaultDriverOption.CONNECTION_INIT_QUERY_TIMEOUT, PATIENCE)
-                .withBoolean(DefaultDriverOption.METADATA_SCHEMA_ENABLED, false)
-                .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
-                .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0)
-                .build())
-        .build();
+    return TestSessions.at(new InetSocketAddress(endpoint.host(), endpoint.port())).build();
   }
 
   private CopyView awaitStatus(Predicate<CopyView> wanted) {

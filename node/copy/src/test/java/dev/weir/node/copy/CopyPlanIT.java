@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import dev.weir.node.Node;
+import dev.weir.node.SharedDatabaseNode;
 import dev.weir.node.admin.CopyPlanView;
 import dev.weir.node.config.CopyConfig;
-import dev.weir.node.config.NodeConfig;
 import dev.weir.node.copy.rows.CopyClock;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
@@ -60,17 +60,9 @@ class CopyPlanIT {
                 cluster, List.of(member), directory, DatabaseTuning.DEFAULT.disposable(384)));
     targetAddress = new NodeAddress("127.0.32.11", database.contactPoints().getFirst().getPort());
     target = connect(targetAddress);
-    Map<String, String> flags =
-        Map.of(
-            "listen", "127.0.0.1:0",
-            "admin.listen", "127.0.0.1:0",
-            "cql.listen", "127.0.0.1:0",
-            "warm-up", "0s",
-            "drain.timeout", "0s",
-            "database.contact-points", sourceAddress.toString(),
-            "database.keyspace", OWN_KEYSPACE,
-            "database.create-replication", "eu=1");
-    node = Node.start(NodeConfig.read(Optional.empty(), Map.of(), flags));
+    node =
+        SharedDatabaseNode.start(
+            OWN_KEYSPACE, Map.of("cql.listen", "127.0.0.1:0", "drain.timeout", "0s"));
     Duration timeout = Duration.ofSeconds(10);
     var connection =
         StoreConnection.of(List.of(sourceAddress), "eu", OWN_KEYSPACE).timingOutAfter(timeout);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.Row;
-import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import dev.weir.node.copy.rows.CopyClock;
 import dev.weir.node.copy.rows.KeyPrefix;
 import dev.weir.node.copy.state.CopyTables;
@@ -13,7 +12,7 @@ import dev.weir.node.copy.state.Plan;
 import dev.weir.node.copy.state.RangeSet;
 import dev.weir.node.copy.state.StateKeyspace;
 import dev.weir.node.cql.missed.MissedWrite;
-import dev.weir.node.embedded.SharedCassandra;
+import dev.weir.node.embedded.TestSessions;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -33,20 +32,16 @@ class MissedKeysIT {
       new Plan("{}", List.of(new Plan.Table("k.a", 5, 0), new Plan.Table(TABLE, 1_000, 0)), 1);
 
   @AutoClose
-  private final CqlSession session =
-      CqlSession.builder()
-          .addContactPoint(SharedCassandra.get().contactPoint())
-          .withLocalDatacenter(SharedCassandra.get().dataCenter())
-          .build();
+  private final CqlSession session = TestSessions.atSharedDatabase("missed_keys_it").build();
 
   @Test
   void fullLog_voidsTheRangeOfEachFurtherKey() {
-    run(
+    session.execute(
         "CREATE KEYSPACE missed_keys_it WITH replication = {'class': 'SimpleStrategy',"
             + " 'replication_factor': 1}");
-    run("USE missed_keys_it");
-    run("CREATE TABLE t (a int, b text, c int, PRIMARY KEY ((a, b), c))");
-    run("INSERT INTO t (a, b, c) VALUES (7, 'x', 1)");
+    session.execute("USE missed_keys_it");
+    session.execute("CREATE TABLE t (a int, b text, c int, PRIMARY KEY ((a, b), c))");
+    session.execute("INSERT INTO t (a, b, c) VALUES (7, 'x', 1)");
     CopyTables tables = CopyTables.in(new StateKeyspace(session), "eu", (_, _) -> {});
     tables.keyspace().create();
     UUID self = UUID.randomUUID();
@@ -72,10 +67,6 @@ class MissedKeysIT {
     int range = PLAN.number(TABLE, row.getLong(3));
     assertThat(missed.gaps().ranges()).contains(RangeSet.of(range, range + 1));
     assertThat(tables.missedKeys().read(self, limit - 1)).hasSize(1);
-  }
-
-  private void run(String cql) {
-    session.execute(SimpleStatement.newInstance(cql).setTimeout(Duration.ofMinutes(1)));
   }
 
   /** The log needs only the node's name and clock. */

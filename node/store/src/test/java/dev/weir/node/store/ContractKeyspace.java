@@ -4,8 +4,8 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.CqlSessionBuilder;
 import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
-import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import dev.weir.node.embedded.SharedCassandra;
+import dev.weir.node.embedded.TestSessions;
 import dev.weir.node.embedded.TestedDatabase;
 import dev.weir.node.store.driver.StoreConnection;
 import dev.weir.node.store.driver.StoreConnection.Login;
@@ -17,8 +17,6 @@ import java.util.Objects;
 
 /** A store in a new keyspace, on any database. Closing drops the keyspace. */
 final class ContractKeyspace implements AutoCloseable {
-
-  private static final Duration SCHEMA_TIMEOUT = Duration.ofMinutes(1);
 
   private final String name = TestedDatabase.newKeyspaceName();
   private final CqlSession session;
@@ -63,15 +61,10 @@ final class ContractKeyspace implements AutoCloseable {
         CqlSession.builder()
             .addContactPoint(database.contactPoint())
             .withConfigLoader(
-                DriverConfigLoader.programmaticBuilder()
+                TestSessions.options()
                     .withString(
                         DefaultDriverOption.LOAD_BALANCING_POLICY_CLASS,
                         "DcInferringLoadBalancingPolicy")
-                    .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, SCHEMA_TIMEOUT)
-                    .withDuration(DefaultDriverOption.CONNECTION_INIT_QUERY_TIMEOUT, SCHEMA_TIMEOUT)
-                    .withBoolean(DefaultDriverOption.METADATA_SCHEMA_ENABLED, false)
-                    .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
-                    .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0)
                     .build());
     database
         .login()

@@ -5,14 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.CqlSession;
-import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
-import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import dev.weir.node.CqlTrial;
 import dev.weir.node.Node;
 import dev.weir.node.admin.RuleSavings;
 import dev.weir.node.cli.CommandFixture;
 import dev.weir.node.config.NodeConfig;
 import dev.weir.node.embedded.SharedCassandra;
+import dev.weir.node.embedded.TestSessions;
 import dev.weir.node.foundation.config.ConfigFile;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -118,17 +117,7 @@ class RuleCommandsIT {
   }
 
   private static CqlSession connect(InetSocketAddress address) {
-    return CqlSession.builder()
-        .addContactPoint(address)
-        .withLocalDatacenter("eu")
-        .withConfigLoader(
-            DriverConfigLoader.programmaticBuilder()
-                .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, SOON)
-                .withBoolean(DefaultDriverOption.METADATA_SCHEMA_ENABLED, false)
-                .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
-                .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0)
-                .build())
-        .build();
+    return TestSessions.at(address).build();
   }
 
   private static String database() {

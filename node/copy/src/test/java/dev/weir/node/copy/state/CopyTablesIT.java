@@ -4,11 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.CqlSession;
-import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import dev.weir.node.copy.rows.RangeResult;
 import dev.weir.node.cql.missed.MissedWrite;
-import dev.weir.node.embedded.SharedCassandra;
-import java.time.Duration;
+import dev.weir.node.embedded.TestSessions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,17 +35,10 @@ class CopyTablesIT {
 
   @BeforeAll
   static void create() {
-    SharedCassandra database = SharedCassandra.get();
-    session =
-        CqlSession.builder()
-            .addContactPoint(database.contactPoint())
-            .withLocalDatacenter(database.dataCenter())
-            .build();
+    session = TestSessions.atSharedDatabase("copy_tables_it").build();
     session.execute(
-        SimpleStatement.newInstance(
-                "CREATE KEYSPACE copy_tables_it"
-                    + " WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}")
-            .setTimeout(Duration.ofMinutes(1)));
+        "CREATE KEYSPACE copy_tables_it"
+            + " WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}");
     session.execute("USE copy_tables_it");
     tables = CopyTables.in(new StateKeyspace(session), "eu", (_, _) -> {});
     assertThat(tables.control().read()).isEmpty();

@@ -3,15 +3,12 @@ package dev.weir.node.copy.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.CqlSession;
-import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
-import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.datastax.oss.driver.api.core.cql.BatchStatement;
 import com.datastax.oss.driver.api.core.cql.BatchType;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import dev.weir.node.copy.rows.RangeResult;
 import dev.weir.node.copy.rows.TokenRange;
-import dev.weir.node.embedded.SharedCassandra;
-import java.time.Duration;
+import dev.weir.node.embedded.TestSessions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,18 +26,9 @@ class JobTableScaleIT {
 
   private static final int UNTRIED = 3_000;
   private static final int CALLS = 60;
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   @AutoClose
-  private final CqlSession session =
-      CqlSession.builder()
-          .addContactPoint(SharedCassandra.get().contactPoint())
-          .withLocalDatacenter(SharedCassandra.get().dataCenter())
-          .withConfigLoader(
-              DriverConfigLoader.programmaticBuilder()
-                  .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, PATIENCE)
-                  .build())
-          .build();
+  private final CqlSession session = TestSessions.atSharedDatabase("job_scale_it").build();
 
   private final JobTable jobs = new JobTable(new StateKeyspace(session));
 
