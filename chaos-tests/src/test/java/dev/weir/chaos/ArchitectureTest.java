@@ -211,7 +211,7 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .haveNameMatching(
-            "java\\..*\\.(System|Selector|SocketChannel|ExecutorService|(Secure|Splittable)?Random)(\\$.*)?")
+            "java\\..*\\.(System|Selector|SocketChannel|ExecutorService|\\w*Random)(\\$.*)?")
         .check(SERVER);
   }
 
