@@ -106,6 +106,7 @@
     <version.jazzer>0.30.0</version.jazzer>
     <version.jgroups>5.5.7.Final</version.jgroups>
     <version.jmh>1.37</version.jmh>
+    <version.jose4j>0.9.7</version.jose4j>
     <version.jspecify>1.0.1</version.jspecify>
     <version.junit>6.1.3</version.junit>
     <version.lincheck>3.7</version.lincheck>
@@ -349,6 +350,11 @@
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>
         <version>${version.awaitility}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bitbucket.b_c</groupId>
+        <artifactId>jose4j</artifactId>
+        <version>${version.jose4j}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

@@ -153,6 +153,7 @@ class ArchitectureTest {
     "com.datastax.oss.driver.internal.., store.driver",
     "net.jpountz.., cql.protocol",
     "io.smallrye.., foundation.config",
+    "org.jose4j.., foundation.auth",
     "ch.qos.logback.., operations.logging",
     "org.jgroups.., cluster ownership failover.bridge",
     "org.infinispan.., ownership",

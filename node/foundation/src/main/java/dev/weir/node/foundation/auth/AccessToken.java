@@ -2,23 +2,22 @@ package dev.weir.node.foundation.auth;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import java.nio.charset.StandardCharsets;
 import java.security.PublicKey;
-import java.util.ArrayList;
-import java.util.Base64;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.StreamReadFeature;
-import tools.jackson.databind.DeserializationFeature;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
+import java.util.regex.Pattern;
+import org.jose4j.jwa.AlgorithmConstraints;
+import org.jose4j.jwa.AlgorithmConstraints.ConstraintType;
+import org.jose4j.jws.JsonWebSignature;
+import org.jose4j.jwt.JwtClaims;
+import org.jose4j.jwt.consumer.InvalidJwtException;
+import org.jose4j.jwx.HeaderParameterNames;
+import org.jose4j.lang.JoseException;
 
 /**
- * A signed JSON Web Token (RFC 7519, compact form) with a client's identity and permissions.
- * Parsing is strict: anything unexpected is refused.
+ * A signed JSON Web Token (RFC 7519, compact form) with a client's identity and permissions. jose4j
+ * parses and verifies it. Its messages quote the token, so none of them is passed on.
  *
  * @param id unique id, used for revocation; empty if absent
  * @param subject the client's identity; empty if absent
@@ -29,13 +28,9 @@ record AccessToken(
     String id, String subject, Permissions permissions, long fromSeconds, long untilSeconds) {
 
   private static final int MAX_CHARS = 3 << 10;
-  private static final int PARTS = 3;
 
-  private static final JsonMapper JSON =
-      JsonMapper.builder()
-          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          .build();
+  /** jose4j would skip other characters, and so give one token many spellings. */
+  private static final Pattern COMPACT_FORM = Pattern.compile("[\\w=-]+\\.[\\w=-]+\\.[\\w=-]*");
 
   /**
    * Parses a token. The signature is verified before any claim is read.
@@ -43,16 +38,7 @@ record AccessToken(
    * @throws WeirException UNAUTHENTICATED, with the reason
    */
   static AccessToken read(String text, List<PublicKey> keys, String audience) {
-    String[] parts = text.split("\\.", -1);
-    if (text.length() > MAX_CHARS || parts.length != PARTS) {
-      throw refused("is not a JSON Web Token");
-    }
-    JsonNode header = json(parts[0]);
-    if (header.has("crit")) {
-      throw refused("has unsupported critical extensions (crit)");
-    }
-    requireSigned(parts, textOf(header, "alg"), keys);
-    JsonNode claims = json(parts[1]);
+    JwtClaims claims = verifiedClaims(text, keys);
     if (!textsOf(claims, "aud").contains(audience)) {
       throw refused("is not issued for '%s' (aud)".formatted(audience));
     }
@@ -60,31 +46,54 @@ record AccessToken(
         textOf(claims, "jti"),
         textOf(claims, "sub"),
         new Permissions(roles(claims), channels(claims)),
-        claims.has("nbf") ? secondsOf(claims, "nbf") : 0,
+        claims.hasClaim("nbf") ? secondsOf(claims, "nbf") : 0,
         secondsOf(claims, "exp"));
   }
 
-  private static void requireSigned(String[] parts, String named, List<PublicKey> keys) {
-    byte[] text = (parts[0] + "." + parts[1]).getBytes(StandardCharsets.US_ASCII);
-    byte[] signature = decoded(parts[2]);
-    for (PublicKey key : keys) {
-      Optional<SignatureAlgorithm> algorithm =
-          SignatureAlgorithm.of(key).filter(way -> way.word().equals(named));
-      if (algorithm.isPresent() && algorithm.get().isSigned(key, text, signature)) {
-        return;
-      }
+  private static JwtClaims verifiedClaims(String text, List<PublicKey> keys) {
+    if (text.length() > MAX_CHARS || !COMPACT_FORM.matcher(text).matches()) {
+      throw refused("is not a JSON Web Token");
     }
-    throw refused("is not signed by a known issuer (auth.keys)");
+    JsonWebSignature token = new JsonWebSignature();
+    try {
+      token.setCompactSerialization(text);
+    } catch (JoseException | RuntimeException _) {
+      throw refused("is not a JSON Web Token");
+    }
+    if (token.getObjectHeader(HeaderParameterNames.CRITICAL) != null) {
+      throw refused("has unsupported critical extensions (crit)");
+    }
+    if (keys.stream().noneMatch(key -> isSigned(token, key))) {
+      throw refused("is not signed by a known issuer (auth.keys)");
+    }
+    try {
+      // The library remembers the verification with the latest key.
+      return JwtClaims.parse(token.getPayload());
+    } catch (JoseException | InvalidJwtException _) {
+      throw refused("is not a JSON Web Token");
+    }
   }
 
-  private static Set<Role> roles(JsonNode claims) {
+  private static boolean isSigned(JsonWebSignature token, PublicKey key) {
+    String algorithm = SignatureAlgorithm.of(key).orElseThrow().word();
+    token.setAlgorithmConstraints(new AlgorithmConstraints(ConstraintType.PERMIT, algorithm));
+    token.setKey(key);
+    try {
+      return token.verifySignature();
+    } catch (JoseException | RuntimeException _) {
+      // The library casts the header's values without a check.
+      return false;
+    }
+  }
+
+  private static Set<Role> roles(JwtClaims claims) {
     // Unknown roles belong to other versions or services and are ignored.
     Set<Role> roles = EnumSet.noneOf(Role.class);
     textsOf(claims, "roles").forEach(word -> Role.of(word).ifPresent(roles::add));
     return roles;
   }
 
-  private static ChannelScope channels(JsonNode claims) {
+  private static ChannelScope channels(JwtClaims claims) {
     try {
       return ChannelScope.parse(String.join(",", textsOf(claims, "channels")));
     } catch (IllegalArgumentException e) {
@@ -92,51 +101,30 @@ record AccessToken(
     }
   }
 
-  private static long secondsOf(JsonNode claims, String name) {
-    JsonNode value = claims.path(name);
-    if (!value.isIntegralNumber() || !value.canConvertToLong()) {
-      throw refused("has no %s in whole seconds since 1970".formatted(name));
+  private static long secondsOf(JwtClaims claims, String name) {
+    if (claims.getClaimValue(name) instanceof Long seconds) {
+      return seconds;
     }
-    return value.longValue();
+    throw refused("has no %s in whole seconds since 1970".formatted(name));
   }
 
-  private static String textOf(JsonNode object, String name) {
-    return textsOf(object, name).stream().findFirst().orElse("");
+  private static String textOf(JwtClaims claims, String name) {
+    return textsOf(claims, name).stream().findFirst().orElse("");
   }
 
   /** Reads a claim that is either a string or an array of strings. */
-  private static List<String> textsOf(JsonNode object, String name) {
-    JsonNode value = object.path(name);
-    List<JsonNode> all = new ArrayList<>();
-    if (value.isArray()) {
-      value.forEach(all::add);
-    } else if (!value.isMissingNode()) {
-      all.add(value);
-    }
-    if (!all.stream().allMatch(JsonNode::isString)) {
+  private static List<String> textsOf(JwtClaims claims, String name) {
+    Object value = claims.getClaimValue(name);
+    List<?> all =
+        switch (value) {
+          case null -> List.of();
+          case List<?> list -> list;
+          default -> List.of(value);
+        };
+    if (!all.stream().allMatch(String.class::isInstance)) {
       throw refused("has a %s that is not a string".formatted(name));
     }
-    return all.stream().map(JsonNode::stringValue).toList();
-  }
-
-  private static JsonNode json(String part) {
-    try {
-      JsonNode node = JSON.readTree(decoded(part));
-      if (node.isObject()) {
-        return node;
-      }
-    } catch (JacksonException e) {
-      // The parser's message would not help the client.
-    }
-    throw refused("is not a JSON Web Token");
-  }
-
-  private static byte[] decoded(String part) {
-    try {
-      return Base64.getUrlDecoder().decode(part);
-    } catch (IllegalArgumentException e) {
-      throw refused("is not a JSON Web Token");
-    }
+    return all.stream().map(String.class::cast).toList();
   }
 
   static WeirException refused(String why) {

@@ -1,33 +1,33 @@
 package dev.weir.node.foundation.auth;
 
-import java.security.GeneralSecurityException;
 import java.security.Key;
-import java.security.PrivateKey;
-import java.security.PublicKey;
-import java.security.Signature;
 import java.security.interfaces.ECKey;
 import java.security.interfaces.EdECKey;
 import java.util.Optional;
+import org.jose4j.jwa.AlgorithmFactoryFactory;
+import org.jose4j.jws.AlgorithmIdentifiers;
 
 /**
  * The supported signature algorithms (RFC 7518, RFC 8037). The key determines the algorithm, so a
  * token cannot choose how it is verified.
  */
 enum SignatureAlgorithm {
-  ED25519("EdDSA", "Ed25519"),
-  P256("ES256", "SHA256withECDSAinP1363Format");
+  ED25519(AlgorithmIdentifiers.EDDSA),
+  P256(AlgorithmIdentifiers.ECDSA_USING_P256_CURVE_AND_SHA256);
 
   private static final int P256_BITS = 256;
+
+  static {
+    // The library probes all its algorithms once. This happens here, when the keys are read, so
+    // that the first token holds up no event loop.
+    var _ = AlgorithmFactoryFactory.getInstance();
+  }
 
   /** The value of a token's {@code alg} header. */
   private final String name;
 
-  /** The JDK's name. */
-  private final String algorithm;
-
-  SignatureAlgorithm(String name, String algorithm) {
+  SignatureAlgorithm(String name) {
     this.name = name;
-    this.algorithm = algorithm;
   }
 
   /** The algorithm for a key; empty if the key type is unsupported. */
@@ -44,24 +44,5 @@ enum SignatureAlgorithm {
 
   String word() {
     return name;
-  }
-
-  byte[] sign(PrivateKey key, byte[] text) throws GeneralSecurityException {
-    Signature signature = Signature.getInstance(algorithm);
-    signature.initSign(key);
-    signature.update(text);
-    return signature.sign();
-  }
-
-  /** Verifies a signature; false if it is malformed. */
-  boolean isSigned(PublicKey key, byte[] text, byte[] signed) {
-    try {
-      Signature signature = Signature.getInstance(algorithm);
-      signature.initVerify(key);
-      signature.update(text);
-      return signature.verify(signed);
-    } catch (GeneralSecurityException e) {
-      return false;
-    }
   }
 }

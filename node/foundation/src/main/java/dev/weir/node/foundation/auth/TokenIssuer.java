@@ -2,20 +2,15 @@ package dev.weir.node.foundation.auth;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
-import java.util.Base64;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import tools.jackson.databind.json.JsonMapper;
+import org.jose4j.jws.JsonWebSignature;
+import org.jose4j.jwt.JwtClaims;
+import org.jose4j.jwt.NumericDate;
+import org.jose4j.lang.JoseException;
 
 /** Issues access tokens, for operators without their own token service. */
 public final class TokenIssuer {
-
-  private static final Base64.Encoder ENCODER = Base64.getUrlEncoder().withoutPadding();
-  private static final JsonMapper JSON = JsonMapper.builder().build();
 
   private final PrivateKey key;
   private final SignatureAlgorithm algorithm;
@@ -49,24 +44,23 @@ public final class TokenIssuer {
       Permissions permissions,
       long fromSeconds,
       long untilSeconds) {
-    Map<String, Object> claims = new LinkedHashMap<>();
-    claims.put("jti", id);
-    claims.put("sub", subject);
-    claims.put("aud", audience);
-    claims.put("nbf", fromSeconds);
-    claims.put("exp", untilSeconds);
-    claims.put("roles", permissions.roles().stream().sorted().map(Role::word).toList());
-    claims.put("channels", List.of(permissions.channels().toString().split(",")));
-    String text = encoded(Map.of("alg", algorithm.word())) + "." + encoded(claims);
+    JwtClaims claims = new JwtClaims();
+    claims.setJwtId(id);
+    claims.setSubject(subject);
+    claims.setAudience(audience);
+    claims.setNotBefore(NumericDate.fromSeconds(fromSeconds));
+    claims.setExpirationTime(NumericDate.fromSeconds(untilSeconds));
+    claims.setStringListClaim(
+        "roles", permissions.roles().stream().sorted().map(Role::word).toList());
+    claims.setStringListClaim("channels", List.of(permissions.channels().toString().split(",")));
+    JsonWebSignature token = new JsonWebSignature();
+    token.setAlgorithmHeaderValue(algorithm.word());
+    token.setPayload(claims.toJson());
+    token.setKey(key);
     try {
-      byte[] signature = algorithm.sign(key, text.getBytes(StandardCharsets.US_ASCII));
-      return text + "." + ENCODER.encodeToString(signature);
-    } catch (GeneralSecurityException e) {
+      return token.getCompactSerialization();
+    } catch (JoseException e) {
       throw new WeirException(ErrorCode.INTERNAL, "the issuer's key cannot sign", e);
     }
-  }
-
-  private static String encoded(Map<String, Object> object) {
-    return ENCODER.encodeToString(JSON.writeValueAsBytes(object));
   }
 }

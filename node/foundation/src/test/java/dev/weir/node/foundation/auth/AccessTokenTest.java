@@ -18,11 +18,14 @@ import dev.weir.messages.Payload;
 import dev.weir.messages.WeirException;
 import dev.weir.topology.ChannelId;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
+import java.security.Signature;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
@@ -36,6 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verification of valid access tokens and of each kind of invalid one. */
@@ -102,6 +106,66 @@ class AccessTokenTest {
     AuthenticatedClient principal = admit(good());
     assertThat(principal.subject()).isEqualTo("shop");
     assertThat(principal.permissions()).isEqualTo(READER);
+  }
+
+  /** {@code weir token issue} of that commit has issued these. The secret lacks its private key. */
+  @ParameterizedTest
+  @ValueSource(strings = {"4450b9e4-ed25519", "4450b9e4-p256", "4450b9e4-secret"})
+  void tokenOfAnOlderBuild_staysValid(String name) throws IOException {
+    Files.writeString(keys, resource(name + ".pem"));
+    authenticator.refresh();
+    seconds.set(Instant.parse("2027-01-03T17:00:00Z").getEpochSecond());
+    AuthenticatedClient principal = admit(resource(name + ".jwt").strip());
+    assertThat(principal.subject()).isEqualTo("zoë/\"shop\"");
+    assertThat(principal.permissions()).isEqualTo(READER);
+  }
+
+  @Test
+  void tokenOfAnotherService_mayHaveOneStringOrAList() throws Exception {
+    String claims =
+        """
+        {"aud": ["billing", "weir"], "exp": %d, "roles": "read", "channels": "42,1000..1999",
+         "iss": {"any": null}}
+        """;
+    assertThat(admit(signed(claims.formatted(NOW))).permissions()).isEqualTo(READER);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {"aud": "weir"}                                    | has no exp
+          {"aud": "weir", "exp": "1767225600"}               | has no exp
+          {"aud": "weir", "exp": 1e30}                       | has no exp
+          {"aud": "weir", "exp": 1767225600, "jti": 7}       | jti that is not a string
+          {"aud": "weir", "exp": 1767225600, "roles": [null]} | roles that is not a string
+          {"aud": "other", "aud": "weir", "exp": 1767225600} | not a JSON Web Token
+          {"aud": "weir", "exp": 1767225600} {}              | not a JSON Web Token
+          ["weir"]                                           | not a JSON Web Token
+          """)
+  void signedToken_withMalformedClaims_isRefused(String claims, String why) throws Exception {
+    assertRefused(signed(claims), why);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Ed25519", "EC"})
+  void malformedHeaderOrSignature_isRefused(String algorithm) {
+    key = TestCertificateAuthority.issuer(keys, algorithm);
+    authenticator.refresh();
+    String good = good();
+    String rest = good.substring(good.indexOf('.'));
+    String nested = "{\"alg\":" + "[".repeat(1_000) + "]".repeat(1_000) + "}";
+    for (String header : List.of("{}", "7", "null", "{\"alg\":7}", "{\"alg\":\"\\u\"}", nested)) {
+      assertRefused(encoded(header) + rest, "the access token");
+    }
+    int signatureAt = good.lastIndexOf('.') + 1;
+    for (int length = 0; signatureAt + length < good.length(); length++) {
+      assertRefused(good.substring(0, signatureAt + length), "not signed");
+      assertRefused(good.substring(0, signatureAt) + "A".repeat(length + 1), "not signed");
+    }
+    assertRefused(good + "!", "not a JSON Web Token");
+    assertRefused(good + ".a.b", "not a JSON Web Token");
   }
 
   @Test
@@ -234,6 +298,21 @@ class AccessTokenTest {
     assertThat(READER.missingFor(Role.WRITE)).contains("the role write");
     Permissions noRoles = new Permissions(Set.of(), ChannelScope.ALL);
     assertThat(noRoles.missingFor(new Get(new ChannelId(42), id))).contains("the role read");
+  }
+
+  /** Signs with the JDK alone. */
+  private String signed(String claims) throws GeneralSecurityException {
+    String text = encoded("{\"typ\":\"JWT\",\"alg\":\"EdDSA\"}") + "." + encoded(claims);
+    Signature signature = Signature.getInstance("Ed25519");
+    signature.initSign(key);
+    signature.update(text.getBytes(StandardCharsets.US_ASCII));
+    return text + "." + Base64.getUrlEncoder().withoutPadding().encodeToString(signature.sign());
+  }
+
+  private static String resource(String name) throws IOException {
+    try (InputStream file = AccessTokenTest.class.getResourceAsStream(name)) {
+      return new String(file.readAllBytes(), StandardCharsets.US_ASCII);
+    }
   }
 
   private static String encoded(String json) {
