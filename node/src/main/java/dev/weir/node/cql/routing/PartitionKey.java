@@ -1,7 +1,6 @@
 package dev.weir.node.cql.routing;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.DataType;
-import dev.weir.node.cql.statements.Fingerprint;
 import dev.weir.node.cql.statements.Statement;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
@@ -9,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.LocalDate;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
@@ -18,6 +16,7 @@ import java.util.stream.Collectors;
  *
  * @param statement the start of the text, if the partition key is not among the variables;
  *     otherwise empty
+ * @param components the values of the partition key, and no others
  */
 public record PartitionKey(String table, String statement, List<Component> components) {
   private static final int MAX_TEXT = Statement.NAMED_TEXT;
@@ -68,28 +67,6 @@ public record PartitionKey(String table, String statement, List<Component> compo
   static PartitionKey ofText(String table, String text) {
     return new PartitionKey(
         table, text.length() > MAX_TEXT ? text.substring(0, MAX_TEXT) + "…" : text, List.of());
-  }
-
-  /**
-   * Replaces a read's text with its fingerprint, and adds the key that its literals give. It parses
-   * the text, so only reports call it.
-   */
-  public PartitionKey withoutLiterals(Ring ring) {
-    if (statement.isEmpty()) {
-      return this;
-    }
-    String keyspace = table.substring(0, table.indexOf('.'));
-    boolean complete = statement.length() < MAX_TEXT;
-    List<Component> key =
-        complete
-            ? KeyPlan.of(statement, keyspace, Optional.empty(), ring)
-                .name(List.of(), "")
-                .components()
-            : List.of();
-    return new PartitionKey(
-        table,
-        Fingerprint.excerpt(statement, keyspace, complete),
-        key.isEmpty() ? components : key);
   }
 
   public String describe() {

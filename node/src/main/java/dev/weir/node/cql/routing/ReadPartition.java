@@ -3,6 +3,7 @@ package dev.weir.node.cql.routing;
 import com.datastax.oss.protocol.internal.ProtocolConstants.DataType;
 import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
 import dev.weir.node.cql.protocol.StatementFrame;
+import dev.weir.node.cql.protocol.StatementFrame.Value;
 import dev.weir.node.cql.statements.Fingerprint;
 import dev.weir.node.cql.statements.Statement;
 import java.lang.invoke.MethodHandles;
@@ -11,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The partition of a coalescable read, in reused memory. Every read pays for this, and few are ever
@@ -30,11 +32,11 @@ public final class ReadPartition {
   /** Empty if the values are the partition key. */
   private String text = "";
 
-  /** Each value's type, length and first bytes. */
+  /** Each value's type, length and first bytes. Beside a text, these are its first values. */
   private ByteBuffer values = ByteBuffer.allocate(0);
 
   /**
-   * Returns a hash of 64 bits, which stands for the partition's {@link #name}.
+   * Returns a hash of 64 bits. Reads with one hash have one {@link #name}.
    *
    * @param variables the partition key's variables; empty if unknown
    */
@@ -69,7 +71,7 @@ public final class ReadPartition {
     return !variables.isEmpty() && !read.hasNamedValues();
   }
 
-  /** Copies what {@link #hashOf} hashes, so that no request stays in memory. */
+  /** Copies what {@link #name} needs, so that no request stays in memory. */
   public void set(Statement statement, List<ColumnSpec> variables, StatementFrame read) {
     boolean bound = isKeyBound(variables, read);
     table = statement.table();
@@ -80,7 +82,9 @@ public final class ReadPartition {
                 .text()
                 .substring(0, Math.min(statement.text().length(), Statement.NAMED_TEXT));
     values.clear();
-    for (int i = 0; i < (bound ? variables.size() : Math.min(read.valueCount(), MAX_VALUES)); i++) {
+    // Named values come in any order, so their positions could pass any of them off as the key.
+    int positional = read.hasNamedValues() ? 0 : Math.min(read.valueCount(), MAX_VALUES);
+    for (int i = 0; i < (bound ? variables.size() : positional); i++) {
       int at = read.valueAt(bound ? variables.get(i).index : i);
       int length = Math.min(read.valueLength(at), PartitionKey.MAX_VALUE_BYTES);
       int needed = values.position() + 2 * Short.BYTES + length;
@@ -92,14 +96,38 @@ public final class ReadPartition {
     }
   }
 
-  public PartitionKey name() {
-    List<PartitionKey.Component> components = new ArrayList<>();
+  /** Returns a copy that later reads do not change. */
+  public ReadPartition copy() {
+    ReadPartition copy = new ReadPartition();
+    copy.table = table;
+    copy.text = text;
+    copy.values = ByteBuffer.allocate(values.position()).put(values.duplicate().flip());
+    return copy;
+  }
+
+  /**
+   * Names the partition by its key's values, and shows no other value. A text is replaced with its
+   * fingerprint. This parses the text, so only reports call it.
+   */
+  public PartitionKey name(Ring ring) {
+    List<PartitionKey.Component> kept = new ArrayList<>();
     for (ByteBuffer rest = values.duplicate().flip(); rest.hasRemaining(); ) {
       int type = rest.getShort();
       byte[] bytes = new byte[rest.getShort()];
       rest.get(bytes);
-      components.add(new PartitionKey.Component(type, ByteBuffer.wrap(bytes)));
+      kept.add(new PartitionKey.Component(type, ByteBuffer.wrap(bytes)));
     }
-    return new PartitionKey(table, text, components);
+    if (text.isEmpty()) {
+      return new PartitionKey(table, "", kept);
+    }
+    String keyspace = table.substring(0, table.indexOf('.'));
+    boolean complete = text.length() < Statement.NAMED_TEXT;
+    List<Value> bound = kept.stream().map(each -> new Value("", each.bytes(), false)).toList();
+    return new PartitionKey(
+        table,
+        Fingerprint.excerpt(text, keyspace, complete),
+        complete
+            ? KeyPlan.of(text, keyspace, Optional.empty(), ring).name(bound, "").components()
+            : List.of());
   }
 }

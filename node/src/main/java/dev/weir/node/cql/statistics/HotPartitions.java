@@ -65,13 +65,13 @@ public final class HotPartitions {
         best.remove();
       }
     }
-    // Texts that differ only in hidden values have one name.
+    // Reads that differ only in hidden values have one name.
     Map<PartitionKey, CqlReport.Partition> named = new HashMap<>();
     for (Map.Entry<Long, Long> each : best) {
       List<PartitionCounts.Reading> parts = new ArrayList<>();
       stripes.forEach(stripe -> stripe.read(each.getKey(), window).ifPresent(parts::add));
       if (!parts.isEmpty()) {
-        PartitionKey name = parts.getFirst().name().withoutLiterals(ring);
+        PartitionKey name = parts.getFirst().partition().name(ring);
         parts.forEach(part -> named.merge(name, report(name, part), HotPartitions::sum));
       }
     }

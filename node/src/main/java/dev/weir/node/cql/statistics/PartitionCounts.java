@@ -2,7 +2,6 @@ package dev.weir.node.cql.statistics;
 
 import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
 import dev.weir.node.cql.protocol.StatementFrame;
-import dev.weir.node.cql.routing.PartitionKey;
 import dev.weir.node.cql.routing.ReadPartition;
 import dev.weir.node.cql.statements.Statement;
 import java.util.List;
@@ -16,9 +15,9 @@ import java.util.Optional;
 final class PartitionCounts {
   static final int MAX_CALLERS = 16;
 
-  /** A partition's counts. Its name may still have a statement's literals. */
+  /** A partition's counts. The reader names it, because parsing would hold the lock. */
   record Reading(
-      PartitionKey name,
+      ReadPartition partition,
       long reads,
       long joined,
       boolean coalescedByRule,
@@ -103,7 +102,7 @@ final class PartitionCounts {
     Slot slot = slots[index];
     return Optional.of(
         new Reading(
-            slot.partition.name(),
+            slot.partition.copy(),
             window ? slot.readsInWindow : keys.uses(index),
             window ? slot.joinedInWindow : slot.joined,
             slot.coalescedByRule,

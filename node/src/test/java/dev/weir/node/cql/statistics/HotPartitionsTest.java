@@ -7,9 +7,12 @@ import com.datastax.oss.driver.api.core.metadata.schema.ColumnMetadata;
 import com.datastax.oss.driver.api.core.type.DataTypes;
 import com.datastax.oss.driver.internal.core.metadata.schema.DefaultColumnMetadata;
 import com.datastax.oss.protocol.internal.ProtocolConstants;
+import com.datastax.oss.protocol.internal.request.Query;
 import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
 import com.datastax.oss.protocol.internal.response.result.RawType;
+import dev.weir.node.cql.RawDriver;
 import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.protocol.StatementFrame;
 import dev.weir.node.cql.routing.Ring;
@@ -20,9 +23,12 @@ import dev.weir.node.cql.statistics.CqlReport.Partition;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class HotPartitionsTest {
   private static final class FakeRing implements Ring {
@@ -86,6 +92,54 @@ class HotPartitionsTest {
             counted("SELECT v FROM k.t WHERE c = ?…", 6),
             counted("SELECT v FROM k.t WHERE id…", 4),
             counted("…", 2));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          c = ? AND id = ?           | c = ? AND id = ? (7)
+          c = :c AND id = :id        | c = ? AND id = ? (7)
+          c = ? AND id IN (?)        | c = ? AND id IN ? (7)
+          c = ? AND d = ? AND id = 8 | c = ? AND d = ? AND id = ? (8)
+          c = ? AND d = ?            | c = ? AND d = ?
+          id IN (?, ?)               | id IN ?
+          id > ? AND id < ?          | id > ? AND id < ?
+          (c, d) = (?, ?) AND id = ? | (c, d) = (?, ?) AND id = ?
+          id = f(?, ?)               | id = f(?, ?)
+          """)
+  void boundValues_showOnlyThePartitionKey(String where, String shown) {
+    Statement read = Statement.of("SELECT v FROM k.t WHERE " + where, "");
+    for (String secret : List.of("secret", "other")) {
+      List<ByteBuffer> values =
+          List.of(StandardCharsets.UTF_8.encode(secret), ByteBuffer.allocate(4).putInt(0, 7));
+      partitions.countRead(
+          new Statement(read.text(), read.kind(), "k.t", true, false, read.fingerprint(), 1),
+          List.of(),
+          withValues(values),
+          "shop");
+    }
+
+    assertThat(partitions.top(10))
+        .map(each -> each.key() + " " + each.reads())
+        .containsExactly("SELECT v FROM k.t WHERE " + shown + " 2");
+  }
+
+  @Test
+  void boundValues_ofACutTextOrWithNames_stayHidden() {
+    String text = "SELECT v FROM t WHERE id = :id AND c = :c";
+    ByteBuffer secret = StandardCharsets.UTF_8.encode("secret");
+    Frame named =
+        MessageCodec.encode(4, new Query(text, RawDriver.options(List.of(), Map.of("c", secret))));
+    partitions.countRead(Statement.of(text, "k"), List.of(), new StatementFrame(named), "shop");
+    partitions.countRead(
+        Statement.of(text + " ".repeat(Statement.NAMED_TEXT), "k"),
+        List.of(),
+        withValues(List.of(secret)),
+        "shop");
+
+    assertThat(partitions.top(10)).hasSize(2).noneMatch(each -> each.key().contains("("));
   }
 
   @Test
