@@ -4,6 +4,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.util.IllegalReferenceCountException;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of an answer, in the network buffer that they were read into. The endpoint never looks
@@ -23,6 +26,12 @@ public final class RowBuffer {
   private int start;
   private int holders = 1;
 
+  /**
+   * The heap copy of all event loops that hold these rows, because {@code cql.buffer} counts an
+   * answer once. Null until the rows are shared.
+   */
+  private @Nullable AtomicReference<byte @Nullable []> sharedCopy;
+
   /** Retains {@code buffer}. */
   RowBuffer(ByteBuf buffer, int start, int length) {
     this.buffer = buffer.retain();
@@ -30,6 +39,15 @@ public final class RowBuffer {
     this.length = length;
     this.large = length > SMALL_BYTES && length >= buffer.capacity() / 2;
     this.heldBytes = large ? buffer.capacity() : length;
+  }
+
+  private RowBuffer(RowBuffer origin) {
+    this.buffer = origin.held().retain();
+    this.start = origin.start;
+    this.length = origin.length;
+    this.large = origin.large;
+    this.heldBytes = origin.heldBytes;
+    this.sharedCopy = origin.sharedCopy;
   }
 
   /** Whether the rows may keep their network buffer until a driver has read them. */
@@ -48,7 +66,10 @@ public final class RowBuffer {
 
   /** Returns the same rows for another event loop, which releases them. */
   RowBuffer share() {
-    return new RowBuffer(held(), start, length);
+    if (sharedCopy == null) {
+      sharedCopy = new AtomicReference<>();
+    }
+    return new RowBuffer(this);
   }
 
   void retain() {
@@ -69,10 +90,19 @@ public final class RowBuffer {
   void compact() {
     if (!large && length < buffer.capacity()) {
       ByteBuf whole = held();
-      buffer = Unpooled.wrappedBuffer(ByteBufUtil.getBytes(whole, start, length));
+      buffer = Unpooled.wrappedBuffer(heapCopy(whole));
       start = 0;
       whole.release();
     }
+  }
+
+  private byte[] heapCopy(ByteBuf whole) {
+    if (sharedCopy == null) {
+      return ByteBufUtil.getBytes(whole, start, length);
+    }
+    return Objects.requireNonNull(
+        sharedCopy.updateAndGet(
+            known -> known == null ? ByteBufUtil.getBytes(whole, start, length) : known));
   }
 
   void copyTo(ByteBuf target, int from, int bytes) {

@@ -22,9 +22,12 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -33,6 +36,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An answer's way from the database's bytes to a driver's. */
 class PassThroughTest {
@@ -138,6 +142,34 @@ class PassThroughTest {
 
       assertThat(buffers.metric().usedDirectMemory()).isBetween(500_000L, budget.usedBytes());
     }
+  }
+
+  /** The budget counts these rows once, although they are too small to keep their buffer. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void rowsThatWaitOnManyLoops_haveOneCopyOnTheHeap(boolean lentAfterTheFirstCopy) {
+    List<Runnable> otherLoops = new ArrayList<>();
+    Set<byte[]> copies = Collections.newSetFromMap(new IdentityHashMap<>());
+    Consumer<Frame> slowDriver =
+        answer -> {
+          answer.rows().compact();
+          assertThat(answer.rows().isLarge()).isFalse();
+          ByteBuf rows = answer.rows().retainedSlice();
+          copies.add(rows.array());
+          rows.release();
+        };
+    borrower =
+        answer -> {
+          if (lentAfterTheFirstCopy) {
+            slowDriver.accept(answer);
+          }
+          IntStream.range(0, 3).forEach(_ -> answer.lendTo(otherLoops::add, slowDriver));
+          slowDriver.accept(answer);
+        };
+    receive(wire(answer(20_000, 1)), () -> READ_BYTES);
+    otherLoops.forEach(Runnable::run);
+
+    assertThat(copies.size()).isOne();
   }
 
   @Test
