@@ -22,6 +22,8 @@ public final class CallerNames {
   private final String name;
   private final String login;
   private final String host;
+
+  /** Each with its address {@linkplain CallerAddress#normalize normalized}. */
   private final List<String> all = new ArrayList<>();
 
   /** Null until a rule names a subnet. */
@@ -44,9 +46,9 @@ public final class CallerNames {
       all.add(name.substring(end + 2, name.length() - 1));
     }
     if (!login.isEmpty()) {
-
       all.add(label(name, login));
     }
+    all.replaceAll(CallerAddress::normalize);
   }
 
   /** Returns a driver's name in reports. */
@@ -78,13 +80,18 @@ public final class CallerNames {
     return all;
   }
 
-  /** Whether the driver fits a target's login and caller. {@code subnet} is that caller, parsed. */
-  boolean fits(Target target, Optional<Subnet> subnet) {
+  /**
+   * Whether the driver fits a target's login and caller.
+   *
+   * @param caller that caller, normalized
+   * @param subnet that caller, parsed
+   */
+  boolean fits(Target target, String caller, Optional<Subnet> subnet) {
     if (!target.login().isEmpty() && !target.login().equals(login)) {
       return false;
     }
     if (subnet.isEmpty()) {
-      return target.caller().isEmpty() || all.contains(target.caller());
+      return caller.isEmpty() || all.contains(caller);
     }
     if (address == null) {
       address = Subnet.addressOf(host);

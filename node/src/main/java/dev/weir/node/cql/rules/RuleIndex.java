@@ -26,11 +26,13 @@ final class RuleIndex {
   /**
    * A rule, as it stands under the present schema.
    *
+   * @param caller the target's caller, with its address in the normal form
    * @param alone the result for a request that fits no other rule
    */
   record Entry(
       ActiveRule active,
       Target target,
+      String caller,
       Optional<Subnet> subnet,
       Optional<String> problem,
       MatchedRules alone) {}
@@ -60,6 +62,7 @@ final class RuleIndex {
           new Entry(
               each,
               target,
+              CallerAddress.normalize(target.caller()),
               Subnet.parse(target.caller()),
               target.problem(ring),
               MatchedRules.of(Stream.of(each)));
@@ -74,7 +77,7 @@ final class RuleIndex {
       } else if (entry.subnet().isPresent()) {
         bySubnet.add(entry);
       } else if (!target.caller().isEmpty()) {
-        file(byCaller, target.caller(), entry);
+        file(byCaller, entry.caller(), entry);
       } else {
         file(byTable, target.table(), entry);
       }
@@ -169,7 +172,7 @@ final class RuleIndex {
     return (target.table().isEmpty()
             ? !fingerprint.isOnSystemTables()
             : fingerprint.tables().contains(target.table()))
-        && callerNames.fits(target, entry.subnet())
+        && callerNames.fits(target, entry.caller(), entry.subnet())
         && (target.statement().isEmpty()
             || fingerprint.has(HexFormat.fromHexDigitsToLong(target.statement())));
   }

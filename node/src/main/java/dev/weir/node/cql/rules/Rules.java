@@ -155,8 +155,8 @@ public final class Rules {
   }
 
   /**
-   * Says why a target would fit no statement: its table is unknown, or its partition has the wrong
-   * types.
+   * Says why a target would fit no statement: its caller is a malformed address, its table is
+   * unknown, or its partition has the wrong types.
    */
   public Optional<String> problemOf(Target target) {
     return target.problem(ring);

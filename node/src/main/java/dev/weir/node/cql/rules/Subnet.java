@@ -45,16 +45,9 @@ final class Subnet {
         "'%s' is not a subnet such as 10.0.0.0/24 or fd00::/64".formatted(caller));
   }
 
-  /**
-   * Returns no bytes for a text that is no IP address. Ignores an IPv6 zone, and asks no name
-   * server.
-   */
+  /** Returns no bytes for a text that is no IP address. */
   static byte[] addressOf(String literal) {
-    try {
-      return InetAddress.ofLiteral(literal.split("%", 2)[0]).getAddress();
-    } catch (IllegalArgumentException _) {
-      return new byte[0];
-    }
+    return CallerAddress.parse(literal).map(InetAddress::getAddress).orElse(new byte[0]);
   }
 
   boolean contains(byte[] address) {

@@ -19,7 +19,8 @@ import java.util.stream.Stream;
  * @param table {@code keyspace.table} as reports show it, without quotes
  * @param statement the id of a {@link dev.weir.node.cql.statements.Fingerprint}
  * @param partition the key as reports show it, such as {@code ('shop', 42)}
- * @param caller one of a driver's {@link CallerNames}, or a {@link Subnet}
+ * @param caller one of a driver's {@link CallerNames}, or a {@link Subnet}. It keeps its spelling,
+ *     because stored rules are filed by an id that covers it
  * @param login the user that the database has accepted
  */
 public record Target(
@@ -61,7 +62,8 @@ public record Target(
 
   /** Whether the caller with this name in a report fits. */
   public boolean fitsCaller(String label) {
-    return CallerNames.ofLabel(label).fits(this, Subnet.parse(caller));
+    return CallerNames.ofLabel(label)
+        .fits(this, CallerAddress.normalize(caller), Subnet.parse(caller));
   }
 
   private static void require(boolean condition, String problem) {
@@ -93,8 +95,24 @@ public record Target(
         : Partitions.tokenOf(literalsOf(partition), table, ring);
   }
 
+  /**
+   * Says why the caller is no address, although it is written like one. The constructor accepts
+   * such a caller, because a stored or configured rule may have it.
+   */
+  public Optional<String> callerProblem() {
+    return CallerAddress.isMalformed(caller)
+        ? Optional.of(
+            "'%s' is not an address; name several as a subnet, such as 10.0.1.0/24 or fd00::/64"
+                .formatted(caller))
+        : Optional.empty();
+  }
+
   /** Says why it fits no statement under the present schema. */
   Optional<String> problem(Ring ring) {
+    return callerProblem().or(() -> schemaProblem(ring));
+  }
+
+  private Optional<String> schemaProblem(Ring ring) {
     if (table.isEmpty()) {
       return Optional.empty();
     }

@@ -224,7 +224,10 @@ public final class RuleOperations implements AutoCloseable {
   }
 
   private Optional<String> problemOf(Target target) {
-    return endpoint.filter(_ -> knowsSchema()).flatMap(some -> some.rules().problemOf(target));
+    return target
+        .callerProblem()
+        .or(() ->
+            endpoint.filter(_ -> knowsSchema()).flatMap(some -> some.rules().problemOf(target)));
   }
 
   private RulesView view(boolean stored, List<RuleReplica.Held> listed) {
@@ -257,7 +260,7 @@ public final class RuleOperations implements AutoCloseable {
         held.entry().map(RuleLedger.Entry::revision).orElse(0L),
         counts.matched(),
         counts.refused(),
-        counts.problem().filter(_ -> knowsSchema()));
+        rule.target().callerProblem().or(() -> counts.problem().filter(_ -> knowsSchema())));
   }
 
   @Override

@@ -199,6 +199,21 @@ class RulesTest {
           200.0.0.1,           ::/0,                   '',   false
           fe80:0:0:0:0:0:0:1%x, fe80::/64,             '',   true
           fe80:0:0:1:0:0:0:1,  fe80::/64,              '',   false
+          0:0:0:0:0:0:0:1,     ::1,                    '',   true
+          0:0:0:0:0:0:0:1,     ::1,                    app,  true
+          0:0:0:0:0:0:0:1,     0:0:0:0:0:0:0:1,        '',   true
+          0:0:0:0:0:0:0:2,     ::1,                    '',   false
+          fd00:0:0:0:0:0:0:a (shop), [FD00::000A],     '',   true
+          fd00:0:0:0:0:0:0:a (shop), fd00::a (shop),   '',   true
+          fd00:0:0:0:0:0:0:a (shop), fd00::a (cafe),   '',   false
+          fd00:0:0:0:0:0:0:a,  fd00::a as app,         '',   true
+          fe80:0:0:0:0:0:0:1%2, fe80::1,               '',   true
+          fe80:0:0:0:0:0:0:1%2, [fe80::1%eth7],        '',   true
+          10.0.0.5 (shop),     ::ffff:10.0.0.5,        '',   true
+          10.0.0.5 (shop),     ::ffff:a00:5,           '',   true
+          10.0.0.5 (shop),     010.000.000.005,        '',   true
+          10.0.0.5 (shop),     10.5,                   '',   false
+          10.0.0.5 (cafe::add), cafe::add,             '',   true
           """)
   void driver_isSelectedByNameSubnetOrLogin(
       String name, String caller, String login, boolean fits) {
@@ -206,6 +221,40 @@ class RulesTest {
     rules.set(List.of(rule(new Target("", "", "", caller, login), new Action.Block())));
 
     assertThat(matchRules().block().isPresent()).isEqualTo(fits);
+    assertThat(rules.report().getFirst().problem()).isEmpty();
+  }
+
+  /** A stored rule may have such a caller, so it is accepted and reported. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "10.0.1.*",
+        "10.*",
+        "10.0.1.",
+        "10.0.1",
+        "10.0.1.x",
+        "10.0.1.256",
+        "10.0.1.1-10.0.1.9",
+        "10.0.1.1,10.0.1.2",
+        "10.0.1.1:9042",
+        "fd00::*",
+        "fd00:*",
+        "fd00:::5",
+        "[::1]:9042"
+      })
+  void callerThatOnlyResemblesAddresses_isToldTheFormOfASubnet(String caller) {
+    rules.set(List.of(rule(new Target("", "", "", caller), new Action.Block())));
+
+    assertThat(rules.report().getFirst().problem().orElseThrow()).contains(caller, "10.0.1.0/24");
+  }
+
+  /** Rules are stored under their ids, so an address keeps its spelling there. */
+  @Test
+  void storedRuleForAnAddress_keepsItsId_andFitsTheCallerOfAReport() {
+    Target target = new Target("", "", "", "fd00::5");
+
+    assertThat(rule(target, new Action.Block()).id()).isEqualTo("r180ceff8ca35");
+    assertThat(target.fitsCaller("fd00:0:0:0:0:0:0:5 (shop) as app")).isTrue();
   }
 
   @ParameterizedTest
