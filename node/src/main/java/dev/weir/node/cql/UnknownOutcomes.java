@@ -85,9 +85,7 @@ final class UnknownOutcomes {
         && request.kind() == RequestKind.WRITE
         && !session.isPeer()
         && context.regions().isScylla()
-        && TimeoutParser.termsOf(request.frame(), context.prepared())
-            .writeType()
-            .equals(WriteType.COUNTER);
+        && TimeoutParser.mayUpdateCounter(request.frame(), context.prepared());
   }
 
   /** Whether the driver might repeat a write after a timeout that the endpoint has made. */

@@ -38,7 +38,8 @@ public final class TimeoutParser {
   /** Counts for a clause whose value this class cannot read. */
   private static final Duration UNREADABLE_CLAUSE = Duration.ofMinutes(2);
 
-  private static final Pattern INTEGER = Pattern.compile("-|[0-9]+");
+  private static final Set<String> MARKERS = Set.of("?", ":");
+  private static final Set<String> COLLECTION_STARTS = Set.of("[", "{");
   private static final Set<String> SIGNS = Set.of("+", "-");
   private static final Set<String> BEFORE_MARKER =
       Statement.words("= < > + - , : ( [ { in contains key like limit json ttl timestamp timeout");
@@ -49,7 +50,9 @@ public final class TimeoutParser {
   /** Also true for an unknown statement, because a CAS timeout promises the least. */
   private boolean conditional;
 
+  /** Also true in doubt, because a counter's update is the one that must not run twice. */
   private boolean counter;
+
   private boolean batch;
 
   private TimeoutParser(PreparedStatements prepared) {
@@ -67,6 +70,17 @@ public final class TimeoutParser {
     }
   }
 
+  /** Whether a write updates a counter, or its text leaves that open. */
+  public static boolean mayUpdateCounter(Frame write, PreparedStatements prepared) {
+    TimeoutParser parser = new TimeoutParser(prepared);
+    try {
+      var _ = parser.parse(new RequestStatements(write));
+      return parser.counter;
+    } catch (MalformedFrameException _) {
+      return false;
+    }
+  }
+
   private TimeoutTerms parse(RequestStatements request) {
     batch = request.frame().opcode() == Opcode.BATCH;
     counter = batch && request.batchType() == BatchType.COUNTER;
@@ -79,7 +93,7 @@ public final class TimeoutParser {
       List<String> tokens =
           CqlTokenizer.tokens(
               entry.map(PreparedStatements.Entry::text).orElse(part.text()), MAX_TOKENS);
-      readWriteType(tokens);
+      readWriteType(tokens, entry.isPresent());
       readClauses(
           tokens, entry.map(PreparedStatements.Entry::variables).orElse(List.of()), part.values());
     }
@@ -97,14 +111,16 @@ public final class TimeoutParser {
     return batch ? WriteType.UNLOGGED_BATCH : WriteType.SIMPLE;
   }
 
-  private void readWriteType(List<String> tokens) {
-    conditional |= tokens.isEmpty() || tokens.size() == MAX_TOKENS || tokens.contains("if");
+  private void readWriteType(List<String> tokens, boolean typesKnown) {
+    boolean unknown = tokens.isEmpty() || tokens.size() == MAX_TOKENS;
+    conditional |= unknown || tokens.contains("if");
+    counter |= unknown;
     if (tokens.size() > 1 && tokens.getFirst().equals("begin")) {
       batch = true;
       counter |= tokens.get(1).equals("counter");
     }
     for (int i = 1; i + 1 < tokens.size(); i++) {
-      counter |= addsInteger(tokens, i);
+      counter |= mayAddNumber(tokens, i, typesKnown);
     }
   }
 
@@ -151,14 +167,23 @@ public final class TimeoutParser {
     return new Term.Marker(index, name, false).valueIn(values).flatMap(CqlDurations::decode);
   }
 
-  /** Finds the sign of {@code n = n + 1} or {@code n += 1}, which only a counter accepts. */
-  private static boolean addsInteger(List<String> tokens, int i) {
+  /**
+   * Finds the sign of {@code n = n + AMOUNT} or {@code n += AMOUNT}, which only a counter or a
+   * collection accepts. A function or a marker can give either, so it counts as a number.
+   *
+   * @param typesKnown whether the database has told the markers' types, which then decide
+   */
+  private static boolean mayAddNumber(List<String> tokens, int i, boolean typesKnown) {
     if (i < 3 || !SIGNS.contains(tokens.get(i))) {
       return false;
     }
     boolean shorthand = tokens.get(i + 1).equals("=") && i + 2 < tokens.size();
-    boolean onItself = tokens.get(i - 2).equals("=") && tokens.get(i - 1).equals(tokens.get(i - 3));
+    boolean onItself =
+        tokens.get(i - 2).equals("=")
+            && CqlTokenizer.name(tokens.get(i - 1)).equals(CqlTokenizer.name(tokens.get(i - 3)));
+    String amount = tokens.get(shorthand ? i + 2 : i + 1);
     return (shorthand || onItself)
-        && INTEGER.matcher(tokens.get(shorthand ? i + 2 : i + 1)).matches();
+        && !COLLECTION_STARTS.contains(amount)
+        && !(typesKnown && MARKERS.contains(amount));
   }
 }

@@ -8,10 +8,17 @@ import com.datastax.oss.driver.api.core.type.codec.TypeCodecs;
 import com.datastax.oss.protocol.internal.Message;
 import com.datastax.oss.protocol.internal.ProtocolConstants.BatchType;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
+import com.datastax.oss.protocol.internal.ProtocolConstants.DataType;
 import com.datastax.oss.protocol.internal.request.Batch;
+import com.datastax.oss.protocol.internal.request.Execute;
 import com.datastax.oss.protocol.internal.request.Query;
 import com.datastax.oss.protocol.internal.request.query.QueryOptions;
+import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
+import com.datastax.oss.protocol.internal.response.result.Prepared;
+import com.datastax.oss.protocol.internal.response.result.RawType;
+import com.datastax.oss.protocol.internal.response.result.RowsMetadata;
 import dev.weir.node.cql.RawDriver;
+import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.TimeoutTerms;
 import java.nio.ByteBuffer;
@@ -54,6 +61,14 @@ class TimeoutParserTest {
         "INSERT INTO t (k) VALUES (1) IF NOT EXISTS | | CAS",
         "UPDATE t SET n = n + 1 WHERE k = 1 | | COUNTER",
         "UPDATE t SET n -= 2 WHERE k = 1 | | COUNTER",
+        "UPDATE t SET n = n + ? WHERE k = ? | | COUNTER",
+        "UPDATE t SET n = n - :amount WHERE k = 1 | | COUNTER",
+        "UPDATE t SET n += ? WHERE k = 1 | | COUNTER",
+        "UPDATE t SET n = n + (counter) 1 WHERE k = 1 | | COUNTER",
+        "UPDATE t SET n = n + blobAsBigint(?) WHERE k = 1 | | COUNTER",
+        "UPDATE t SET \"n\" = N + 1 WHERE k = 1 | | COUNTER",
+        "UPDATE t SET s = s - {?}, l = ? + l WHERE k = 1 | | SIMPLE",
+        "BEGIN UNLOGGED BATCH UPDATE t SET n = n + ? WHERE k = 1 APPLY BATCH | | COUNTER",
         "BEGIN BATCH DELETE FROM t WHERE k = 1 APPLY BATCH | | UNLOGGED_BATCH",
         "BEGIN UNLOGGED BATCH DELETE FROM t WHERE k = 1 APPLY BATCH | | UNLOGGED_BATCH",
         "BEGIN BATCH DELETE FROM t WHERE k = 1 IF EXISTS APPLY BATCH | | CAS",
@@ -69,6 +84,25 @@ class TimeoutParserTest {
   void text_tellsTheClauseAndTheWriteType(String text, Duration clause, String writeType) {
     assertThat(termsOf(new Query(text)))
         .isEqualTo(new TimeoutTerms(Optional.ofNullable(clause), writeType));
+  }
+
+  @Test
+  void preparedStatement_updatesACounter_ifItsTypesSaySo_orItIsUnknown() {
+    var prepared = new PreparedStatements(16 << 20, () -> {});
+    byte[] id = new byte[16];
+    Frame write = MessageCodec.encode(4, new Execute(id, QueryOptions.DEFAULT));
+    assertThat(TimeoutParser.mayUpdateCounter(write, prepared)).isTrue();
+
+    RawType counter = RawType.PRIMITIVES.get(DataType.COUNTER);
+    for (RawType type :
+        List.of(counter, new RawType.RawSet(RawType.PRIMITIVES.get(DataType.INT)))) {
+      var variables =
+          new RowsMetadata(List.of(new ColumnSpec("k", "t", "n", 0, type)), null, null, null);
+      var answer = new Prepared(id, null, variables, new RowsMetadata(0, null, null, null));
+      prepared.add("UPDATE t SET n = n + ? WHERE k = 1", "k", answer);
+
+      assertThat(TimeoutParser.mayUpdateCounter(write, prepared)).isEqualTo(type.equals(counter));
+    }
   }
 
   @Test
