@@ -101,7 +101,8 @@ final class FailoverStatement<T> {
 
     boolean isRevoked() {
       return modeLease != null
-          && (modeLease.isRevoked() || (modeLease.hasLapsed() && writesRemotely()));
+          && (modeLease.isRevoked()
+              || (modeLease.hasLapsed() && (writesRemotely() || !work.mayFallBack())));
     }
 
     boolean writesRemotely() {
@@ -109,7 +110,8 @@ final class FailoverStatement<T> {
     }
 
     Notice notice() {
-      return modeLease != null && modeLease.hasLapsed() ? Notice.FALLBACK : route.notice();
+      boolean lapsed = modeLease != null && work.mayFallBack() && modeLease.hasLapsed();
+      return lapsed ? Notice.FALLBACK : route.notice();
     }
 
     @Override
@@ -250,7 +252,7 @@ final class FailoverStatement<T> {
 
     boolean fallsBack =
         attempt.route.eachQuorum()
-            && shared.decision().allowsFallbacks()
+            && shared.routes().allowsFallbacks(work)
             && work.isIdempotent()
             && isTimeout(error);
     if ((!isRegionsFault(outcome) && !fallsBack)
@@ -369,6 +371,10 @@ final class FailoverStatement<T> {
   }
 
   private @Nullable Route best(ModeLease modeLease) {
+    if (!work.mayFallBack() && modeLease.hasLapsed()) {
+      // Every answer under this lease would need the fallback mark.
+      return null;
+    }
     for (Route route : shared.routes().of(work, modeLease)) {
       if (!failed.contains(route)) {
         return route;

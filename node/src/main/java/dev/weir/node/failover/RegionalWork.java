@@ -55,6 +55,12 @@ public interface RegionalWork<T> extends Work<T> {
   T markIncomplete(T answer, Region servedBy);
 
   /**
+   * False if its level promises something and its answer cannot carry the fallback mark. It then
+   * fails where another statement would get a marked answer.
+   */
+  boolean mayFallBack();
+
+  /**
    * Adds the fallback mark, which tells the driver that the answer may miss its consistency level's
    * guarantee.
    */

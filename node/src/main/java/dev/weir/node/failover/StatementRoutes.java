@@ -73,6 +73,10 @@ final class StatementRoutes {
     return work.reach() != Reach.ANY_REPLICA && work.reach() != Reach.ANY_COORDINATOR;
   }
 
+  boolean allowsFallbacks(RegionalWork<?> work) {
+    return decision.allowsFallbacks() && work.mayFallBack();
+  }
+
   /** Whether failover concerns the statement at all. */
   boolean mayLeave(RegionalWork<?> work) {
     return remotes.stream()
@@ -124,7 +128,7 @@ final class StatementRoutes {
    */
   private List<Route> withFallbacks(
       List<Route> regular, RegionalWork<?> work, ModeLease modeLease) {
-    if (!decision.allowsFallbacks()) {
+    if (!allowsFallbacks(work)) {
       return regular;
     }
     List<Route> routes = new ArrayList<>(regular);
@@ -177,11 +181,11 @@ final class StatementRoutes {
     }
     var fallback = new Route(localRegion, false, Notice.FALLBACK);
     if (modeLease.routingMode() == RoutingMode.FALLBACK) {
-      return List.of(fallback);
+      return work.mayFallBack() ? List.of(fallback) : List.of();
     }
     var regular =
         new Route(localRegion, modeLease.routingMode() != RoutingMode.HOME, localNotice(modeLease));
-    return regular.eachQuorum() && mayFallBackToLocal(modeLease)
+    return regular.eachQuorum() && work.mayFallBack() && mayFallBackToLocal(modeLease)
         ? List.of(regular, fallback)
         : List.of(regular);
   }

@@ -146,6 +146,10 @@ final class FailoverFixture implements FailoverEvents, RegionDecision {
   LongSupplier slowMillis = () -> 900;
   int away;
   boolean auto;
+
+  /** False for statements of CQL protocol version 3. */
+  boolean marksFit = true;
+
   boolean replicated = true;
   boolean lost;
   boolean leaves;

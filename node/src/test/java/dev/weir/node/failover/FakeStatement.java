@@ -76,6 +76,11 @@ final class FakeStatement implements RegionalWork<String> {
   }
 
   @Override
+  public boolean mayFallBack() {
+    return node.marksFit;
+  }
+
+  @Override
   public String markFallback(String answer, Region servedBy) {
     return "marked by " + servedBy;
   }

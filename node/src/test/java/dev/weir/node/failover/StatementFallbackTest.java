@@ -93,6 +93,52 @@ class StatementFallbackTest {
     assertThat(refusedEverywhere(Kind.READ).routes).containsExactly("eu each-quorum", "us");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {
+        "HOME; ROUTING_MODE; READ; [eu]",
+        "WAITING; ROUTING_MODE; READ; []",
+        "FALLBACK; ROUTING_MODE; READ; []",
+        "FALLBACK; ROUTING_MODE; INSERT; []",
+        "FALLBACK; LWT; COUNTER; []",
+        "AWAY; ROUTING_MODE; INSERT; [us]",
+        "BOTH; ROUTING_MODE; READ; [eu each-quorum]",
+        "BOTH; LWT; READ; [eu each-quorum]"
+      })
+  void statementThatCannotBeMarked_takesNoFallback(
+      RoutingMode mode, Reach reach, Kind kind, String routes) {
+    begin(mode);
+    node.marksFit = false;
+    FakeStatement statement = new FakeStatement(node, reach, kind);
+    for (int failed = 0; failed < statement.routes.size(); failed++) {
+      statement.fail(ErrorCode.DRAINING);
+    }
+    node.pass(10_100);
+
+    assertThat(statement.routes).hasToString(routes);
+    assertThat(statement.outcome).isCompletedExceptionally();
+  }
+
+  @Test
+  void answerAfterTheLease_thatCannotBeMarked_isReadAgainUnderTheNextLease() {
+    begin(RoutingMode.HOME);
+    node.marksFit = false;
+    FakeStatement statement = start(Kind.READ);
+    leased = false;
+    statement.answer();
+    node.pass(500);
+    assertThat(statement.outcome).isNotDone();
+    assertThat(statement.routes).containsExactly("eu");
+
+    leased = true;
+    begin(RoutingMode.HOME);
+    node.pass(100);
+    statement.answer();
+
+    assertThat(statement.outcome).isCompletedWithValue("rows");
+  }
+
   private FakeStatement refusedEverywhere(Kind kind) {
     FakeStatement statement = start(kind);
     for (int failed = 0; failed < statement.routes.size(); failed++) {

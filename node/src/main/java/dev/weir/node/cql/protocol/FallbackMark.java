@@ -10,8 +10,7 @@ import java.util.Optional;
  * unreachable. The mark is an entry of the custom payload, because drivers log every warning.
  *
  * <p>An answer with warnings gets the mark as a warning instead. Java drivers with native-protocol
- * 1.5.1 cannot decode an answer that has both. CQL protocol version 3 has neither, so its answers
- * stay unmarked.
+ * 1.5.1 cannot decode an answer that has both. CQL protocol version 3 has neither.
  */
 public final class FallbackMark {
 
@@ -23,8 +22,13 @@ public final class FallbackMark {
 
   private FallbackMark() {}
 
+  /** Whether this frame's protocol version can carry the mark. */
+  public static boolean fits(Frame frame) {
+    return frame.version() != Frame.LOWEST_VERSION;
+  }
+
   public static Frame add(Frame answer, String region) {
-    if (answer.hasWarnings() || answer.hasPayload() || answer.version() == Frame.LOWEST_VERSION) {
+    if (answer.hasWarnings() || answer.hasPayload() || !fits(answer)) {
       return withWarning(answer, region);
     }
     int start = answer.message().position();

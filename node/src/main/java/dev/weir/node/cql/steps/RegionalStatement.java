@@ -207,6 +207,17 @@ public final class RegionalStatement extends CqlWork implements RegionalWork<Fra
   }
 
   @Override
+  public boolean mayFallBack() {
+    return FallbackMark.fits(request.frame()) || !hasLocalGuarantee();
+  }
+
+  /** LOCAL_ONE may miss writes anyway, and the other levels mean the same in every region. */
+  private boolean hasLocalGuarantee() {
+    return reach == Reach.LWT
+        || (reach == Reach.ROUTING_MODE && request.consistency() == ConsistencyLevel.LOCAL_QUORUM);
+  }
+
+  @Override
   public Frame markFallback(Frame answer, Region servedBy) {
     return answer.resultKind() == Frame.NONE ? answer : FallbackMark.add(answer, servedBy.name());
   }
