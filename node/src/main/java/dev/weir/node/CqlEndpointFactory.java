@@ -13,13 +13,13 @@ import dev.weir.node.cql.upstream.Database;
 import dev.weir.node.cql.upstream.OtherRegions;
 import dev.weir.node.cql.upstream.PeerPools;
 import dev.weir.node.failover.RemoteRegionConfig;
+import dev.weir.node.failover.bridge.EndpointReport;
 import dev.weir.node.failover.bridge.RegionBridge;
 import dev.weir.node.failover.bridge.RegionDigest;
 import dev.weir.node.failover.decision.CqlClaimTable;
 import dev.weir.node.failover.decision.CqlJournalTable;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.metrics.Metric;
-import dev.weir.node.foundation.requests.RetryBudget;
 import dev.weir.node.operations.DecisionOperations;
 import dev.weir.node.ownership.OwnershipStatus;
 import dev.weir.node.store.NodeStore;
@@ -64,14 +64,7 @@ public record CqlEndpointFactory(
     StoreConnection connection = store.connection();
     String datacenter = connection.localDatacenter();
     var ring = new DriverRing(() -> store.topology().map(DatabaseTopology::session), datacenter);
-    Database database =
-        database(
-            connection,
-            datacenter,
-            () -> store.topology().map(DatabaseTopology::nodes).orElse(List.of()),
-            core.budget(),
-            ring,
-            config.rack());
+    Database database = database(store, connection, ring);
     return Optional.of(
         create(
             database,
@@ -161,22 +154,20 @@ public record CqlEndpointFactory(
     }
   }
 
-  private static Database database(
-      StoreConnection connection,
-      String datacenter,
-      Supplier<List<DatabaseNode>> nodes,
-      RetryBudget retries,
-      Ring ring,
-      Optional<String> rack) {
-    rack.ifPresent(own -> checkRack(own, datacenter, nodes.get()));
+  private Database database(NodeStore store, StoreConnection connection, Ring ring) {
+    String datacenter = connection.localDatacenter();
+    Supplier<List<DatabaseNode>> nodes =
+        () -> store.topology().map(DatabaseTopology::nodes).orElse(List.of());
+    config.rack().ifPresent(own -> checkRack(own, datacenter, nodes.get()));
     return new Database(
         datacenter,
         () -> databaseNodes(nodes.get()),
         connection.tls().map(tls -> tls::engine),
         connection.tls().flatMap(tls -> tls.tls().expiry()).isPresent(),
-        retries,
+        core.budget(),
         ring,
-        rack);
+        config.rack(),
+        () -> store.topology().map(DatabaseTopology::known));
   }
 
   private static void checkRack(String rack, String datacenter, List<DatabaseNode> nodes) {
@@ -205,10 +196,22 @@ public record CqlEndpointFactory(
         .toList();
   }
 
+  /**
+   * Returns the other members with an endpoint to this node's database. An absent member is left
+   * out if a member with another database has taken its address.
+   */
   private Stream<OwnershipStatus.MemberStatus> otherEndpoints() {
-    return core.membership().status().members().stream()
+    List<OwnershipStatus.MemberStatus> members = core.membership().status().members();
+    List<Optional<NodeAddress>> taken =
+        members.stream()
+            .filter(each -> each.present() && each.foreign().isPresent())
+            .map(OwnershipStatus.MemberStatus::cql)
+            .toList();
+    return members.stream()
         .filter(each ->
-            each.cql().isPresent() && !each.member().node().equals(config.identity().node()));
+            each.cql().isPresent() && !each.member().node().equals(config.identity().node()))
+        .filter(
+            each -> each.foreign().isEmpty() && (each.present() || !taken.contains(each.cql())));
   }
 
   private List<CqlMember> others(String datacenter) {
@@ -252,8 +255,13 @@ public record CqlEndpointFactory(
         status.rack());
   }
 
-  private static List<CqlMember> remote(Optional<RegionBridge> bridge) {
+  private boolean servesThisCluster(EndpointReport remote) {
+    return core.membership().database().sharesClusterWith(remote.database());
+  }
+
+  private List<CqlMember> remote(Optional<RegionBridge> bridge) {
     return bridge.map(RegionBridge::remoteEndpoints).orElse(List.of()).stream()
+        .filter(this::servesThisCluster)
         .map(each ->
             new CqlMember(
                 each.node().name(),
@@ -264,12 +272,12 @@ public record CqlEndpointFactory(
         .toList();
   }
 
-  private static List<Database.Node> endpointsOf(Region region, Optional<RegionBridge> bridge) {
+  private List<Database.Node> endpointsOf(Region region, Optional<RegionBridge> bridge) {
     return bridge.stream()
         .flatMap(some -> some.remoteRegions().all().stream())
         .filter(status -> status.region().equals(region))
         .flatMap(status -> status.digest().stream())
-        .flatMap(CqlEndpointFactory::endpointsIn)
+        .flatMap(this::endpointsIn)
         .toList();
   }
 
@@ -277,10 +285,11 @@ public record CqlEndpointFactory(
    * Returns a region's endpoints, except those on another host's loopback address, which would lead
    * to this host.
    */
-  private static Stream<Database.Node> endpointsIn(RegionDigest digest) {
+  private Stream<Database.Node> endpointsIn(RegionDigest digest) {
     Map<NodeId, String> hosts = new HashMap<>();
     digest.nodes().forEach(node -> hosts.put(node.node(), node.address().host()));
     return digest.endpoints().stream()
+        .filter(this::servesThisCluster)
         .map(each ->
             PeerPools.node(
                 each.node(),

@@ -18,6 +18,7 @@ import dev.weir.node.store.driver.CqlExecutor;
 import dev.weir.node.store.driver.CqlSessions;
 import dev.weir.node.store.driver.DatabaseTopology;
 import dev.weir.node.store.driver.DriverResources;
+import dev.weir.node.store.driver.KnownDatabase;
 import dev.weir.node.store.driver.StoreConnection;
 import dev.weir.topology.NodeAddress;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -214,7 +215,11 @@ final class DatabaseWait implements AutoCloseable {
   }
 
   private DriverResources resources(MeterRegistry metrics) {
-    return new DriverResources(loops.lent(), metrics, ground.random(), config.cql().isPresent());
+    // Only a session that has come into use binds the node to its database.
+    KnownDatabase known =
+        store.topology().map(DatabaseTopology::known).orElseGet(KnownDatabase::new);
+    return new DriverResources(
+        loops.lent(), metrics, ground.random(), config.cql().isPresent(), known);
   }
 
   private void open() {

@@ -19,6 +19,7 @@ import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.membership.LocalNodeReporter;
 import dev.weir.node.operations.CqlViewMapper;
+import dev.weir.node.operations.DatabaseOperations;
 import dev.weir.node.operations.FailoverViewMapper;
 import dev.weir.node.operations.NodeStatusSampler;
 import dev.weir.node.operations.RegionOperations;
@@ -158,7 +159,7 @@ public final class Node implements AutoCloseable {
     NodeStore store = wait.store();
     admin.starting("joining the region's nodes");
     NodePlatform platform = platform(store);
-    NodeCore core = started.add(NodeCore.start(config, platform));
+    NodeCore core = startCore(admin, platform, store);
 
     var diagnostics =
         new RequestDiagnostics(config, core.observers(), core.activity(), ground.wall(), registry);
@@ -205,6 +206,17 @@ public final class Node implements AutoCloseable {
     started.add(() -> announceRestart(core));
     started.add(wait.keepTrying());
     logStart(store.connection().localDatacenter());
+  }
+
+  /** The core knows its database before it announces itself to the region. */
+  private NodeCore startCore(AdminServer admin, NodePlatform platform, NodeStore store) {
+    NodeCore core = started.add(NodeCore.start(config, platform));
+    var database = new DatabaseOperations(config.identity().node(), store, core.membership());
+    database.serve(admin);
+    if (config.hasPeers()) {
+      started.add(database.startPublishing());
+    }
+    return core;
   }
 
   private ProtocolServer startServer(

@@ -63,7 +63,11 @@ final class NodeAdvice {
     this.findings =
         new NodeFindings(
             () ->
-                Stream.of(database(store).stream(), certificate().stream(), decision())
+                Stream.of(
+                        foreign(store),
+                        database(store).stream(),
+                        certificate().stream(),
+                        decision())
                     .flatMap(each -> each)
                     .toList(),
             List.of(
@@ -88,6 +92,13 @@ final class NodeAdvice {
             .map(NodeOperations::reachable)
             .orElse(config.adminListen());
     return new Reporter(config.identity().node(), config.identity().region(), admin);
+  }
+
+  private Stream<Advice> foreign(NodeStore store) {
+    return Stream.concat(
+        store.topology().flatMap(DatabaseTopology::foreignNode).stream()
+            .map(node -> HealthFindings.foreignNode(reporter(), node)),
+        HealthFindings.foreignMembers(reporter(), core.ownership()).stream());
   }
 
   private Optional<Advice> database(NodeStore store) {

@@ -118,7 +118,8 @@ final class NodeOperations implements AdminOperations {
         member.present(),
         isCoordinator(member, status),
         member.owned(),
-        member.standby());
+        member.standby(),
+        member.foreign());
   }
 
   /**

@@ -77,7 +77,10 @@ final class NodeReadiness {
     String connected =
         nodes
             + " nodes of the data centre connected"
-            + shortage.map(what -> "; " + what).orElse("");
+            + shortage
+                .or(() -> NodeStatusSampler.foreignNode(store))
+                .map(what -> "; " + what)
+                .orElse("");
     if (nodes > 0 && shortage.isEmpty()) {
       return new ReadinessCheck("database", true, connected);
     }

@@ -63,6 +63,7 @@ final class CommandAnswers {
       region declare-lost us --yes-i-am-sure
       region declare-back us
       region restore nowhere
+      database accept 00000000-0000-0000-0000-000000000001
       storage status
       storage downgrade
       copy status

@@ -102,7 +102,11 @@ class CommandsTest {
           new Seal(
               "2027-01-01, proxy",
               1322,
-              "d7b885e694d00f4a8ac77277bb7cc9b7f5ef9c38bb127c7d45d6929935d41af9"));
+              "d7b885e694d00f4a8ac77277bb7cc9b7f5ef9c38bb127c7d45d6929935d41af9"),
+          new Seal(
+              "2027-01-03, database",
+              1346,
+              "859484c03a4028b426f59a91f3abe066a27353efee1ac578817986c130970dcc"));
 
   private final Set<String> lines = new LinkedHashSet<>();
 

@@ -58,6 +58,8 @@ final class HttpAnswers implements AutoCloseable {
       POST /regions/us/declare-lost?sure
       POST /regions/us/declare-back
       POST /regions/nowhere/restore
+      POST /database/accept
+      POST /database/accept?host=00000000-0000-0000-0000-000000000001
       GET /storage
       GET /storage/upgrade
       POST /storage/upgrade?nonsense

@@ -88,7 +88,11 @@ class RunningNodesIT {
           new Seal(
               "2027-01-01, proxy",
               708,
-              "2d1b39b3efa1153e22f5262604612a5154ee99c607d340574f95f8f32b7582ef"));
+              "2d1b39b3efa1153e22f5262604612a5154ee99c607d340574f95f8f32b7582ef"),
+          new Seal(
+              "2027-01-03, database",
+              711,
+              "ab917f7fd58463fc3a1b626ba7164f2355d5d674a1da76ebd0d14c41d6cc2b2f"));
   private static final ReleasedList ROUTES =
       ReleasedList.named(
           "http.txt",
@@ -145,7 +149,11 @@ class RunningNodesIT {
           new Seal(
               "2027-01-01, proxy",
               677,
-              "bc02be4aa3a654af31cbb91e697df853d9ae780726e870851d48669cce6d7325"));
+              "bc02be4aa3a654af31cbb91e697df853d9ae780726e870851d48669cce6d7325"),
+          new Seal(
+              "2027-01-03, database",
+              685,
+              "7f9beefcb06a3614fe19a80c73ca46319378f23554e792068f6c51c1406120f9"));
   private static final ReleasedList METRICS =
       ReleasedList.named(
           "metrics.txt",

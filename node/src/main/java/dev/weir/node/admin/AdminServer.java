@@ -54,7 +54,7 @@ public final class AdminServer implements AutoCloseable {
           + " /held, /cql, /cql/statements, /cql/statements/totals, /cql/rules,"
           + " /regions, /advice, /storage, /copy,"
           + " or POST to /drain, /drain?undo, /storage/upgrade|downgrade, /cql/rules/add|remove,"
-          + " /copy/plan|start|pause|stop|compare|turn|finish,"
+          + " /copy/plan|start|pause|stop|compare|turn|finish, /database/accept?host=ID,"
           + " /regions/REGION/evacuate|restore|declare-lost|declare-back|forget\n";
 
   private final PrometheusMeterRegistry registry;

@@ -1,5 +1,7 @@
 package dev.weir.node.admin;
 
+import java.util.Optional;
+
 /**
  * One Weir node of the region. Its ranges are hash ranges of chat channels, whose requests meet at
  * the owner so that they can coalesce.
@@ -12,6 +14,8 @@ package dev.weir.node.admin;
  * @param coordinator whether it assigns the ranges to the members
  * @param owned the number of ranges that it owns
  * @param standby the number of ranges for which it is the standby
+ * @param foreign describes the database or data centre that it serves, if the reporting node serves
+ *     another
  */
 public record MemberView(
     String node,
@@ -22,8 +26,33 @@ public record MemberView(
     boolean present,
     boolean coordinator,
     int owned,
-    int standby) {
+    int standby,
+    Optional<String> foreign) {
 
   public static final String SERVING = "serving";
   public static final String DRAINING = "draining";
+
+  /** Describes a member that serves the reporting node's database. */
+  public MemberView(
+      String node,
+      String address,
+      String admin,
+      int weight,
+      String phase,
+      boolean present,
+      boolean coordinator,
+      int owned,
+      int standby) {
+    this(
+        node,
+        address,
+        admin,
+        weight,
+        phase,
+        present,
+        coordinator,
+        owned,
+        standby,
+        Optional.empty());
+  }
 }

@@ -72,7 +72,8 @@ public record LocalNodeReporter(
                 self,
                 datacenter,
                 new InetSocketAddress(cql.host(), cql.port()),
-                config.rack().orElse("")));
+                config.rack().orElse(""),
+                membership.database()));
   }
 
   @Override

@@ -12,6 +12,7 @@ import dev.weir.node.ownership.MemberPhase;
 import dev.weir.node.ownership.Ownership;
 import dev.weir.node.ownership.OwnershipStatus;
 import dev.weir.node.server.ConnectionAcceptor;
+import dev.weir.node.store.driver.DatabaseIdentity;
 import dev.weir.topology.Member;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;
@@ -98,6 +99,19 @@ public final class Membership implements AutoCloseable {
     ownership.setCqlEndpoint(address, rack, failover);
   }
 
+  /**
+   * Tells the region which database this node serves. Call it before {@link #announce}, and again
+   * as database nodes come and go. One thread only.
+   */
+  public void setDatabase(DatabaseIdentity database) {
+    ownership.setDatabase(database);
+  }
+
+  /** Returns the database that this node serves. */
+  public DatabaseIdentity database() {
+    return ownership.database();
+  }
+
   /** Starts or undoes a drain that an operator requested. */
   public synchronized void drain(boolean away) {
     drainRequested = away;
@@ -133,6 +147,7 @@ public final class Membership implements AutoCloseable {
     List<NodeId> others =
         status().members().stream()
             .filter(member -> member.present() && member.phase() == MemberPhase.SERVING)
+            .filter(member -> member.foreign().isEmpty())
             .map(member -> member.member().node())
             .filter(node -> !node.equals(self))
             .toList();

@@ -36,6 +36,7 @@ public final class NodeStatusSampler implements AutoCloseable {
   public RegionView.Database database() {
     DatabaseHealth health = breaker.get();
     return problem(store)
+        .or(() -> foreignNode(store))
         .map(problem -> new RegionView.Database(false, problem))
         .orElseGet(() -> new RegionView.Database(health.healthy(), health.detail()));
   }
@@ -43,8 +44,14 @@ public final class NodeStatusSampler implements AutoCloseable {
   /** Describes why the store cannot use the local database, whatever the breaker says. */
   public static Optional<String> problem(NodeStore store) {
     return store.topology().map(DatabaseTopology::answeringNodes).orElse(0L) == 0
-        ? Optional.of("no database node is connected")
+        ? Optional.of(
+            "no database node is connected" + foreignNode(store).map(why -> "; " + why).orElse(""))
         : ownProblem(store);
+  }
+
+  /** Describes a server of another cluster that the node refuses. */
+  public static Optional<String> foreignNode(NodeStore store) {
+    return store.topology().flatMap(DatabaseTopology::foreignNode).map(Object::toString);
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.weir.node.ownership;
 import dev.weir.client.protocol.Codec;
 import dev.weir.client.protocol.Reply;
 import dev.weir.client.protocol.ResponseFrame;
+import dev.weir.node.store.driver.DatabaseIdentity;
 import dev.weir.topology.Epoch;
 import dev.weir.topology.Member;
 import dev.weir.topology.NodeAddress;
@@ -70,6 +71,7 @@ final class MapCodec {
       }
       out.writeUTF(record.rack());
       out.writeUTF(record.failover());
+      record.database().writeTo(out);
     } catch (IOException e) {
       throw new UncheckedIOException("writing to memory failed", e);
     }
@@ -93,8 +95,10 @@ final class MapCodec {
           in.available() > 0 && in.readBoolean() ? Optional.of(address(in)) : Optional.empty();
       String rack = in.available() > 0 ? in.readUTF() : "";
       String failover = in.available() > 0 ? in.readUTF() : "";
+      DatabaseIdentity database =
+          in.available() > 0 ? DatabaseIdentity.readFrom(in) : DatabaseIdentity.UNKNOWN;
       return new MemberRecord(
-          incarnation, member, admin, weight, phase, seen, cutOff, cql, rack, failover);
+          incarnation, member, admin, weight, phase, seen, cutOff, cql, rack, failover, database);
     } catch (IOException e) {
       throw new UncheckedIOException("a member record in the map is truncated", e);
     }

@@ -1,5 +1,6 @@
 package dev.weir.node.ownership;
 
+import dev.weir.node.store.driver.DatabaseIdentity;
 import dev.weir.topology.Epoch;
 import dev.weir.topology.Member;
 import dev.weir.topology.NodeAddress;
@@ -18,6 +19,7 @@ import java.util.UUID;
  * @param cql the IP address and port of its CQL endpoint, if it has one
  * @param rack that of its CQL endpoint; empty if it names none
  * @param failover its {@code cql.failover}; empty from an older node
+ * @param database the one that it serves; unknown from an older node
  */
 public record MemberRecord(
     UUID incarnation,
@@ -29,7 +31,8 @@ public record MemberRecord(
     boolean cutOff,
     Optional<NodeAddress> cql,
     String rack,
-    String failover) {
+    String failover,
+    DatabaseIdentity database) {
 
   /** Creates the record of a node that reaches the database and has no CQL endpoint. */
   public MemberRecord(
@@ -39,22 +42,43 @@ public record MemberRecord(
       int weight,
       MemberPhase phase,
       Optional<Epoch> seen) {
-    this(incarnation, member, admin, weight, phase, seen, false, Optional.empty(), "", "");
+    this(
+        incarnation,
+        member,
+        admin,
+        weight,
+        phase,
+        seen,
+        false,
+        Optional.empty(),
+        "",
+        "",
+        DatabaseIdentity.UNKNOWN);
   }
 
   MemberRecord withPhase(MemberPhase next) {
     return new MemberRecord(
-        incarnation, member, admin, weight, next, seen, cutOff, cql, rack, failover);
+        incarnation, member, admin, weight, next, seen, cutOff, cql, rack, failover, database);
   }
 
   MemberRecord withSeenEpoch(Epoch epoch) {
     return new MemberRecord(
-        incarnation, member, admin, weight, phase, Optional.of(epoch), cutOff, cql, rack, failover);
+        incarnation,
+        member,
+        admin,
+        weight,
+        phase,
+        Optional.of(epoch),
+        cutOff,
+        cql,
+        rack,
+        failover,
+        database);
   }
 
   MemberRecord cutOff(boolean now) {
     return new MemberRecord(
-        incarnation, member, admin, weight, phase, seen, now, cql, rack, failover);
+        incarnation, member, admin, weight, phase, seen, now, cql, rack, failover, database);
   }
 
   MemberRecord withCql(NodeAddress address, String inRack, String mode) {
@@ -68,6 +92,12 @@ public record MemberRecord(
         cutOff,
         Optional.of(address),
         inRack,
-        mode);
+        mode,
+        database);
+  }
+
+  MemberRecord withDatabase(DatabaseIdentity served) {
+    return new MemberRecord(
+        incarnation, member, admin, weight, phase, seen, cutOff, cql, rack, failover, served);
   }
 }

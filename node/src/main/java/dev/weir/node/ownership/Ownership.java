@@ -2,6 +2,7 @@ package dev.weir.node.ownership;
 
 import dev.weir.messages.Ticker;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
+import dev.weir.node.store.driver.DatabaseIdentity;
 import dev.weir.topology.Member;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;
@@ -60,6 +61,7 @@ public final class Ownership implements AutoCloseable {
   private volatile Optional<NodeAddress> cql = Optional.empty();
   private volatile String rack = "";
   private volatile String failover = "";
+  private volatile DatabaseIdentity database = DatabaseIdentity.UNKNOWN;
   private volatile Consumer<RangeTable> listener = adopted -> {};
   private volatile Runnable statusListener = () -> {};
 
@@ -133,13 +135,28 @@ public final class Ownership implements AutoCloseable {
    * @param adopted gets each new table before it takes effect; must not block
    */
   public void announce(Member member, NodeAddress admin, Consumer<RangeTable> adopted) {
-    listener = adopted;
     MemberRecord record =
         new MemberRecord(
             map.incarnation(), member, admin, weight, MemberPhase.SERVING, Optional.empty());
-    submit(
-        new OwnershipEvent.RecordChanged(
-            cql.map(address -> record.withCql(address, rack, failover)).orElse(record)));
+    MemberRecord own = cql.map(address -> record.withCql(address, rack, failover)).orElse(record);
+    run(() -> {
+      // In one task, so that the listener never gets a table with a foreign member.
+      listener = adopted;
+      handle(new OwnershipEvent.RecordChanged(own.withDatabase(database)));
+    });
+  }
+
+  /** Tells the region which database this node serves. One thread only. */
+  public void setDatabase(DatabaseIdentity served) {
+    if (!served.equals(database)) {
+      database = served;
+      change(record -> record.withDatabase(served));
+    }
+  }
+
+  /** Returns the database that this node serves. */
+  public DatabaseIdentity database() {
+    return database;
   }
 
   /**
@@ -231,10 +248,6 @@ public final class Ownership implements AutoCloseable {
     }
   }
 
-  private void submit(OwnershipEvent event) {
-    run(() -> handle(event));
-  }
-
   private void run(Runnable task) {
     try {
       thread.execute(task);
@@ -270,8 +283,21 @@ public final class Ownership implements AutoCloseable {
     }
     OwnershipStatus latest = OwnershipStatus.of(machine, rangeCounts);
     if (!latest.equals(status)) {
+      latest.members().forEach(this::logIfForeign);
       status = latest;
       statusListener.run();
+    }
+  }
+
+  private void logIfForeign(OwnershipStatus.MemberStatus member) {
+    NodeId node = member.member().node();
+    Optional<String> logged = status.member(node).flatMap(OwnershipStatus.MemberStatus::foreign);
+    if (member.foreign().isPresent() && !member.foreign().equals(logged)) {
+      log.warn(
+          "{} serves {}, so this node sends it no statement and lists it to no driver; see weir"
+              + " advise",
+          node,
+          member.foreign().orElseThrow());
     }
   }
 

@@ -32,6 +32,11 @@ import org.jspecify.annotations.Nullable;
  * it has seen. A node whose table is newer than the map's publishes that epoch in its record. In a
  * network partition a minority keeps its table, while equal halves each plan their own. After the
  * merge, the coordinator starts from the table with the most present owners.
+ *
+ * <p>A member is <i>foreign</i> to a node that serves another database or data centre. The
+ * coordinator gives the members that are foreign to it no range. A node does not use a table with a
+ * foreign member, and serves all ranges itself. So no request crosses between two databases, and no
+ * node has to know which of them is the right one.
  */
 final class OwnershipMachine {
 
@@ -66,6 +71,10 @@ final class OwnershipMachine {
 
   private Optional<MemberRecord> own = Optional.empty();
   private Optional<RangeTable> adopted = Optional.empty();
+
+  /** The adopted table, or a table of this node alone with the same epoch. */
+  private Optional<RangeTable> inUse = Optional.empty();
+
   private Optional<RangeTable> inMap = Optional.empty();
 
   /** The table in use when views merged; kept until the next table is published. */
@@ -74,6 +83,7 @@ final class OwnershipMachine {
   /** The inputs of the last plan, if it changed nothing. Saves planning them again. */
   private @Nullable PlanInputs settled;
 
+  private boolean adoptedWithForeignMember;
   private boolean merging;
 
   /** Whether the region has just started, so that ranges move without delay or limit. */
@@ -123,6 +133,7 @@ final class OwnershipMachine {
           .map(OwnershipEffect.RemoveRecord::new)
           .forEach(effects::add);
     }
+    adopted.ifPresent(this::followForeignMembers);
     repeat(nowNanos);
     return List.copyOf(effects);
   }
@@ -199,12 +210,12 @@ final class OwnershipMachine {
   }
 
   private void publishSeenEpoch() {
-    if (own.isPresent() && adopted.isPresent()) {
-      MemberRecord updated = own.get().withSeenEpoch(adopted.get().epoch());
-      if (!own.get().equals(updated)) {
-        record(updated);
-      }
-    }
+    adopted.map(RangeTable::epoch).ifPresent(this::publishSeen);
+  }
+
+  private void publishSeen(Epoch epoch) {
+    own.filter(record -> !record.seen().equals(Optional.of(epoch)))
+        .ifPresent(record -> record(record.withSeenEpoch(epoch)));
   }
 
   private boolean isMapBehind() {
@@ -218,11 +229,50 @@ final class OwnershipMachine {
 
   private void adopt(RangeTable table) {
     adopted = Optional.of(table);
-    effects.add(new OwnershipEffect.Adopt(table));
+    adoptedWithForeignMember = hasForeignMember(table);
+    use(table);
+  }
+
+  /**
+   * Handles a member of the table that has become foreign, or has stopped being so. Clients take
+   * only a table with a new epoch, so this node makes the coordinator plan one by claiming the
+   * next.
+   */
+  private void followForeignMembers(RangeTable table) {
+    if (hasForeignMember(table) != adoptedWithForeignMember) {
+      inUse.filter(this::hasForeignMember).ifPresent(this::use);
+      publishSeen(new Epoch(table.epoch().number() + 1, node));
+    }
+  }
+
+  private void use(RangeTable table) {
+    RangeTable usable =
+        hasForeignMember(table)
+            ? RangeTable.ofOne(
+                table.region(), table.epoch(), own.orElseThrow().member(), table.ranges())
+            : table;
+    inUse = Optional.of(usable);
+    effects.add(new OwnershipEffect.Adopt(usable));
+  }
+
+  private boolean hasForeignMember(RangeTable table) {
+    return table.members().stream().anyMatch(this::isForeign);
+  }
+
+  private boolean isForeign(Member member) {
+    return difference(member.node()).isPresent();
+  }
+
+  /** Describes what a foreign member serves. No member is foreign until this node is announced. */
+  Optional<String> difference(NodeId other) {
+    return own.filter(_ -> !other.equals(node))
+        .flatMap(mine ->
+            roster.record(other).flatMap(record -> mine.database().difference(record.database())));
   }
 
   private void plan(long nowNanos) {
     List<Candidate> candidates = roster.candidates(nowNanos);
+    candidates.removeIf(candidate -> isForeign(candidate.member()));
     boolean waits = planFromNanos.isPresent() && nowNanos - planFromNanos.getAsLong() < 0;
     boolean mayPlan = adopted.isEmpty() || roster.mayPlan(nowNanos);
     if (candidates.isEmpty() || waits || !mayPlan) {
@@ -333,7 +383,12 @@ final class OwnershipMachine {
     return node;
   }
 
-  /** Returns the range table in use. */
+  /** Returns the range table by which this node routes. */
+  Optional<RangeTable> inUse() {
+    return inUse;
+  }
+
+  /** Returns the region's latest range table. */
   Optional<RangeTable> adopted() {
     return adopted;
   }

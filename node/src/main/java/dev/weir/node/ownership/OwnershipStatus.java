@@ -27,6 +27,8 @@ public record OwnershipStatus(
    * @param present whether it is in the cluster view
    * @param owned the number of ranges that it owns
    * @param standby the number of ranges for which it is the standby
+   * @param foreign describes the database or data centre that it serves, if this node serves
+   *     another
    */
   public record MemberStatus(
       Member member,
@@ -38,7 +40,8 @@ public record OwnershipStatus(
       MemberPhase phase,
       boolean present,
       int owned,
-      int standby) {}
+      int standby,
+      Optional<String> foreign) {}
 
   static OwnershipStatus of(OwnershipMachine machine, RangeCounts rangeCounts) {
     List<MemberStatus> members =
@@ -55,11 +58,12 @@ public record OwnershipStatus(
                   record.phase(),
                   machine.isPresent(record.member()),
                   rangeCounts.owned(node),
-                  rangeCounts.standby(node));
+                  rangeCounts.standby(node),
+                  machine.difference(node));
             })
             .toList();
     return new OwnershipStatus(
-        machine.adopted(), members, machine.isCoordinator(), machine.isMinority());
+        machine.inUse(), members, machine.isCoordinator(), machine.isMinority());
   }
 
   /** Returns one member, if it is known. */

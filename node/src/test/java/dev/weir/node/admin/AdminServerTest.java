@@ -148,8 +148,8 @@ class AdminServerTest {
                  "degraded":false,"epoch":{"number":1767000000123,"coordinator":"eu-1"},
                  "ranges":4096,"members":[{"node":"eu-1","address":"a:7400","admin":"a:7480",
                   "weight":2,"phase":"serving","present":true,"coordinator":true,
-                  "owned":4096,"standby":0}],"database":null,"traffic":null,"decision":null,
-                 "proxy":null}\
+                  "owned":4096,"standby":0,"foreign":null}],"database":null,"traffic":null,
+                 "decision":null,"proxy":null}\
                 """));
     assertThat(AdminJson.read(answer.body().getBytes(StandardCharsets.UTF_8), NodeView.class))
         .isEqualTo(operations.status());

@@ -25,6 +25,7 @@ import dev.weir.node.embedded.SharedCassandra;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.store.driver.ContactPointResolver;
 import dev.weir.node.store.driver.DriverEventLoops;
+import dev.weir.node.store.driver.KnownDatabase;
 import dev.weir.node.store.driver.StreamZeroGuard;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -95,11 +96,12 @@ class SickDatabaseIT {
 
   @Test
   void errorOnStreamZero_endsNoRequestOfTheStoreOrTheCopy() throws IOException {
-    assertIgnoresStreamZero(StreamZeroGuard.sessionBuilder());
+    assertIgnoresStreamZero(StreamZeroGuard.sessionBuilder(new KnownDatabase()));
     var contacts = new ContactPointResolver(List.of(), InetAddress::getAllByName);
     try (var loops = EventLoops.start("store-test", 1);
         var store =
-            new DriverEventLoops(loops, contacts, 1, names -> names.all().iterator().next())) {
+            new DriverEventLoops(
+                loops, contacts, new KnownDatabase(), 1, names -> names.all().iterator().next())) {
       assertIgnoresStreamZero(store.builder());
     }
   }

@@ -1,5 +1,6 @@
 package dev.weir.node.ownership;
 
+import dev.weir.node.store.driver.DatabaseIdentity;
 import dev.weir.topology.Candidate;
 import dev.weir.topology.Candidate.Standing;
 import dev.weir.topology.Epoch;
@@ -28,6 +29,7 @@ import java.util.stream.Collectors;
  *   &gt; ready                    this node announces itself
  *   &gt; view a b 2c [merged]     incarnations, the coordinator first; 2c is the second of node c
  *   &gt; card b [phase] [seen=7b] a peer's record appears in the map
+ *   &gt; serves b live            the record of a peer, or of this node, names a database
  *   &gt; table 7@b b c            a peer's table with these owners appears in the map
  *   &gt; lose table               the map loses the table
  *   &gt; lose cards               the map loses the peers' records
@@ -102,6 +104,7 @@ final class OwnershipScript {
         records.put(record.member().node(), record);
         see();
       }
+      case "serves" -> serve(new NodeId(words[1]), words[2]);
       case "table" -> {
         table = Optional.of(table(epoch(words[1]), Arrays.copyOfRange(words, 2, words.length)));
         see();
@@ -121,6 +124,16 @@ final class OwnershipScript {
         tell(new OwnershipEvent.TimerFired());
         see();
       }
+    }
+  }
+
+  private void serve(NodeId member, String cluster) {
+    var database = new DatabaseIdentity(cluster, "eu", List.of(1L));
+    if (member.equals(node)) {
+      change(machine.own().orElseThrow().withDatabase(database));
+    } else {
+      records.computeIfPresent(member, (_, record) -> record.withDatabase(database));
+      see();
     }
   }
 

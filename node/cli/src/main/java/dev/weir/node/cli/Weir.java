@@ -5,6 +5,7 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.cli.admin.AdviseCommand;
 import dev.weir.node.cli.admin.CopyCommands;
 import dev.weir.node.cli.admin.CqlCommand;
+import dev.weir.node.cli.admin.DatabaseCommands;
 import dev.weir.node.cli.admin.DrainCommand;
 import dev.weir.node.cli.admin.RangesCommand;
 import dev.weir.node.cli.admin.RegionCommands;
@@ -110,6 +111,7 @@ public final class Weir {
                 new CqlCommand(),
                 new RangesCommand(),
                 new DrainCommand(),
+                new DatabaseCommands(),
                 new RegionCommands(),
                 new StorageCommands(),
                 new CopyCommands(),

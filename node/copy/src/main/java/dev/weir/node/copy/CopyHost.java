@@ -4,6 +4,7 @@ import dev.weir.node.config.CopyConfig;
 import dev.weir.node.copy.messages.MessageCopy;
 import dev.weir.node.copy.rows.CopyClock;
 import dev.weir.node.cql.mirror.Mirror;
+import dev.weir.node.store.driver.KnownDatabase;
 import dev.weir.node.store.driver.StoreConnection;
 import java.time.Duration;
 import java.util.Set;
@@ -15,6 +16,7 @@ import java.util.random.RandomGenerator;
  * What a table copy needs from its node.
  *
  * @param source the node's own database, from which the copy reads
+ * @param known what each new connection to the source is checked against
  * @param mirror repeats the application's writes on the target
  * @param messages copies rows into Weir's message tables, if those are the target
  * @param members names the region's nodes that serve CQL drivers; does not block
@@ -27,6 +29,7 @@ public record CopyHost(
     String region,
     CopyConfig config,
     StoreConnection source,
+    KnownDatabase known,
     Mirror mirror,
     MessageCopy messages,
     Supplier<Set<String>> members,

@@ -27,6 +27,7 @@ public final class CopyProvider implements CopyService {
             config.identity().region().name(),
             config.copy(),
             node.store().connection(),
+            node.store().topology().known(),
             node.endpoint().mirror(),
             NodeMessageCopy.create(config, node.core(), node.store(), ground),
             () -> servingDrivers(node.core()),
@@ -40,7 +41,7 @@ public final class CopyProvider implements CopyService {
   private static Set<String> servingDrivers(NodeCore core) {
     return core.ownership().members().stream()
         .filter(each -> each.cql().isPresent() && each.present())
-        .filter(each -> each.phase() == MemberPhase.SERVING)
+        .filter(each -> each.phase() == MemberPhase.SERVING && each.foreign().isEmpty())
         .map(each -> each.member().node().name())
         .collect(Collectors.toSet());
   }

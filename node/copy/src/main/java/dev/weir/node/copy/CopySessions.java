@@ -33,7 +33,7 @@ final class CopySessions implements AutoCloseable {
   CopySessions(CopySpec spec, CopyHost host) {
     this.spec = spec;
     this.config = host.config();
-    this.source = open(DatabaseAccess.of(host.source()));
+    this.source = open(DatabaseAccess.of(host.source(), host.known()));
   }
 
   private CqlSession open(DatabaseAccess database) {
@@ -105,7 +105,12 @@ final class CopySessions implements AutoCloseable {
     }
     return local.stream().anyMatch(node -> node.getOpenConnections() > 0)
         ? Optional.empty()
-        : Optional.of("none of its nodes answers");
+        : Optional.of(
+            access.stream()
+                .flatMap(some -> some.known().foreignNodes().stream())
+                .map(Object::toString)
+                .findFirst()
+                .orElse("none of its nodes answers"));
   }
 
   static String keyspaceOf(String table) {

@@ -9,6 +9,7 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.store.driver.ContactPointResolver;
 import dev.weir.node.store.driver.DatabaseTls;
 import dev.weir.node.store.driver.DriverOptions;
+import dev.weir.node.store.driver.KnownDatabase;
 import dev.weir.node.store.driver.StoreConnection;
 import dev.weir.node.store.driver.StoreConnection.Login;
 import dev.weir.node.store.driver.StreamZeroGuard;
@@ -21,12 +22,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** How to reach the source or the target database of a table copy. */
+/**
+ * How to reach the source or the target database of a table copy.
+ *
+ * @param known what each new connection is checked against
+ */
 record DatabaseAccess(
     List<NodeAddress> contactPoints,
     String datacenter,
     Optional<Login> login,
-    Optional<DatabaseTls> tls) {
+    Optional<DatabaseTls> tls,
+    KnownDatabase known) {
 
   /** Above the database's own timeout for range scans, so that its error tells what failed. */
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
@@ -36,9 +42,9 @@ record DatabaseAccess(
   private static final Duration MAX_RECONNECT_DELAY = Duration.ofSeconds(2);
   private static final int REQUESTS_PER_CONNECTION = 8_192;
 
-  static DatabaseAccess of(StoreConnection source) {
+  static DatabaseAccess of(StoreConnection source, KnownDatabase known) {
     return new DatabaseAccess(
-        source.contactPoints(), source.localDatacenter(), source.login(), source.tls());
+        source.contactPoints(), source.localDatacenter(), source.login(), source.tls(), known);
   }
 
   /**
@@ -53,7 +59,7 @@ record DatabaseAccess(
       throw new WeirException(ErrorCode.DATABASE_UNREACHABLE, "cannot resolve " + contactPoints);
     }
     CqlSessionBuilder builder =
-        StreamZeroGuard.sessionBuilder()
+        StreamZeroGuard.sessionBuilder(known)
             .addContactPoints(addresses)
             .withLocalDatacenter(datacenter)
             .withConfigLoader(configuration(keyspaces, threads));

@@ -106,7 +106,8 @@ final class MirrorPlans {
             access.tls().flatMap(tls -> tls.tls().expiry()).isPresent(),
             new RetryBudget(0),
             new DriverRing(session, access.datacenter()),
-            Optional.empty());
+            Optional.empty(),
+            () -> Optional.of(access.known()));
     return new MirrorPlan.Target(database, access.saslToken());
   }
 

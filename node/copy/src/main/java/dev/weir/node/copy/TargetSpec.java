@@ -5,6 +5,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.foundation.config.Settings;
 import dev.weir.node.store.driver.DatabaseTls;
+import dev.weir.node.store.driver.KnownDatabase;
 import dev.weir.node.store.driver.StoreConnection;
 import dev.weir.node.store.driver.StoreConnection.Login;
 import dev.weir.topology.NodeAddress;
@@ -84,7 +85,8 @@ record TargetSpec(
         contactPoints,
         datacenter,
         user.map(login -> new Login(login.name(), firstLine(in(secrets, login.passwordFile())))),
-        tls.map(files -> load(files, secrets)));
+        tls.map(files -> load(files, secrets)),
+        new KnownDatabase());
   }
 
   private static DatabaseTls load(TlsFiles files, Optional<Path> secrets) {

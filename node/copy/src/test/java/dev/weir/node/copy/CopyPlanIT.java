@@ -13,6 +13,7 @@ import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.node.embedded.EmbeddedCassandra;
 import dev.weir.node.embedded.SharedCassandra;
+import dev.weir.node.store.driver.KnownDatabase;
 import dev.weir.node.store.driver.StoreConnection;
 import dev.weir.topology.NodeAddress;
 import java.nio.ByteBuffer;
@@ -73,6 +74,7 @@ class CopyPlanIT {
             "eu",
             new CopyConfig(Optional.empty(), 2),
             connection,
+            new KnownDatabase(),
             null,
             null,
             Set::of,
@@ -93,7 +95,8 @@ class CopyPlanIT {
   }
 
   private static CqlSession connect(NodeAddress address) {
-    return new DatabaseAccess(List.of(address), "eu", Optional.empty(), Optional.empty())
+    return new DatabaseAccess(
+            List.of(address), "eu", Optional.empty(), Optional.empty(), new KnownDatabase())
         .open(List.of(OWN_KEYSPACE), 1);
   }
 

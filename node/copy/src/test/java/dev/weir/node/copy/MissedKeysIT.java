@@ -73,6 +73,6 @@ class MissedKeysIT {
   private static CopyHost host() {
     CopyClock clock = CopyClock.sleeping(InstantSource.system(), System::nanoTime);
     return new CopyHost(
-        "a", "eu", null, null, null, null, Set::of, Set::of, Duration.ZERO, clock, null);
+        "a", "eu", null, null, null, null, null, Set::of, Set::of, Duration.ZERO, clock, null);
   }
 }

@@ -2,6 +2,7 @@ package dev.weir.node.cql.upstream;
 
 import dev.weir.node.cql.routing.Ring;
 import dev.weir.node.foundation.requests.RetryBudget;
+import dev.weir.node.store.driver.KnownDatabase;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import javax.net.ssl.SSLEngine;
  * @param showsCertificate whether the database sees this node's client certificate
  * @param retries shared with the node's other requests
  * @param rack this Weir node's, if one is configured
+ * @param known what each new connection is checked against; empty if the nodes need no check
  */
 public record Database(
     String datacenter,
@@ -28,7 +30,21 @@ public record Database(
     boolean showsCertificate,
     RetryBudget retries,
     Ring ring,
-    Optional<String> rack) {
+    Optional<String> rack,
+    Supplier<Optional<KnownDatabase>> known) {
+
+  /** Describes servers that have no host id to check, such as other Weir nodes. */
+  public Database(
+      String datacenter,
+      Supplier<List<Node>> nodes,
+      Optional<Function<InetSocketAddress, SSLEngine>> tls,
+      boolean showsCertificate,
+      RetryBudget retries,
+      Ring ring,
+      Optional<String> rack) {
+    this(datacenter, nodes, tls, showsCertificate, retries, ring, rack, Optional::empty);
+  }
+
   /** A database node. */
   public record Node(
       UUID hostId, InetSocketAddress address, String datacenter, String rack, boolean up) {}

@@ -71,6 +71,14 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
 
   /** Receives what belongs to no single request. */
   interface Listener {
+    /**
+     * Whether the listener keeps this frame for now. Its request stays in flight until {@link
+     * #deliver}.
+     */
+    default boolean tryHold(Frame frame) {
+      return false;
+    }
+
     /** Sees each frame before its request's sender does. */
     void onFrame(Frame frame);
 
@@ -335,6 +343,12 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
   @Override
   public void onFrame(Frame frame) {
     releaseReservation();
+    if (!listener.tryHold(frame)) {
+      deliver(frame);
+    }
+  }
+
+  void deliver(Frame frame) {
     listener.onFrame(frame);
     if (frame.stream() != 0) {
       shedding = frame.errorCode() == ErrorCode.OVERLOADED && !isShardFull(frame);

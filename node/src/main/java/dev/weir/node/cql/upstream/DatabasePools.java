@@ -15,6 +15,7 @@ import dev.weir.node.foundation.eventloops.BatchTicker;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.requests.Chain;
 import dev.weir.node.foundation.requests.RetryBudget;
+import dev.weir.node.store.driver.KnownDatabase;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -445,6 +446,10 @@ public final class DatabasePools implements AutoCloseable {
 
   RetryBudget retries() {
     return database.retries();
+  }
+
+  Optional<KnownDatabase> knownDatabase() {
+    return database.known().get();
   }
 
   Semaphore arrivingBytes() {

@@ -2,22 +2,28 @@ package dev.weir.node.cql.upstream;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import com.datastax.oss.protocol.internal.ProtocolConstants.ResultKind;
 import com.datastax.oss.protocol.internal.request.Options;
+import com.datastax.oss.protocol.internal.request.Query;
 import com.datastax.oss.protocol.internal.request.Startup;
 import com.datastax.oss.protocol.internal.response.Supported;
+import com.datastax.oss.protocol.internal.response.result.Rows;
 import dev.weir.node.cql.protocol.ForwardFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.routing.Sharding;
 import dev.weir.node.cql.routing.Tablets;
+import dev.weir.node.store.driver.KnownDatabase;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
- * Opens a pooled connection: asks what the node supports, and replays the pool's login. Runs on the
- * connection's event loop. Any thread may read the lane and the SUPPORTED frame.
+ * Opens a pooled connection: asks what the node supports, replays the pool's login, and checks that
+ * the node belongs to the {@link KnownDatabase}. Runs on the connection's event loop. Any thread
+ * may read the lane and the SUPPORTED frame.
  */
 final class Handshake {
 
@@ -27,6 +33,9 @@ final class Handshake {
 
     /** The node works, but refuses the login. */
     void onRejected(String reason);
+
+    /** The server belongs to another cluster. */
+    void onForeign(String reason);
   }
 
   /** These errors of a handshake say nothing about the database node's health. */
@@ -121,6 +130,37 @@ final class Handshake {
             }
           });
     }
+  }
+
+  static boolean endsLogin(Frame answer) {
+    return answer.opcode() == Opcode.READY || answer.opcode() == Opcode.AUTH_SUCCESS;
+  }
+
+  /**
+   * Holds the answer that ends the login until the node has passed its check. No request is sent
+   * before that answer, whether the login is replayed or a driver's own.
+   */
+  boolean tryHold(Frame answer) {
+    Optional<KnownDatabase> database =
+        !loggedIn && endsLogin(answer) ? pools.knownDatabase() : Optional.empty();
+    database.ifPresent(known ->
+        known.check(
+            node.node().address(),
+            this::query,
+            refusal -> refusal.ifPresentOrElse(listener::onForeign, () -> socket.deliver(answer))));
+    return database.isPresent();
+  }
+
+  private void query(String cql, Consumer<Rows> callback) {
+    socket.ask(
+        MessageCodec.encode(login.version(), new Query(cql)),
+        answer -> {
+          if (answer.resultKind() == ResultKind.ROWS) {
+            callback.accept(MessageCodec.decode(answer, Rows.class));
+          } else {
+            failHandshake(answer);
+          }
+        });
   }
 
   private void failHandshake(Frame answer) {

@@ -237,10 +237,21 @@ final class PooledConnection implements DatabaseConnection.Listener, Handshake.L
   }
 
   @Override
+  public void onForeign(String reason) {
+    node.onUnreachable(reason);
+    close(reason);
+  }
+
+  @Override
   public void onRoom() {
     if (isReady()) {
       queue.sendWaiting();
     }
+  }
+
+  @Override
+  public boolean tryHold(Frame frame) {
+    return handshake.tryHold(frame);
   }
 
   @Override
@@ -253,7 +264,7 @@ final class PooledConnection implements DatabaseConnection.Listener, Handshake.L
       subscribers.forEach(subscriber -> subscriber.accept(frame));
     } else if (frame.resultKind() == ResultKind.SET_KEYSPACE) {
       queue.onKeyspace(MessageCodec.decode(frame, SetKeyspace.class).keyspace);
-    } else if (frame.opcode() == Opcode.READY || frame.opcode() == Opcode.AUTH_SUCCESS) {
+    } else if (Handshake.endsLogin(frame)) {
       handshake.onLoggedIn();
     }
   }

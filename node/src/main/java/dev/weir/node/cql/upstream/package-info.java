@@ -7,7 +7,7 @@
  *   DatabaseCall         retries and hedges one request; Coordinators picks each database node
  *   Attempt              tries one node, and prepares a statement that the node lacks
  *   LoginPool            picks a connection with the driver's login
- *   PooledConnection     logs in (Handshake), and sends in the request's keyspace (SendQueue)
+ *   PooledConnection     logs in and checks the node (Handshake), and sends (SendQueue)
  *   DatabaseConnection   owns the socket, its stream ids and its heartbeats
  * </pre>
  *

@@ -1,5 +1,6 @@
 package dev.weir.node.failover.bridge;
 
+import dev.weir.node.store.driver.DatabaseIdentity;
 import dev.weir.node.store.overrides.OverrideSet;
 import dev.weir.node.store.overrides.RegionOverride;
 import dev.weir.topology.ChannelId;
@@ -152,15 +153,27 @@ final class BridgeCodec {
     for (EndpointReport endpoint : endpoints) {
       withRacks.add(endpoint.withRack(in.readUTF()));
     }
-    return withRacks;
+    if (in.available() == 0) {
+      return withRacks;
+    }
+    List<EndpointReport> withDatabases = new ArrayList<>();
+    for (EndpointReport endpoint : withRacks) {
+      withDatabases.add(endpoint.withDatabase(DatabaseIdentity.readFrom(in)));
+    }
+    return withDatabases;
   }
 
-  /** The racks follow the list, where an older node's message ends. */
+  /**
+   * The racks and then the databases follow the list. An older node's message ends before either.
+   */
   private static void writeEndpoints(DataOutputStream out, List<EndpointReport> endpoints)
       throws IOException {
     writeAll(out, endpoints, BridgeCodec::write);
     for (EndpointReport endpoint : endpoints) {
       out.writeUTF(endpoint.rack());
+    }
+    for (EndpointReport endpoint : endpoints) {
+      endpoint.database().writeTo(out);
     }
   }
 

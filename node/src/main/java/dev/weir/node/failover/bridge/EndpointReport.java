@@ -1,5 +1,6 @@
 package dev.weir.node.failover.bridge;
 
+import dev.weir.node.store.driver.DatabaseIdentity;
 import dev.weir.topology.NodeId;
 import java.net.InetSocketAddress;
 
@@ -9,10 +10,24 @@ import java.net.InetSocketAddress;
  * @param datacenter the database's data centre that the endpoint serves
  * @param address resolved
  * @param rack empty if the node names none
+ * @param database unknown from an older node
  */
 public record EndpointReport(
-    NodeId node, String datacenter, InetSocketAddress address, String rack) {
+    NodeId node,
+    String datacenter,
+    InetSocketAddress address,
+    String rack,
+    DatabaseIdentity database) {
+  /** Describes an endpoint whose database is unknown. */
+  public EndpointReport(NodeId node, String datacenter, InetSocketAddress address, String rack) {
+    this(node, datacenter, address, rack, DatabaseIdentity.UNKNOWN);
+  }
+
   EndpointReport withRack(String other) {
-    return new EndpointReport(node, datacenter, address, other);
+    return new EndpointReport(node, datacenter, address, other, database);
+  }
+
+  EndpointReport withDatabase(DatabaseIdentity served) {
+    return new EndpointReport(node, datacenter, address, rack, served);
   }
 }

@@ -18,6 +18,10 @@ import java.util.stream.Collectors;
  * names.
  */
 public enum Rule {
+  /** A server of another cluster answers at a database node's address. */
+  FOREIGN_DATABASE_NODE(CRITICAL, 0, 5),
+  /** Two members of a region serve different databases or data centres. */
+  FOREIGN_MEMBER(CRITICAL, 2, 5),
   DATABASE_UNAVAILABLE(CRITICAL, 2, 10),
   REGION_STALE(CRITICAL, 2, 10),
   REGION_SPLIT(CRITICAL, 5, 10),
@@ -83,6 +87,8 @@ public enum Rule {
   /** The anchor of its section in {@code docs/operations/runbooks.md}. */
   public String runbook() {
     return switch (this) {
+      case FOREIGN_DATABASE_NODE -> "another-cluster-answers";
+      case FOREIGN_MEMBER -> "a-member-serves-another-database";
       case DATABASE_UNAVAILABLE -> "a-database-is-down";
       case REGION_STALE -> "the-link-between-regions-is-cut";
       case REGION_SPLIT -> "a-region-is-split";

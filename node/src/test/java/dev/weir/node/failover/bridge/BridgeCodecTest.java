@@ -2,6 +2,7 @@ package dev.weir.node.failover.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.node.store.driver.DatabaseIdentity;
 import dev.weir.node.store.overrides.OverrideSet;
 import dev.weir.node.store.overrides.RegionOverride;
 import dev.weir.topology.ChannelId;
@@ -60,7 +61,11 @@ class BridgeCodecTest {
         OverrideSet.of(overrides),
         List.of(
             new EndpointReport(
-                new NodeId("eu-0"), "eu", new InetSocketAddress("10.0.0.1", 59_142), "a"),
+                new NodeId("eu-0"),
+                "eu",
+                new InetSocketAddress("10.0.0.1", 59_142),
+                "a",
+                new DatabaseIdentity("live", "eu", List.of(7L))),
             new EndpointReport(
                 new NodeId("eu-1"), "Öst", new InetSocketAddress("fd00::1", 9_142), "")));
   }
@@ -148,12 +153,20 @@ class BridgeCodecTest {
   }
 
   @Test
-  void endpointsOfAnOlderNode_haveNoRack() {
+  void endpointsOfAnOlderNode_haveNoDatabase_orNoRackEither() {
     byte[] bytes = encode(digest(2));
-    byte[] older = Arrays.copyOf(bytes, bytes.length - 2 * Short.BYTES - "a".length());
+    int databases =
+        2 * (2 * Short.BYTES + Byte.BYTES) + "live".length() + "eu".length() + Long.BYTES;
+    byte[] withRacks = Arrays.copyOf(bytes, bytes.length - databases);
+    byte[] older = Arrays.copyOf(bytes, withRacks.length - 2 * Short.BYTES - "a".length());
+    List<EndpointReport> unknown =
+        digest(2).endpoints().stream()
+            .map(each -> each.withDatabase(DatabaseIdentity.UNKNOWN))
+            .toList();
 
+    assertThat(BridgeCodec.digest(withRacks).orElseThrow().endpoints()).isEqualTo(unknown);
     assertThat(BridgeCodec.digest(older).orElseThrow().endpoints())
-        .isEqualTo(digest(2).endpoints().stream().map(each -> each.withRack("")).toList());
+        .isEqualTo(unknown.stream().map(each -> each.withRack("")).toList());
   }
 
   @Test

@@ -57,7 +57,17 @@ final class FakeLocalNode implements LocalNode {
             .map(name -> new Member(new NodeId(name), address))
             .map(member ->
                 new OwnershipStatus.MemberStatus(
-                    member, address, Optional.empty(), "", "", 1, MemberPhase.SERVING, true, 8, 8))
+                    member,
+                    address,
+                    Optional.empty(),
+                    "",
+                    "",
+                    1,
+                    MemberPhase.SERVING,
+                    true,
+                    8,
+                    8,
+                    Optional.empty()))
             .toList(),
         false,
         false);

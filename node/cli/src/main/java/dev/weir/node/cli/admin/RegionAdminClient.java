@@ -2,6 +2,7 @@ package dev.weir.node.cli.admin;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.admin.AcceptedView;
 import dev.weir.node.admin.AdminJson;
 import dev.weir.node.admin.CopyPlanView;
 import dev.weir.node.admin.CopyView;
@@ -28,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -325,6 +327,19 @@ final class RegionAdminClient implements AutoCloseable {
   NodeView drain(MemberView member, boolean away) {
     statusOf(member);
     return client.post(address(member), away ? "/drain" : "/drain?undo", NodeView.class);
+  }
+
+  /**
+   * Lets each member accept the cluster with this host, after checking that its address leads to
+   * it.
+   */
+  Map<String, Reply<AcceptedView>> acceptDatabase(List<MemberView> members, UUID host) {
+    return each(
+        members,
+        member -> {
+          statusOf(member);
+          return client.post(address(member), "/database/accept?host=" + host, AcceptedView.class);
+        });
   }
 
   /** Checks a node name that the user gave. */

@@ -89,6 +89,9 @@ final class RegionStatusReport implements WatchOption.Snapshot {
   }
 
   private String health(MemberView member) {
+    if (member.present() && member.foreign().isPresent()) {
+      return "OTHER DATABASE";
+    }
     return view(member)
         .map(RegionStatusReport::health)
         .orElse(member.present() ? "unreachable" : "-");
@@ -132,6 +135,13 @@ final class RegionStatusReport implements WatchOption.Snapshot {
       }
     });
     for (MemberView member : seen.members()) {
+      member
+          .foreign()
+          .filter(_ -> member.present())
+          .ifPresent(served ->
+              warnings.add(
+                  "%s serves %s, so %s sends it no statement"
+                      .formatted(member.node(), served, seen.node())));
       Reply<NodeView> reply = replies.get(member.node());
       if (member.present() && reply != null && reply.answer().isEmpty()) {
         warnings.add("%s is unreachable: %s".formatted(member.node(), reply.problem()));

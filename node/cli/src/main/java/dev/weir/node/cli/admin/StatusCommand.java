@@ -30,7 +30,8 @@ import picocli.CommandLine.Mixin;
     },
     exitCodeList = {
       " 0:every present member is ready (a stopped node does not count)",
-      " 1:a member is not ready, unreachable, cut off from its region, or without its database",
+      " 1:a member is not ready, unreachable, cut off from its region, without its database, or"
+          + " with another one",
       " 2:invalid command line",
       "69:no node answered",
     },

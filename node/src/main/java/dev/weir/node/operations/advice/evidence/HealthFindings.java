@@ -4,10 +4,15 @@ import dev.weir.node.admin.DecisionView;
 import dev.weir.node.foundation.text.ShellQuoting;
 import dev.weir.node.operations.advice.Advice;
 import dev.weir.node.operations.advice.Rule;
+import dev.weir.node.ownership.OwnershipStatus;
+import dev.weir.node.ownership.OwnershipStatus.MemberStatus;
+import dev.weir.node.store.driver.KnownDatabase;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /** The advice rules about a node's own state. */
@@ -36,6 +41,44 @@ public final class HealthFindings {
             .formatted(reporter.node()),
         "The database says: " + error,
         reporter.command("weir status"));
+  }
+
+  /** The finding of a node that refuses a server of another cluster. */
+  public static Advice foreignNode(Reporter reporter, KnownDatabase.ForeignNode node) {
+    Optional<UUID> host = node.hosts().stream().findFirst();
+    return Rule.FOREIGN_DATABASE_NODE.advice(
+        node.address().getHostString(),
+        "A server of another cluster answers at %s, and gets no statement. Bring the database's own node back. %s"
+            .formatted(
+                node.address().getHostString(),
+                host.isPresent()
+                    ? "Only if that cluster is your restored database, accept it."
+                    : "To serve that cluster instead, restart Weir's nodes."),
+        "%s is %s.".formatted(reporter.node(), node),
+        reporter.command(host.map(id -> "weir database accept " + id).orElse("weir status")));
+  }
+
+  /** The finding of a node whose region has members with another database or data centre. */
+  public static Optional<Advice> foreignMembers(Reporter reporter, OwnershipStatus region) {
+    List<MemberStatus> foreign =
+        region.members().stream()
+            .filter(member -> member.present() && member.foreign().isPresent())
+            .toList();
+    return foreign.stream()
+        .findFirst()
+        .map(first ->
+            Rule.FOREIGN_MEMBER.advice(
+                first.member().node().name(),
+                "%s and %s serve different databases or data centres, and exchange no statements. Correct database.contact-points or database.local-datacenter of the wrong one, and restart it."
+                    .formatted(first.member().node(), reporter.node()),
+                "%s serves %s. %s differs from %d of %d members."
+                    .formatted(
+                        first.member().node(),
+                        first.foreign().orElseThrow(),
+                        reporter.node(),
+                        foreign.size(),
+                        region.members().stream().filter(MemberStatus::present).count()),
+                reporter.command("weir status")));
   }
 
   /** Returns advice for each step of a CQL failover that needs an operator. */

@@ -29,6 +29,8 @@ public final class CqlSessions implements AutoCloseable {
   static final int MAX_CONNECTIONS = 64;
 
   private final EventLoops loops;
+  private final KnownDatabase database;
+  private final ContactPointResolver contacts;
   private final SessionOpener opener;
   private final DriverEventLoops sockets;
   private final CoordinatorLatencies latencies = new CoordinatorLatencies();
@@ -40,12 +42,14 @@ public final class CqlSessions implements AutoCloseable {
       ContactPointResolver.Hosts hosts,
       boolean byContacts) {
     this.loops = resources.loops();
-    var contacts = new ContactPointResolver(connection.contactPoints(), hosts);
+    this.database = resources.database();
+    this.contacts = new ContactPointResolver(connection.contactPoints(), hosts);
     this.opener = new SessionOpener(connection, contacts, resources.registry());
     this.sockets =
         new DriverEventLoops(
             loops,
             contacts,
+            database,
             resources.random().nextLong(),
             found -> opener.localDatacenter(found, byContacts));
   }
@@ -133,6 +137,14 @@ public final class CqlSessions implements AutoCloseable {
   public PreparedStatement prepare(String cql) {
     each.stream().skip(1).forEach(session -> session.prepare(cql));
     return first().prepare(cql);
+  }
+
+  KnownDatabase database() {
+    return database;
+  }
+
+  ContactPointResolver contacts() {
+    return contacts;
   }
 
   Refusals refusals() {

@@ -7,10 +7,12 @@ import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
+import dev.weir.messages.WeirException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
@@ -74,6 +76,54 @@ public final class DatabaseTopology {
     return database.metadata().getNodes().values().stream()
         .filter(node -> connection().localDatacenter().equals(node.getDatacenter()))
         .flatMap(node -> database.sessions().refusals().of(node).stream());
+  }
+
+  /** Returns what each new connection is checked against. */
+  public KnownDatabase known() {
+    return database.sessions().database();
+  }
+
+  /** Does not block. */
+  public DatabaseIdentity identity() {
+    return DatabaseIdentity.of(
+        known().clusterName().orElse(""),
+        connection().localDatacenter(),
+        database.metadata().getNodes().keySet());
+  }
+
+  /**
+   * Returns a server of another cluster, at an address that the session still tries. It tries the
+   * contact points only while no database node is connected.
+   */
+  public Optional<KnownDatabase.ForeignNode> foreignNode() {
+    return known().foreignNodes().stream()
+        .filter(foreign ->
+            nodes().stream().anyMatch(node -> node.address().equals(foreign.address()))
+                || (database.connectedNodes() == 0
+                    && database.sessions().contacts().latest().contains(foreign.address())))
+        .findFirst();
+  }
+
+  /**
+   * Serves the refused cluster with this host from now on. Does nothing if the host is known.
+   *
+   * @throws WeirException {@code INVALID_ARGUMENT} if the present database answers, or if no
+   *     refused server has named the host
+   */
+  public void accept(UUID host) {
+    if (known().knows(host)) {
+      return;
+    }
+    if (database.connectedNodes() > 0) {
+      throw WeirException.invalid(
+          "the node's database answers, and has no host %s; to leave it, restart the node with other database.contact-points"
+              .formatted(host));
+    }
+    if (!known().accept(host)) {
+      throw WeirException.invalid(
+          "the node has refused no cluster with the host %s; take the id from weir advise"
+              .formatted(host));
+    }
   }
 
   /** Reads the clock of a database node; successive calls reach different nodes. */

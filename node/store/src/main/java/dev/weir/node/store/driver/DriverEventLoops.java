@@ -33,6 +33,7 @@ public final class DriverEventLoops implements AutoCloseable {
 
   private final EventLoops loops;
   private final ContactPointResolver contacts;
+  private final KnownDatabase database;
   private final Refusals refusals = new Refusals();
   private final Function<Datacenters, String> localDatacenter;
 
@@ -52,11 +53,13 @@ public final class DriverEventLoops implements AutoCloseable {
   public DriverEventLoops(
       EventLoops loops,
       ContactPointResolver contacts,
+      KnownDatabase database,
       long seed,
       Function<Datacenters, String> localDatacenter) {
     this.localDatacenter = localDatacenter;
     this.loops = loops;
     this.contacts = contacts;
+    this.database = database;
     this.random = new Random(seed);
   }
 
@@ -83,7 +86,7 @@ public final class DriverEventLoops implements AutoCloseable {
     Timer timer = new EventLoopTimer(() -> nearest(own));
     NettyOptions options =
         new SessionNettyOptions(
-            own, loops.transport(), adminLoop, timer, new ShardHeartbeats(), refusals);
+            own, loops.transport(), adminLoop, timer, new ShardHeartbeats(), refusals, database);
     return new CqlSessionBuilder() {
       @Override
       protected DriverContext buildContext(
@@ -91,7 +94,7 @@ public final class DriverEventLoops implements AutoCloseable {
         return new ReconnectingDriverContext(
             configuration, arguments, options, contacts, random, localDatacenter);
       }
-    };
+    }.addNodeStateListener(database.listener());
   }
 
   /** The calling thread's loop, or else one that serves the session. */

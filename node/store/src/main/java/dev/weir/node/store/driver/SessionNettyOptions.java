@@ -25,7 +25,8 @@ record SessionNettyOptions(
     EventExecutorGroup adminLoop,
     Timer timer,
     ShardHeartbeats heartbeats,
-    Refusals refusals)
+    Refusals refusals,
+    KnownDatabase database)
     implements NettyOptions {
 
   /** Short, because connecting to an abandoned address hangs instead of failing. */
@@ -63,6 +64,7 @@ record SessionNettyOptions(
     StreamZeroGuard.addTo(channel);
     heartbeats.addTo(channel);
     refusals.addTo(channel);
+    ConnectionCheck.addTo(channel, database);
   }
 
   @Override

@@ -33,8 +33,11 @@ public final class StreamZeroGuard extends ChannelDuplexHandler {
 
   private StreamZeroGuard() {}
 
-  /** Like {@link CqlSession#builder()}, for a guarded session with its own threads. */
-  public static CqlSessionBuilder sessionBuilder() {
+  /**
+   * Like {@link CqlSession#builder()}, for a guarded session with its own threads, whose
+   * connections lead only to {@code database}.
+   */
+  public static CqlSessionBuilder sessionBuilder(KnownDatabase database) {
     return new CqlSessionBuilder() {
       @Override
       protected DriverContext buildContext(
@@ -46,12 +49,13 @@ public final class StreamZeroGuard extends ChannelDuplexHandler {
               @Override
               public void afterChannelInitialized(Channel channel) {
                 addTo(channel);
+                ConnectionCheck.addTo(channel, database);
               }
             };
           }
         };
       }
-    };
+    }.addNodeStateListener(database.listener());
   }
 
   static void addTo(Channel channel) {
