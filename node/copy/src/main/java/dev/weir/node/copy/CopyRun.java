@@ -1,5 +1,6 @@
 package dev.weir.node.copy;
 
+import com.datastax.oss.driver.api.core.DriverException;
 import dev.weir.node.copy.state.CopyRecord;
 import dev.weir.node.copy.state.CopyTables;
 import dev.weir.node.copy.state.Participant;
@@ -39,6 +40,7 @@ final class CopyRun implements CopyPart {
   private final CopyHost host;
   private final CopyTables tables;
   private final CopySessions sessions;
+  private final Set<String> copiedTables;
   private final RunParts run;
   private final MirrorPlans mirrorPlans;
   private final ReadShifter reads;
@@ -61,6 +63,7 @@ final class CopyRun implements CopyPart {
     this.host = host;
     this.tables = tables;
     this.sessions = new CopySessions(spec, host);
+    this.copiedTables = Set.copyOf(spec.tables());
     var lease = new Lease(record, host::nanos);
     var keys = new KeyRanges(record.plan(), sessions.source());
     var missed = new MissedKeys(host, tables, keys, record.id(), incarnation);
@@ -138,6 +141,8 @@ final class CopyRun implements CopyPart {
       acknowledgedRound = found.proof().latest().round();
     }
     beat();
+    // Before the lease is renewed, because its record starts the shift.
+    keepMaskedReadsAtSource(record);
     run.lease().renew(record, beganNanos);
     reads.onPoll(roster, gaps.recordedOwn());
     if (!reads.apply().equals(reported)) {
@@ -146,6 +151,22 @@ final class CopyRun implements CopyPart {
     }
     run.metrics().proven = record.proof().proven();
     run.metrics().missedKeys = roster.backlog();
+  }
+
+  /**
+   * The target sees only the copy's login, so it would show a masked column's values to every
+   * driver. ALTER can add a mask at any time, so each poll looks again.
+   */
+  private void keepMaskedReadsAtSource(CopyRecord record) {
+    Set<String> kept = copiedTables;
+    try {
+      if (record.readPercent() > 0) {
+        kept = MaskedTables.in(sessions.source());
+      }
+    } catch (DriverException e) {
+      log.warn("no read shifts, because the source's masks are unknown: {}", Problems.describe(e));
+    }
+    host.mirror().keepReadsAtSource(kept);
   }
 
   /**

@@ -6,7 +6,6 @@ import com.datastax.oss.driver.api.core.CqlIdentifier;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.metadata.schema.KeyspaceMetadata;
 import com.datastax.oss.driver.api.core.metadata.schema.TableMetadata;
-import com.datastax.oss.driver.api.core.servererrors.QueryValidationException;
 import dev.weir.node.copy.messages.MessageCopy;
 import dev.weir.node.copy.rows.TableRules;
 import dev.weir.node.copy.rows.schema.Column;
@@ -143,10 +142,10 @@ final class TablePlanner {
           obstacles.addAll(plan.obstacles());
           notes.addAll(plan.notKept());
         });
-    if (hasMasks(shape)) {
+    if (MaskedTables.in(source).contains(shape.keyspace() + "." + shape.name())) {
       note(
-          "has masked columns; database.username needs UNMASK, and shifted reads show the values to"
-              + " every user");
+          "has masked columns; database.username needs UNMASK, its reads never shift, and you must"
+              + " create the masks in the target yourself");
     }
     if (!shape.obstacles().isEmpty()) {
       return;
@@ -213,19 +212,6 @@ final class TablePlanner {
       note(
           "the write time %d lies in the future as microseconds; ScyllaDB refuses those over three days ahead"
               .formatted(sample.writeMicros.getMax()));
-    }
-  }
-
-  private boolean hasMasks(TableShape shape) {
-    String cql =
-        "SELECT column_name FROM system_schema.column_masks"
-            + " WHERE keyspace_name = ? AND table_name = ? LIMIT 1";
-    try {
-      return source.execute(TargetChecks.statement(cql, shape.keyspace(), shape.name())).one()
-          != null;
-    } catch (QueryValidationException _) {
-      // Only Cassandra 5 has masks.
-      return false;
     }
   }
 

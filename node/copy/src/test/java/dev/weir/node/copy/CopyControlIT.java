@@ -164,6 +164,7 @@ class CopyControlIT {
     assertThat(plan(targetAddress, "eu").obstacles()).as("the rows are the copy's own").isEmpty();
     post("/copy/turn?reads=100");
     await().until(() -> textOf(5).equals("target"));
+    maskedTable_isReadAtTheSource(targetAddress);
 
     startNode("b").close();
     assertThat(tables.participants().read(record().id()))
@@ -176,6 +177,18 @@ class CopyControlIT {
     startNode("b");
     assertThat(status().reads().held().orElseThrow()).contains("b ended without a clean stop");
     await().until(() -> textOf(5).equals("note 5"));
+  }
+
+  private void maskedTable_isReadAtTheSource(InetSocketAddress targetAddress) {
+    source.execute("ALTER TABLE " + TABLE + " ALTER text MASKED WITH DEFAULT");
+    await().until(() -> textOf(5).equals("note 5"));
+    assertThat(plan(targetAddress, "eu").tables().getFirst().notKept())
+        .anyMatch(note -> note.contains("its reads never shift"));
+    assertThat(status().reads().held()).isEmpty();
+    assertThat(textOf(5)).isEqualTo("note 5");
+
+    source.execute("ALTER TABLE " + TABLE + " ALTER text DROP MASKED");
+    await().until(() -> textOf(5).equals("target"));
   }
 
   /** An index makes the target refuse long texts, while it still answers reads. */

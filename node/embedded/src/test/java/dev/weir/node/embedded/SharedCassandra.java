@@ -29,6 +29,7 @@ public final class SharedCassandra {
       DatabaseTuning.DEFAULT
           .disposable(1_024)
           .withYaml("memtable_allocation_type", "unslabbed_heap_buffers")
+          .withYaml("dynamic_data_masking_enabled", "true")
           .withYaml("write_request_timeout", "10s");
 
   private final EmbeddedCassandra database;

@@ -12,6 +12,7 @@ import dev.weir.node.foundation.eventloops.EventLoops;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -53,6 +54,7 @@ public final class Mirror {
       Caffeine.newBuilder().executor(Runnable::run).weakKeys().maximumSize(MAX_PARSED).build();
   private volatile Optional<Active> active = Optional.empty();
   private volatile int shiftedPercent;
+  private volatile Set<String> unshiftedTables = Set.of();
 
   /** Creates a mirror that does nothing until it is started. */
   public Mirror(PreparedStatements prepared, EventLoops loops, Ticker ticker) {
@@ -91,6 +93,19 @@ public final class Mirror {
   /** Lets the target answer the reads of this percentage of the partitions, 0 to 100. */
   public void shiftReads(int percent) {
     shiftedPercent = percent;
+  }
+
+  /**
+   * Lets the source answer all reads of these tables, whatever the percentage.
+   *
+   * @param tables each as {@code keyspace.table}; they replace the earlier ones
+   */
+  public void keepReadsAtSource(Set<String> tables) {
+    unshiftedTables = Set.copyOf(tables);
+  }
+
+  boolean mayShift(String table) {
+    return shiftedPercent > 0 && !unshiftedTables.contains(table);
   }
 
   /**

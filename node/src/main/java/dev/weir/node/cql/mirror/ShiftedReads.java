@@ -48,7 +48,7 @@ public final class ShiftedReads {
 
   /** Answers a shifted read from the target, and passes any other request to the source. */
   public void read(CqlRequest request, CqlHandler source, Consumer<Frame> respond) {
-    if (mirror.shiftedPercent() == 0
+    if (!mirror.mayShift(request.statement().table())
         || !request.isCoalescable()
         || request.parameters().orElseThrow().hasPagingState()) {
       source.handle(request, respond);
