@@ -23,7 +23,9 @@ public final class JavaCommand {
           "-XX:+UseCompactObjectHeaders",
           "-Dio.netty.recycler.maxCapacityPerThread=0",
           "-Dio.netty.leakDetection.level=disabled",
-          "-Dio.netty.allocator.lowMemory=false");
+          "-Dio.netty.allocator.lowMemory=false",
+          "-Dio.netty.allocator.threadLocalChunkCacheMaxBytes=262144",
+          "-Dio.netty.availableProcessors=4");
 
   /** Only Linux JVMs accept this flag. */
   private static final List<String> HUGE_PAGES =

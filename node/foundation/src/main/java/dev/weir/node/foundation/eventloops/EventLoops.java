@@ -7,6 +7,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.FastThreadLocal;
+import io.netty.util.internal.PlatformDependent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Netty event loops, by default one per processor. Nothing that runs on them may block.
@@ -26,7 +29,14 @@ public final class EventLoops implements AutoCloseable {
   /** Returned by {@link #currentIndex} on any other thread. */
   public static final int NOT_A_LOOP = -1;
 
+  private static final Logger log = LoggerFactory.getLogger(EventLoops.class);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
+
+  /**
+   * Each loop keeps up to 8 MiB of free network buffers, under the limits of {@code jvm.options}.
+   * With one loop for this much direct memory, all loops together keep at most a quarter of it.
+   */
+  private static final long DIRECT_BYTES_PER_LOOP = 32 << 20;
 
   private final Transport transport;
   private final EventLoopGroup group;
@@ -50,9 +60,25 @@ public final class EventLoops implements AutoCloseable {
     this.lent = lent;
   }
 
-  /** Starts one thread per processor, named after {@code name}. */
+  /**
+   * Starts one thread per processor, named after {@code name}, as far as the direct memory allows.
+   */
   public static EventLoops start(String name) {
-    return start(name, Runtime.getRuntime().availableProcessors());
+    int processors = Runtime.getRuntime().availableProcessors();
+    int threads = countFor(processors, PlatformDependent.maxDirectMemory());
+    if (threads < processors) {
+      log.info(
+          "{} event loops serve {} processors, because each needs {} MiB of direct memory; for"
+              + " more, raise WEIR_HEAP and any -XX:MaxDirectMemorySize",
+          threads,
+          processors,
+          DIRECT_BYTES_PER_LOOP >> 20);
+    }
+    return start(name, threads);
+  }
+
+  static int countFor(int processors, long directBytes) {
+    return Math.clamp(directBytes / DIRECT_BYTES_PER_LOOP, 1, processors);
   }
 
   /** Starts a given number of threads, for lightly used sockets. */
