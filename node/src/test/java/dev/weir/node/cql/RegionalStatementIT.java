@@ -3,12 +3,15 @@ package dev.weir.node.cql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.DefaultConsistencyLevel;
+import com.datastax.oss.protocol.internal.Message;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
 import com.datastax.oss.protocol.internal.request.Query;
+import com.datastax.oss.protocol.internal.request.Startup;
 import com.datastax.oss.protocol.internal.request.query.QueryOptions;
 import com.datastax.oss.protocol.internal.response.error.Unavailable;
 import dev.weir.node.admission.Work;
 import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.steps.RegionalStatement;
 import dev.weir.node.failover.RegionalWork.Reach;
@@ -52,6 +55,12 @@ class RegionalStatementIT {
   private static Work<?> delete(
       TestEndpoint at, String where, DefaultConsistencyLevel level, DefaultConsistencyLevel serial)
       throws IOException {
+    at.connect().call(deletion(where, level, serial));
+    return at.latest;
+  }
+
+  private static Query deletion(
+      String where, DefaultConsistencyLevel level, DefaultConsistencyLevel serial) {
     var options =
         new QueryOptions(
             level.getProtocolCode(),
@@ -64,8 +73,31 @@ class RegionalStatementIT {
             1,
             null,
             QueryOptions.NO_NOW_IN_SECONDS);
-    at.connect().call(new Query("DELETE FROM regional.t WHERE " + where, options));
-    return at.latest;
+    return new Query("DELETE FROM regional.t WHERE " + where, options);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "4, k = 1, LOCAL_QUORUM, true",
+    "3, k = 1, LOCAL_QUORUM, false",
+    "3, k = 1 IF EXISTS, ONE, false",
+    "3, k = 1, LOCAL_ONE, true",
+    "3, k = 1, QUORUM, true"
+  })
+  void version3_getsNoFallback_thatWouldBreakItsLevel(
+      int version, String where, DefaultConsistencyLevel level, boolean fallsBack)
+      throws IOException {
+    RawDriver driver = region.open();
+    for (Message request :
+        List.of(new Startup(), deletion(where, level, DefaultConsistencyLevel.LOCAL_SERIAL))) {
+      driver.send(RawDriver.bytes(1, MessageCodec.encode(version, request)));
+      driver.receive();
+    }
+
+    assertThat(((RegionalStatement) region.latest).mayFallBack()).isEqualTo(fallsBack);
+    if (!fallsBack) {
+      assertThat(region.endpoint.regions().driverWithoutWarnings()).contains("127.0.0.1");
+    }
   }
 
   @ParameterizedTest

@@ -70,9 +70,15 @@ public final class RegionalStatement extends CqlWork implements RegionalWork<Fra
     }
     Effects effects =
         origin.context().pools().partitions().effectsOf(statements, request.keyspace());
-    return reachOf(mode, statements, request.kind(), effects.conditional())
-        .map(reach -> new RegionalStatement(origin, request, caller, forwarded, effects, reach))
-        .orElse(null);
+    Reach reach = reachOf(mode, statements, request.kind(), effects.conditional()).orElse(null);
+    if (reach == null) {
+      return null;
+    }
+    var statement = new RegionalStatement(origin, request, caller, forwarded, effects, reach);
+    if (!forwarded && !statement.mayFallBack()) {
+      statement.regions.onDriverWithoutWarnings(caller.name());
+    }
+    return statement;
   }
 
   /** Whether the settings let a statement of this consistency level leave the region. */

@@ -16,6 +16,7 @@ import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.statements.Statement;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.requests.Outcome;
+import dev.weir.node.foundation.text.ControlCharacters;
 import dev.weir.topology.Region;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
@@ -36,12 +37,21 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLEngine;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the connection pools to the other regions' CQL endpoints, and knows which keyspaces have
  * replicas there. Thread-safe.
  */
 public final class OtherRegions implements AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger(OtherRegions.class);
+
+  /** A driver without warnings is reported for this long after its latest statement. */
+  private static final Duration UNWARNED_TIME = Duration.ofMinutes(10);
+
+  private record Unwarned(String caller, long atNanos) {}
 
   private static final String KEYSPACES =
       "SELECT keyspace_name, replication FROM system_schema.keyspaces";
@@ -91,6 +101,7 @@ public final class OtherRegions implements AutoCloseable {
   /** The replication by keyspace, read from another region while the local database is cut off. */
   private volatile Map<String, Map<String, String>> keyspaces = Map.of();
 
+  private volatile Optional<Unwarned> unwarned = Optional.empty();
   private volatile boolean readingKeyspaces;
   private long keyspacesDueNanos;
 
@@ -157,6 +168,28 @@ public final class OtherRegions implements AutoCloseable {
                                 row -> StandardCharsets.UTF_8.decode(row.getFirst()).toString(),
                                 row -> BodyReader.textMapOf(row.getLast()))))
             .whenComplete((_, _) -> readingKeyspaces = false);
+  }
+
+  /**
+   * Notes a driver whose local quorums may fail over, although its protocol version carries neither
+   * warnings nor the fallback mark.
+   */
+  public void onDriverWithoutWarnings(String caller) {
+    boolean first = driverWithoutWarnings().isEmpty();
+    unwarned = Optional.of(new Unwarned(caller, local.nanos()));
+    if (first) {
+      log.warn(
+          "the driver {} uses CQL protocol version 3, which has no warnings: its reads cannot tell"
+              + " a failover, and its local quorums get no fallback; use version 4",
+          ControlCharacters.escape(caller));
+    }
+  }
+
+  /** The latest such driver, if it has sent a statement of late. */
+  public Optional<String> driverWithoutWarnings() {
+    return unwarned
+        .filter(latest -> local.nanos() - latest.atNanos() < UNWARNED_TIME.toNanos())
+        .map(Unwarned::caller);
   }
 
   /** Whether the node has no {@code regions.peers}. */
