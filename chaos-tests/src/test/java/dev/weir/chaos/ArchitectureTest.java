@@ -196,7 +196,8 @@ class ArchitectureTest {
         .resideOutsideOfPackages(
             "dev.weir..",
             "java..",
-            "javax.net.ssl..", // Also part of java.base.
+            "javax.net.ssl..", // These two are also part of java.base.
+            "javax.security.auth.x500..",
             "org.jspecify.annotations..")
         .check(SERVER);
   }

@@ -10,6 +10,7 @@ import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLEngineResult.Status;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
 
 /**
  * Runs one connection's TLS handshake, then encrypts and decrypts its records. Buffers a few
@@ -100,6 +101,10 @@ final class TlsRecordLayer {
   /** The handshake's pending task, which any one thread may run. */
   Optional<Runnable> task() {
     return Optional.ofNullable(engine.getDelegatedTask());
+  }
+
+  SSLSession session() {
+    return engine.getSession();
   }
 
   /** Whether a complete record may be buffered and unread. */

@@ -1,10 +1,12 @@
 package dev.weir.client;
 
 import dev.weir.client.tls.Tls;
+import dev.weir.client.tls.TlsPeer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
  * TLS on top of another socket. It reports being connected once the node's certificate is verified.
@@ -34,6 +36,10 @@ final class TlsSocket implements Ground.Socket, Ground.Watcher {
   private final Ground.Socket socket;
   private Optional<TlsRecordLayer> session = Optional.empty();
   private Optional<Throwable> unreadable = Optional.empty();
+
+  /** Present only with revocations. Other clients keep a connection when their files change. */
+  private Optional<TlsPeer> node = Optional.empty();
+
   private boolean working;
   private boolean open;
   private boolean delivering;
@@ -128,6 +134,10 @@ final class TlsSocket implements Ground.Socket, Ground.Watcher {
       }
       case SOCKET -> socket.awaitRoom(session().hasUnsent());
       case NOTHING -> {
+        if (tls.hasRevocations()) {
+          node = tls.peerOf(session().session(), true);
+        }
+        requireTrust();
         open = true;
         awaitRoom(false);
         watcher.connected();
@@ -169,7 +179,16 @@ final class TlsSocket implements Ground.Socket, Ground.Watcher {
 
   @Override
   public int write(ByteBuffer source) throws IOException {
+    requireTrust();
     return session().write(source);
+  }
+
+  /** An idle connection gets this check too, because the client pings. */
+  private void requireTrust() throws SSLPeerUnverifiedException {
+    Optional<String> distrust = node.flatMap(TlsPeer::distrust);
+    if (distrust.isPresent()) {
+      throw new SSLPeerUnverifiedException(distrust.get());
+    }
   }
 
   @Override

@@ -82,7 +82,11 @@ class ClientApiTest {
           new Seal(
               "2027-01-01, proxy",
               1126,
-              "ef56fad341c67316de2e15c7e2d6ee6ade66cbc01252ff9314c49cc536c7fe5a"));
+              "ef56fad341c67316de2e15c7e2d6ee6ade66cbc01252ff9314c49cc536c7fe5a"),
+          new Seal(
+              "2027-01-03, revocation",
+              1132,
+              "f07c70506ed969cc921e46823369b4ccd9f3cb334ee730027f220964afac0289"));
 
   @Test
   void releasedApi_isStillThere() throws Exception {

@@ -6,15 +6,22 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * The TLS 1.3 settings of a client or node: trusted authorities, and optionally its own
@@ -25,34 +32,52 @@ public final class Tls {
 
   private static final String[] PROTOCOLS = {"TLSv1.3"};
 
-  /**
-   * Bounds how long a long-lived context resumes sessions of certificates that lost their trust.
-   */
+  /** How long a {@link #lasting} context keeps sessions in its cache. */
   private static final int SESSION_SECONDS = 60;
 
   /** The loaded material, with the files' attributes from just before loading. */
-  private record Loaded(List<Object> stamps, TlsMaterial material, SSLContext context) {}
+  private record Loaded(List<Object> stamps, TlsMaterial material) {}
+
+  /**
+   * What decides about a peer at one moment. Each has a new context, because the JDK checks no
+   * certificate when it resumes a session, and a context resumes only its own.
+   *
+   * @param authorities empty for a given context, whose trust manager is unknown
+   */
+  record Trust(
+      Optional<X509ExtendedTrustManager> authorities,
+      Optional<Predicate<X509Certificate>> revoked,
+      SSLContext context) {}
 
   private final Optional<Path> authorities;
   private final Optional<KeyPairFiles> identity;
   private final Optional<SSLContext> given;
   private final Supplier<TlsMaterial> reader;
+  private final Optional<Supplier<Predicate<X509Certificate>>> revocations;
   private volatile Optional<Loaded> loaded = Optional.empty();
+  private volatile Optional<Trust> trust = Optional.empty();
 
   private Tls(
       Optional<Path> authorities, Optional<KeyPairFiles> identity, Optional<SSLContext> given) {
-    this(authorities, identity, given, () -> TlsMaterial.of(authorities, identity));
+    this(
+        authorities,
+        identity,
+        given,
+        () -> TlsMaterial.of(authorities, identity),
+        Optional.empty());
   }
 
   private Tls(
       Optional<Path> authorities,
       Optional<KeyPairFiles> identity,
       Optional<SSLContext> given,
-      Supplier<TlsMaterial> reader) {
+      Supplier<TlsMaterial> reader,
+      Optional<Supplier<Predicate<X509Certificate>>> revocations) {
     this.authorities = authorities;
     this.identity = identity;
     this.given = given;
     this.reader = reader;
+    this.revocations = revocations;
   }
 
   /**
@@ -83,7 +108,8 @@ public final class Tls {
         Optional.of(file),
         Optional.of(new KeyPairFiles(file, file)),
         Optional.empty(),
-        () -> TlsMaterial.ofSecret(file));
+        () -> TlsMaterial.ofSecret(file),
+        Optional.empty());
   }
 
   /** Uses the given context, which is never reloaded. */
@@ -92,14 +118,36 @@ public final class Tls {
   }
 
   /**
-   * Returns a copy that presents a certificate. Reads no files yet. The copy drops a context given
-   * to {@link #of}, and then trusts the JDK's default authorities.
+   * Returns a copy that presents a certificate. Reads no files yet.
    *
    * @param certificates PEM file with the leaf certificate, then any intermediates
    * @param key PEM file with the unencrypted private key; restrict its permissions
+   * @throws WeirException INVALID_ARGUMENT after {@link #of}, because a context accepts no further
+   *     certificate
    */
   public Tls withCertificate(Path certificates, Path key) {
-    return new Tls(authorities, Optional.of(new KeyPairFiles(certificates, key)), Optional.empty());
+    if (given.isPresent()) {
+      throw WeirException.invalid(
+              "the certificate %s cannot be added to an SSLContext".formatted(certificates))
+          .withAdvice("Put it into the context's key manager, or start with Tls.trusting.");
+    }
+    var own = Optional.of(new KeyPairFiles(certificates, key));
+    return new Tls(authorities, own, given, () -> TlsMaterial.of(authorities, own), revocations);
+  }
+
+  /**
+   * Returns a copy that connects to no holder of a revoked certificate. A client with this copy
+   * also ends its open connections to nodes that lose their trust. Reads no files yet.
+   *
+   * @param revoked returns the same predicate until the revocations change; must not block
+   */
+  public Tls revoking(Supplier<Predicate<X509Certificate>> revoked) {
+    return new Tls(authorities, identity, given, reader, Optional.of(revoked));
+  }
+
+  /** Whether this is a copy of {@link #revoking}. */
+  public boolean hasRevocations() {
+    return revocations.isPresent();
   }
 
   /** Whether custom authorities replace the JDK's defaults. */
@@ -122,9 +170,7 @@ public final class Tls {
     if (before.isPresent() && before.get().stamps().equals(stamps)) {
       return false;
     }
-    TlsMaterial material = reader.get();
-    // A new context drops cached sessions, whose certificates may have lost their trust.
-    loaded = Optional.of(new Loaded(stamps, material, material.context()));
+    loaded = Optional.of(new Loaded(stamps, reader.get()));
     return true;
   }
 
@@ -177,23 +223,60 @@ public final class Tls {
    * connections.
    */
   public SSLContext context() {
-    return given.orElseGet(() -> loaded().context());
+    return trust().context();
+  }
+
+  /**
+   * Returns the other side of a finished handshake; empty if it has shown no certificate.
+   *
+   * @param isServer whether that side has accepted the connection
+   */
+  public Optional<TlsPeer> peerOf(SSLSession session, boolean isServer) {
+    try {
+      Certificate[] chain = session.getPeerCertificates();
+      return Optional.of(
+          new TlsPeer(this, Arrays.copyOf(chain, chain.length, X509Certificate[].class), isServer));
+    } catch (SSLPeerUnverifiedException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the same object until the files or the revocations change. */
+  Trust trust() {
+    TlsMaterial material = given.isPresent() ? null : loaded().material();
+    var trusted = Optional.ofNullable(material).map(TlsMaterial::trust);
+    var revoked = revocations.map(Supplier::get);
+    Trust last = trust.orElse(null);
+    if (last != null && last.authorities().equals(trusted) && last.revoked().equals(revoked)) {
+      return last;
+    }
+    var next =
+        new Trust(
+            trusted, revoked, material == null ? given.orElseThrow() : contextOf(() -> material));
+    trust = Optional.of(next);
+    return next;
+  }
+
+  private SSLContext contextOf(Supplier<TlsMaterial> material) {
+    return new TlsMaterial(
+            new ReloadingKeys(() -> material.get().keys()),
+            new ReloadingTrust(
+                () -> material.get().trust(),
+                server -> revocations.filter(list -> list.get().test(server)).isPresent()),
+            Optional.empty())
+        .context();
   }
 
   /**
    * Returns a context that follows every {@linkplain #refresh reload}, for libraries that accept a
-   * context only once.
+   * context only once. Such a context can resume the session of a peer that has lost its trust, so
+   * check each connection with {@link #peerOf}.
    */
   public SSLContext lasting() {
     if (given.isPresent()) {
       return given.get();
     }
-    SSLContext context =
-        new TlsMaterial(
-                new ReloadingKeys(() -> loaded().material().keys()),
-                new ReloadingTrust(() -> loaded().material().trust()),
-                Optional.empty())
-            .context();
+    SSLContext context = contextOf(() -> loaded().material());
     context.getServerSessionContext().setSessionTimeout(SESSION_SECONDS);
     return context;
   }
