@@ -15,6 +15,7 @@ import dev.weir.node.cql.coalesce.SlowdownEstimate;
 import dev.weir.node.failover.bridge.RegionBridge;
 import dev.weir.node.failover.decision.RegionLock;
 import dev.weir.node.foundation.StopList;
+import dev.weir.node.foundation.auth.CertificateReloader;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.membership.LocalNodeReporter;
@@ -139,6 +140,7 @@ public final class Node implements AutoCloseable {
 
   private Node startOrClose(Supplier<AutoCloseable> database, BooleanSupplier cancelled) {
     try {
+      ConfigWarnings.of(config, ground.wall().instant()).forEach(log::warn);
       start(database, cancelled);
       return this;
     } catch (RuntimeException e) {
@@ -364,7 +366,6 @@ public final class Node implements AutoCloseable {
         config.identity().region(),
         config.isProxy() ? cqlAddress.orElseThrow() : address,
         adminAddress);
-    ConfigWarnings.ofPorts(config).forEach(log::warn);
     if (config.insecure()) {
       log.warn(
           "insecure: true: unprotected ports allow every request; use this in closed"
@@ -374,6 +375,8 @@ public final class Node implements AutoCloseable {
 
   /** Joins the region's cluster and returns the production platform. */
   private NodePlatform platform(NodeStore store) {
+    // The wait for the database can be long, and only the core reloads files by itself.
+    CertificateReloader.reloadNow(config.security());
     return new NodePlatform(
         ground,
         PeriodicTask::newThread,

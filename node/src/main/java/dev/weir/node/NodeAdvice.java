@@ -1,12 +1,13 @@
 package dev.weir.node;
 
 import dev.weir.client.Ground;
-import dev.weir.client.tls.Tls;
 import dev.weir.node.admin.AdminServer;
+import dev.weir.node.config.ConfigWarnings;
 import dev.weir.node.config.NodeConfig;
 import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.failover.BreakerState;
 import dev.weir.node.failover.RegionStatus;
+import dev.weir.node.foundation.auth.DriverTls;
 import dev.weir.node.operations.advice.Advice;
 import dev.weir.node.operations.advice.AdviceReport;
 import dev.weir.node.operations.advice.evidence.CqlSavings;
@@ -44,6 +45,7 @@ final class NodeAdvice {
   private final NodeConfig config;
   private final NodeCore core;
   private final Ground ground;
+  private final Optional<String> nodeRightsByConfig;
   private final NodeFindings findings;
   private final Advisor advisor = new Advisor();
 
@@ -53,6 +55,7 @@ final class NodeAdvice {
     this.config = config;
     this.core = core;
     this.ground = ground;
+    this.nodeRightsByConfig = ConfigWarnings.nodeRightsOfDrivers(config);
     long hotReads = config.hot().readsPerSecond() / SPREAD_MARGIN;
     var cursors = new CursorCounter(ground.wall());
     var routing =
@@ -63,11 +66,7 @@ final class NodeAdvice {
     this.findings =
         new NodeFindings(
             () ->
-                Stream.of(
-                        foreign(store),
-                        database(store).stream(),
-                        certificate().stream(),
-                        decision())
+                Stream.of(foreign(store), database(store).stream(), certificates(), decision())
                     .flatMap(each -> each)
                     .toList(),
             List.of(
@@ -124,11 +123,18 @@ final class NodeAdvice {
         .flatMap(each -> HealthFindings.decision(reporter(), each.view()));
   }
 
-  private Optional<Advice> certificate() {
-    return core.security()
-        .tls()
-        .flatMap(Tls::expiry)
-        .flatMap(expiry -> HealthFindings.certificate(reporter(), expiry, ground.wall().instant()));
+  private Stream<Advice> certificates() {
+    Optional<String> nodeRights =
+        core.security()
+            .endpoint()
+            .tls()
+            .flatMap(DriverTls::nodeRights)
+            .or(() -> nodeRightsByConfig);
+    return Stream.of(
+            HealthFindings.certificates(
+                reporter(), core.certificates().expiries(), ground.wall().instant()),
+            nodeRights.map(evidence -> HealthFindings.driversWithNodeRights(reporter(), evidence)))
+        .flatMap(Optional::stream);
   }
 
   /** Returns this node's own findings. One thread calls this for each sample. */

@@ -11,6 +11,7 @@ import dev.weir.node.admission.SharedStage;
 import dev.weir.node.admission.ThrottleReport;
 import dev.weir.node.config.NodeConfig;
 import dev.weir.node.config.NodePlatform;
+import dev.weir.node.config.OwnCertificates;
 import dev.weir.node.cql.config.CqlConfig;
 import dev.weir.node.failover.FailoverStatus;
 import dev.weir.node.failover.HealthProbe;
@@ -86,6 +87,7 @@ public final class NodeCore implements AutoCloseable {
   private final Optional<DecisionOperations> decision;
   private final RequestPipeline pipeline;
   private final RequestMetrics requestMetrics;
+  private final OwnCertificates certificates;
   private final ServerSecurity serverSecurity;
   private final ConnectionAcceptor acceptor;
 
@@ -113,6 +115,7 @@ public final class NodeCore implements AutoCloseable {
       observers.add(requestMetrics);
       observers.add(_ -> activity().used());
       membership.onChange(activity()::used);
+      this.certificates = new OwnCertificates(config);
       this.serverSecurity = serverSecurity();
       ScheduledExecutorService scheduler = platform.thread("weir-lease");
       started.add(scheduler::shutdownNow);
@@ -196,16 +199,18 @@ public final class NodeCore implements AutoCloseable {
   private ServerSecurity serverSecurity() {
     ServerSecurity security = config.security().load(platform.wall());
     Optional<DatabaseTls> database = config.store().connection().tls();
-    if (security.tls().isPresent()
-        || security.endpoint().tls().isPresent()
-        || database.isPresent()) {
+    if (!certificates.expiries().isEmpty() || database.isPresent()) {
       ScheduledExecutorService thread = platform.thread("weir-keys");
       started.add(thread::shutdownNow);
       CertificateReloader.start(security, thread);
-      security
-          .tls()
-          .ifPresent(tls -> TlsMetrics.register(platform.registry(), tls, platform.wall()));
+      if (security.authenticator().isOpen()) {
+        CertificateReloader.start(config.security().revoked(), thread);
+      }
       database.ifPresent(encryption -> CertificateReloader.start(encryption.tls(), thread));
+    }
+    if (!certificates.expiries().isEmpty()) {
+      TlsMetrics.register(
+          platform.registry(), () -> certificates.expiries().getFirst().at(), platform.wall());
     }
     return security;
   }
@@ -274,6 +279,10 @@ public final class NodeCore implements AutoCloseable {
   /** Returns the first handler of the pipeline. */
   public RequestHandler handler() {
     return pipeline;
+  }
+
+  OwnCertificates certificates() {
+    return certificates;
   }
 
   /** Returns the TLS and authentication of the node's ports. */

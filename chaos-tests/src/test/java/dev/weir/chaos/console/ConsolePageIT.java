@@ -10,6 +10,7 @@ import dev.weir.node.foundation.auth.AccessConfig;
 import dev.weir.node.foundation.auth.ChannelScope;
 import dev.weir.node.foundation.auth.ClientAuthenticator;
 import dev.weir.node.foundation.auth.Permissions;
+import dev.weir.node.foundation.auth.RevocationList;
 import dev.weir.node.foundation.auth.Role;
 import dev.weir.node.foundation.auth.TokenIssuer;
 import java.nio.file.Files;
@@ -328,7 +329,11 @@ class ConsolePageIT {
     Path revoked = Files.createFile(directory.resolve("revoked"));
     var access =
         new AccessConfig(
-            Optional.of(keys), Optional.of(revoked), "weir", Duration.ZERO, Duration.ofDays(1));
+            Optional.of(keys),
+            new RevocationList(revoked),
+            "weir",
+            Duration.ZERO,
+            Duration.ofDays(1));
     ClientAuthenticator authenticator = ClientAuthenticator.of(access, InstantSource.system());
     long now = Instant.now().getEpochSecond();
     var observe = new Permissions(Set.of(Role.OBSERVE), ChannelScope.ALL);

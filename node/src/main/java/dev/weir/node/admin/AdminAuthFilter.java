@@ -1,5 +1,6 @@
 package dev.weir.node.admin;
 
+import dev.weir.client.tls.TlsPeer;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Payload;
 import dev.weir.messages.WeirException;
@@ -10,6 +11,7 @@ import dev.weir.node.foundation.auth.Permissions;
 import dev.weir.node.foundation.auth.Role;
 import dev.weir.node.foundation.text.ControlCharacters;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.X509Certificate;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
@@ -46,7 +48,8 @@ final class AdminAuthFilter {
       return new Access(address, () -> Permissions.ALL);
     }
     try {
-      AuthenticatedClient client = authenticator.authenticate(token(call), call.certificate());
+      AuthenticatedClient client = authenticator.authenticate(token(call), certificate(call));
+      requireTrust(call);
       boolean asAdmin = changes || client.permissions().roles().contains(Role.ADMIN);
       Optional<String> missing =
           client.permissions().missingFor(asAdmin ? Role.ADMIN : Role.OBSERVE);
@@ -75,13 +78,25 @@ final class AdminAuthFilter {
     AtomicReference<AuthenticatedClient> checked = new AtomicReference<>(client);
     return () -> {
       try {
-        checked.set(authenticator.revalidate(checked.get(), token, call.certificate()));
+        checked.set(authenticator.revalidate(checked.get(), token, certificate(call)));
+        requireTrust(call);
         return checked.get().permissions();
       } catch (WeirException e) {
         audit.info("{} ended for {}: {}", what(call), call.caller(), e.getMessage());
         throw e;
       }
     };
+  }
+
+  private static Optional<X509Certificate> certificate(HttpCall call) {
+    return call.peer().map(TlsPeer::certificate);
+  }
+
+  private static void requireTrust(HttpCall call) {
+    Optional<String> distrust = call.peer().flatMap(TlsPeer::distrust);
+    if (distrust.isPresent()) {
+      throw new WeirException(ErrorCode.UNAUTHENTICATED, distrust.get());
+    }
   }
 
   private static String what(HttpCall call) {

@@ -1,5 +1,7 @@
 package dev.weir.node.cluster;
 
+import java.util.function.Consumer;
+import org.jgroups.Address;
 import org.jgroups.blocks.cs.Connection;
 import org.jgroups.protocols.TCP;
 
@@ -8,13 +10,38 @@ import org.jgroups.protocols.TCP;
  *
  * <p>JGroups closes the connection to an excluded member while it installs the new view. If that
  * member has stopped reading, the announcement blocks on the full socket, and the view is never
- * installed. The announcement only serves the transport's own failure detection, which is off.
+ * installed. The announcement only serves the transport's own failure detection, which {@link
+ * CrashDetector} replaces.
  */
 final class AbruptCloseTcp extends TCP {
+
+  private volatile Consumer<Address> onClosed = _ -> {};
 
   @Override
   public void connectionEstablished(Connection connection) {
     // JGroups announces nothing to a peer that is marked as having closed first.
     connection.setClosedGracefully(true);
+  }
+
+  /** {@code listener} gets the peer's physical address, and must not block. */
+  void onConnectionClosed(Consumer<Address> listener) {
+    onClosed = listener;
+  }
+
+  @Override
+  public void connectionClosed(Connection connection) {
+    onClosed.accept(connection.peerAddress());
+  }
+
+  boolean isConnectedTo(Address peer) {
+    return srv.connectionEstablishedTo(peer);
+  }
+
+  /** Blocks until a connection is open. */
+  void connectTo(Address peer) throws Exception {
+    Connection connection = srv.getConnection(peer);
+    if (!srv.running()) {
+      srv.closeConnection(connection);
+    }
   }
 }

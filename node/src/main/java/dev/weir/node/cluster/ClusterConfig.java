@@ -1,30 +1,38 @@
 package dev.weir.node.cluster;
 
+import dev.weir.client.tls.Tls;
+import dev.weir.node.foundation.auth.RevocationList;
+import dev.weir.node.foundation.auth.SecurityConfig;
 import dev.weir.node.foundation.config.ConfigKey;
 import dev.weir.node.foundation.config.ConfigSection;
 import dev.weir.node.foundation.config.DnsNames;
 import dev.weir.node.foundation.config.Settings;
 import dev.weir.topology.NodeAddress;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
-import javax.net.ssl.SSLContext;
+import java.util.stream.Stream;
 
 /**
  * Configures discovery, failure detection and TLS of a JGroups cluster.
  *
- * @param listen where the other members reach this node; failure detection uses the port 100 above
- *     it
+ * @param listen where the other members reach this node
  * @param tls mutual TLS; empty is for closed networks only
  * @param failureTimeout the silence after which a member is suspected
  */
 public record ClusterConfig(
-    NodeAddress listen, Discovery discovery, Optional<Tls> tls, Duration failureTimeout) {
+    NodeAddress listen, Discovery discovery, Optional<Encryption> tls, Duration failureTimeout) {
 
-  /** The offset from {@code listen} to the port for socket-based failure detection. */
+  /** The offset from {@code listen} to the {@link WatchPort}. */
   public static final int WATCH_OFFSET = 100;
 
   /** Stands for the port of {@code cluster.listen} while {@code cluster.members} is parsed. */
@@ -41,7 +49,7 @@ public record ClusterConfig(
   public static final ConfigKey<NodeAddress> LISTEN =
       KEYS.address("cluster.listen", "127.0.0.1:7500", 65_535 - WATCH_OFFSET)
           .help(
-              "The address for the region's cluster. The node also uses the port 100 above it."
+              "The address for the region's cluster. The port 100 above it serves older members."
                   + " Beyond loopback it needs secret-file, cluster.tls or"
                   + " server.tls.authorities.");
   private static final ConfigKey<List<NodeAddress>> MEMBERS =
@@ -108,10 +116,10 @@ public record ClusterConfig(
   }
 
   /** Mutual TLS 1.3. */
-  public sealed interface Tls {}
+  public sealed interface Encryption {}
 
-  /** Uses the certificates of {@code server.tls}. */
-  public record Shared(SSLContext context) implements Tls {}
+  /** Uses the certificates of {@code server.tls}, or the secret. */
+  public record Shared(Tls tls) implements Encryption {}
 
   /**
    * Uses key stores of its own.
@@ -120,7 +128,8 @@ public record ClusterConfig(
    * @param truststore PKCS#12 file with the authorities of the nodes' certificates
    * @param password the password of both files
    */
-  public record Stores(Path keystore, Path truststore, String password) implements Tls {
+  public record Stores(Path keystore, Path truststore, String password, RevocationList revoked)
+      implements Encryption {
 
     /** Omits the password. */
     @Override
@@ -132,14 +141,32 @@ public record ClusterConfig(
   /**
    * Reads the {@link #KEYS}.
    *
-   * @param serverTls used unless the cluster has its own key stores
+   * @param security its TLS is used unless the cluster has its own key stores
    */
-  public static ClusterConfig read(Settings settings, Supplier<Optional<SSLContext>> serverTls) {
+  public static ClusterConfig read(Settings settings, SecurityConfig security) {
     return new ClusterConfig(
         settings.get(LISTEN),
         readDiscovery(settings),
-        readStores(settings).or(() -> serverTls.get().map(Shared::new)),
+        readStores(settings, security.revoked())
+            .or(() -> security.tls().filter(Tls::hasAuthorities).map(Shared::new)),
         settings.get(FAILURE_TIMEOUT));
+  }
+
+  /** Reads this node's certificates from {@code cluster.tls.keystore}; none without it. Blocks. */
+  public List<X509Certificate> ownCertificates() throws IOException, GeneralSecurityException {
+    List<X509Certificate> own = new ArrayList<>();
+    if (tls.orElse(null) instanceof Stores stores) {
+      KeyStore store = KeyStore.getInstance("PKCS12");
+      try (InputStream in = Files.newInputStream(stores.keystore())) {
+        store.load(in, stores.password().toCharArray());
+      }
+      for (String alias : Collections.list(store.aliases())) {
+        Stream.ofNullable(store.getCertificateChain(alias))
+            .flatMap(Stream::of)
+            .forEach(certificate -> own.add((X509Certificate) certificate));
+      }
+    }
+    return own;
   }
 
   /** Whether the node looks for peers. */
@@ -188,7 +215,7 @@ public record ClusterConfig(
     return value;
   }
 
-  private static Optional<Tls> readStores(Settings settings) {
+  private static Optional<Encryption> readStores(Settings settings, RevocationList revoked) {
     if (settings.get(KEYSTORE).isEmpty()) {
       return Optional.empty();
     }
@@ -196,7 +223,7 @@ public record ClusterConfig(
     Path truststore = readable(settings, TRUSTSTORE);
     return settings
         .password(PASSWORD_FILE)
-        .map(password -> new Stores(keystore, truststore, password));
+        .map(password -> new Stores(keystore, truststore, password, revoked));
   }
 
   private static Path readable(Settings settings, ConfigKey<Optional<Path>> key) {

@@ -1,5 +1,6 @@
 package dev.weir.node.cluster;
 
+import dev.weir.client.tls.Tls;
 import dev.weir.topology.NodeAddress;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -7,13 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jgroups.JChannel;
 import org.jgroups.protocols.FD_ALL3;
-import org.jgroups.protocols.FD_SOCK2;
 import org.jgroups.protocols.FILE_PING;
 import org.jgroups.protocols.FRAG4;
 import org.jgroups.protocols.MERGE3;
 import org.jgroups.protocols.MFC;
 import org.jgroups.protocols.PerDestinationBundler;
-import org.jgroups.protocols.TCP;
 import org.jgroups.protocols.UFC;
 import org.jgroups.protocols.UNICAST3;
 import org.jgroups.protocols.VERIFY_SUSPECT2;
@@ -24,7 +23,6 @@ import org.jgroups.protocols.pbcast.STABLE;
 import org.jgroups.stack.LargestWinningPolicy;
 import org.jgroups.stack.Protocol;
 import org.jgroups.util.TLS;
-import org.jgroups.util.TLSClientAuth;
 
 /**
  * Builds the JGroups protocol stack, bottom to top, with explicit timeouts and limits. JGroups'
@@ -92,15 +90,13 @@ public final class JGroupsStack {
   private List<Protocol> protocols(List<Protocol> relays) throws Exception {
     long timeout = config.failureTimeout().toMillis();
     List<Protocol> stack = new ArrayList<>();
-    TCP transport = transport();
+    AbruptCloseTcp transport = transport();
     stack.add(transport);
     stack.add(discovery());
     stack.add(new MERGE3().setMinInterval(MERGE_MIN_MILLIS).setMaxInterval(MERGE_MAX_MILLIS));
-    FD_SOCK2 watch = new FD_SOCK2();
-    watch.setBindAddress(bind);
-    watch.setOffset(ClusterConfig.WATCH_OFFSET);
-    watch.setPortRange(0);
-    stack.add(watch);
+    var crashes = new CrashDetector(transport);
+    stack.add(crashes);
+    stack.add(new MemberPorts(transport, crashes, config.tls().map(JGroupsStack::tls)));
     stack.add(new FD_ALL3().setTimeout(timeout).setInterval(timeout / HEARTBEATS_PER_TIMEOUT));
     stack.add(new VERIFY_SUSPECT2().setTimeout(VERIFY_MILLIS));
     NAKACK2 multicast = new NAKACK2();
@@ -127,8 +123,8 @@ public final class JGroupsStack {
     return stack;
   }
 
-  private TCP transport() {
-    TCP tcp = new AbruptCloseTcp();
+  private AbruptCloseTcp transport() {
+    var tcp = new AbruptCloseTcp();
     tcp.setBindAddress(bind);
     tcp.setBindPort(config.listen().port());
     tcp.setPortRange(0);
@@ -141,26 +137,24 @@ public final class JGroupsStack {
     // unreachable member.
     tcp.setBundler(new PerDestinationBundler().useSingleSenderThread(false));
     tcp.getThreadPool().setMinThreads(0).setMaxThreads(MAX_THREADS);
-    config.tls().ifPresent(tls -> protect(tcp.tls(new TimedHandshakeTls()).tls(), tls));
     return tcp;
   }
 
-  private static void protect(TLS transport, ClusterConfig.Tls tls) {
-    transport
-        .enabled(true)
-        .setClientAuth(TLSClientAuth.NEED)
-        .setProtocols(new String[] {"TLSv1.3"});
-    switch (tls) {
-      case ClusterConfig.Shared shared -> transport.setSSLContext(shared.context());
-      case ClusterConfig.Stores stores ->
-          transport
-              .setKeystorePath(stores.keystore().toString())
-              .setKeystorePassword(stores.password())
-              .setKeystoreType("PKCS12")
-              .setTruststorePath(stores.truststore().toString())
-              .setTruststorePassword(stores.password())
-              .setTruststoreType("PKCS12");
-    }
+  private static Tls tls(ClusterConfig.Encryption encryption) {
+    return switch (encryption) {
+      case ClusterConfig.Shared shared -> shared.tls();
+      case ClusterConfig.Stores stores -> {
+        TLS files =
+            new TLS()
+                .setKeystorePath(stores.keystore().toString())
+                .setKeystorePassword(stores.password())
+                .setKeystoreType("PKCS12")
+                .setTruststorePath(stores.truststore().toString())
+                .setTruststorePassword(stores.password())
+                .setTruststoreType("PKCS12");
+        yield stores.revoked().applyTo(Tls.of(files.createContext()));
+      }
+    };
   }
 
   private Protocol discovery() throws Exception {

@@ -6,7 +6,9 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.security.cert.CertificateException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.jgroups.ChannelListener;
@@ -86,27 +88,32 @@ final class JoinDiagnosis implements ChannelListener {
             ? transport.getSocketFactory().createSocket("weir.diagnosis")
             : SSLSocketFactory.getDefault().createSocket()) {
       socket.bind(new InetSocketAddress(transport.getBindAddress(), 0));
-      socket.connect(member, TIMEOUT_MILLIS);
       socket.setSoTimeout(TIMEOUT_MILLIS);
-      return handshake((SSLSocket) socket);
+      return handshake(socket, member);
     } catch (IOException e) {
       return "cannot be reached (%s)".formatted(e.getMessage());
     }
   }
 
-  private String handshake(SSLSocket socket) throws SocketTimeoutException {
+  private String handshake(Socket socket, InetSocketAddress member) throws IOException {
     String needsTls =
         "uses TLS, and this node has no secret: set the same secret-file, or server.tls";
     try {
-      socket.startHandshake();
+      // A member's socket runs its handshake here.
+      socket.connect(member, TIMEOUT_MILLIS);
+      if (socket instanceof SSLSocket tls) {
+        tls.startHandshake();
+      }
       return encrypted
           ? "is running: check that it has the same region, and trusts this node"
           : needsTls;
-    } catch (SocketTimeoutException e) {
-      throw e;
     } catch (IOException e) {
-      if (e.getCause() instanceof CertificateException untrusted) {
-        return encrypted ? "is not trusted: " + untrusted.getMessage() : needsTls;
+      if (e instanceof SocketTimeoutException || !socket.isConnected()) {
+        throw e;
+      }
+      if (e instanceof SSLPeerUnverifiedException || e.getCause() instanceof CertificateException) {
+        String reason = Objects.requireNonNullElse(e.getCause(), e).getMessage();
+        return encrypted ? "is not trusted: " + reason : needsTls;
       }
       return encrypted
           ? "refuses TLS: give it the same secret-file, or server.tls"

@@ -6,25 +6,24 @@ import dev.weir.node.cluster.ClusterConfig;
 import dev.weir.node.cql.config.CqlConfig;
 import dev.weir.node.foundation.auth.EndpointSecurity;
 import dev.weir.node.foundation.auth.SecurityConfig;
-import dev.weir.node.foundation.config.ConfigFile;
 import dev.weir.node.foundation.config.ConfigKey;
 import dev.weir.node.foundation.config.Settings;
 import dev.weir.node.store.driver.DatabaseTls;
 import dev.weir.node.store.driver.StoreConnection;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Finds problems that leave a configuration valid: expired certificates, world-readable secrets and
@@ -51,24 +50,23 @@ public final class ConfigWarnings {
     Optional<String> problem(Path file) throws IOException, GeneralSecurityException;
   }
 
-  private final Settings settings;
-  private final Instant now;
-  private final List<String> warnings = new ArrayList<>();
+  private ConfigWarnings() {}
 
-  private ConfigWarnings(Settings settings, Instant now) {
-    this.settings = settings;
-    this.now = now;
+  static Map<String, Path> securityFiles(Settings settings) {
+    Map<String, Path> files = new HashMap<>();
+    Stream.of(CHAINS, AUTHORITIES, SECRETS)
+        .flatMap(List::stream)
+        .forEach(key -> settings.get(key).ifPresent(file -> files.put(key.name(), file)));
+    return Map.copyOf(files);
   }
 
-  /** Returns one line per warning. Blocks while it reads the files. */
-  public static List<String> of(ConfigFile file, Map<String, String> environment, Instant now) {
-    return new ConfigWarnings(
-            Settings.of(NodeConfig.keys(), Optional.of(file), environment, Map.of()), now)
-        .find();
+  /** Returns one line per warning. Blocks while it reads files and resolves host names. */
+  public static List<String> of(NodeConfig config, Instant now) {
+    return Stream.concat(ofPorts(config).stream(), ofFiles(config, now)).toList();
   }
 
-  /** Returns one line per warning about the node's ports. Blocks while it resolves host names. */
-  public static List<String> ofPorts(NodeConfig config) {
+  /** Returns the warnings about the node's ports. */
+  static List<String> ofPorts(NodeConfig config) {
     List<String> lines = new ArrayList<>();
     if (NetworkConfigCheck.isHiddenFromMembers(
         config.advertise().orElse(config.server().listen()), config.cluster())) {
@@ -86,6 +84,9 @@ public final class ConfigWarnings {
             "database.tls.certificate: drivers need a client certificate too, so all are refused;"
                 + " set cql.tls.certificate and cql.tls.authorities");
       }
+      nodeRightsOfDrivers(config)
+          .ifPresent(reason ->
+              lines.add("cql.tls.authorities: %s; name a separate authority".formatted(reason)));
       // This is valid for a sidecar, whose drivers run on the same host.
       if (NetworkConfigCheck.isHiddenFromMembers(
           cql.advertise().orElse(cql.listen()), config.cluster())) {
@@ -103,70 +104,83 @@ public final class ConfigWarnings {
     return List.copyOf(lines);
   }
 
+  /** Returns why drivers need certificates, if those can only come from the nodes' authority. */
+  public static Optional<String> nodeRightsOfDrivers(NodeConfig config) {
+    boolean needCertificates =
+        showsCertificate(config) || config.store().connection().login().isEmpty();
+    return config
+        .security()
+        .endpoint()
+        .tls()
+        .filter(drivers ->
+            config.cql().isPresent() && needCertificates && drivers.usesNodeAuthorities())
+        .map(_ ->
+            "CQL drivers need a certificate of server.tls.authorities, which has all permissions on"
+                + " every port");
+  }
+
+  private static boolean showsCertificate(NodeConfig config) {
+    return config
+        .store()
+        .connection()
+        .tls()
+        .flatMap(database -> database.tls().expiry())
+        .isPresent();
+  }
+
   private static boolean demandsUncheckableCertificates(NodeConfig config) {
     EndpointSecurity endpoint = config.security().endpoint();
-    return config
-            .store()
-            .connection()
-            .tls()
-            .flatMap(database -> database.tls().expiry())
-            .isPresent()
+    return showsCertificate(config)
         && (config.isProtected() || endpoint.isExplicit())
         && endpoint.tls().filter(drivers -> drivers.tls().hasAuthorities()).isEmpty();
   }
 
-  private List<String> find() {
-    CHAINS.forEach(key -> check(key, file -> firstInvalid(Pem.certificates(file))));
-    AUTHORITIES.forEach(key -> check(key, this::authorities));
-    check(ClusterConfig.KEYSTORE, this::keyStore);
-    SECRETS.forEach(key -> check(key, ConfigWarnings::exposed));
-    return List.copyOf(warnings);
+  private static Stream<String> ofFiles(NodeConfig config, Instant now) {
+    return Stream.of(
+            check(config, CHAINS, file -> firstInvalid(Pem.certificates(file), now)),
+            check(config, AUTHORITIES, file -> authorities(file, now)),
+            check(
+                config,
+                List.of(ClusterConfig.KEYSTORE),
+                _ -> firstInvalid(config.cluster().ownCertificates(), now)),
+            check(config, SECRETS, ConfigWarnings::exposed))
+        .flatMap(lines -> lines);
   }
 
-  private void check(ConfigKey<Optional<Path>> key, FileCheck check) {
-    settings
-        .get(key)
-        .ifPresent(file -> {
-          try {
-            check
-                .problem(file)
-                .ifPresent(
-                    problem -> warnings.add("%s: %s %s".formatted(key.name(), file, problem)));
-          } catch (IOException | GeneralSecurityException | WeirException e) {
-            warnings.add("%s: %s cannot be checked: %s".formatted(key.name(), file, e));
-          }
-        });
+  private static Stream<String> check(
+      NodeConfig config, List<ConfigKey<Optional<Path>>> keys, FileCheck check) {
+    List<String> lines = new ArrayList<>();
+    for (ConfigKey<?> key : keys) {
+      Path file = config.securityFiles().get(key.name());
+      if (file != null) {
+        problem(file, check)
+            .ifPresent(problem -> lines.add("%s: %s %s".formatted(key.name(), file, problem)));
+      }
+    }
+    return lines.stream();
+  }
+
+  private static Optional<String> problem(Path file, FileCheck check) {
+    try {
+      return check.problem(file);
+    } catch (IOException | GeneralSecurityException | WeirException e) {
+      return Optional.of("cannot be checked: " + e);
+    }
   }
 
   /** Warns only if all certificates are invalid, because a bundle may keep retired authorities. */
-  private Optional<String> authorities(Path file) {
+  private static Optional<String> authorities(Path file, Instant now) {
     List<X509Certificate> all = Pem.certificates(file);
-    return all.stream().allMatch(each -> invalid(each).isPresent())
-        ? firstInvalid(all)
+    return all.stream().allMatch(each -> invalid(each, now).isPresent())
+        ? firstInvalid(all, now)
         : Optional.empty();
   }
 
-  private Optional<String> keyStore(Path file) throws IOException, GeneralSecurityException {
-    String password = settings.password(ClusterConfig.PASSWORD_FILE).orElse("");
-    KeyStore store = KeyStore.getInstance("PKCS12");
-    try (InputStream in = Files.newInputStream(file)) {
-      store.load(in, password.toCharArray());
-    }
-    List<X509Certificate> own = new ArrayList<>();
-    for (String alias : Collections.list(store.aliases())) {
-      if (store.isKeyEntry(alias)
-          && store.getCertificate(alias) instanceof X509Certificate certificate) {
-        own.add(certificate);
-      }
-    }
-    return firstInvalid(own);
+  private static Optional<String> firstInvalid(List<X509Certificate> certificates, Instant now) {
+    return certificates.stream().flatMap(each -> invalid(each, now).stream()).findFirst();
   }
 
-  private Optional<String> firstInvalid(List<X509Certificate> certificates) {
-    return certificates.stream().flatMap(each -> invalid(each).stream()).findFirst();
-  }
-
-  private Optional<String> invalid(X509Certificate certificate) {
+  private static Optional<String> invalid(X509Certificate certificate, Instant now) {
     Instant from = certificate.getNotBefore().toInstant();
     Instant until = certificate.getNotAfter().toInstant();
     String holds = "holds the certificate " + certificate.getSubjectX500Principal();
@@ -179,7 +193,9 @@ public final class ConfigWarnings {
   }
 
   private static Optional<String> exposed(Path file) throws IOException {
-    return Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)
+    PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
+    return view != null
+            && view.readAttributes().permissions().contains(PosixFilePermission.OTHERS_READ)
         ? Optional.of("is readable by every user; protect it with chmod o-r")
         : Optional.empty();
   }

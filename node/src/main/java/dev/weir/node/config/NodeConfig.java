@@ -34,6 +34,7 @@ import dev.weir.node.store.driver.StoreConnection;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,7 @@ import java.util.function.Supplier;
  * @param isProxy whether the node is only a CQL endpoint, without the message store
  * @param workerRegion the region's number in message ids
  * @param regions the remote regions, in failover order
+ * @param securityFiles the files of certificates and secrets, by key, for {@link ConfigWarnings}
  */
 public record NodeConfig(
     NodeIdentity identity,
@@ -78,7 +80,8 @@ public record NodeConfig(
     LogFormat logFormat,
     LogLevel logLevel,
     Duration slowRequest,
-    Optional<TracingConfig> tracing) {
+    Optional<TracingConfig> tracing,
+    Map<String, Path> securityFiles) {
 
   private static final int MAX_RACK = 64;
 
@@ -217,7 +220,7 @@ public record NodeConfig(
     int number = settings.get(REGION_NUMBER);
     ServerConfig server = ServerConfig.read(settings);
     SecurityConfig security = SecurityConfig.read(settings);
-    ClusterConfig cluster = ClusterConfig.read(settings, security::clusterContext);
+    ClusterConfig cluster = ClusterConfig.read(settings, security);
     var bridge = BridgeConfig.read(settings, region, number, cluster);
     var remotes = RemoteRegionConfig.read(settings, region, number, server.listen().port());
     boolean isOnlyRegion = number == 0 && remotes.isEmpty() && bridge.isEmpty();
@@ -254,7 +257,8 @@ public record NodeConfig(
             settings.get(LogSetup.FORMAT),
             settings.get(LogSetup.LEVEL),
             settings.get(SlowRequests.THRESHOLD),
-            TracingConfig.read(settings));
+            TracingConfig.read(settings),
+            ConfigWarnings.securityFiles(settings));
     config.check(settings);
     return config;
   }

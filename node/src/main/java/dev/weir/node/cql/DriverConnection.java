@@ -54,6 +54,9 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   static final Duration TICK = Duration.ofMillis(500);
   private static final int MAX_HANDSHAKE_BYTES = 64 * 1024;
 
+  /** The whole handshake may take this many request timeouts: OPTIONS, STARTUP and the login. */
+  private static final int HANDSHAKE_TIMEOUTS = 3;
+
   /**
    * A leaving node closes a connection that has been unused for this long. Drivers act on an event
    * within 1 s.
@@ -123,6 +126,9 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
    * answers.
    */
   private int stalledTicks;
+
+  /** Ticks before the connection is admitted, whether the driver or the database takes them. */
+  private int handshakeTicks;
 
   /** Ticks without a request since the node began to leave. */
   private int unusedTicks;
@@ -485,6 +491,13 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     if (waitsForDriver
         && TICK.multipliedBy(stalledTicks++).compareTo(context.config().requestTimeout()) > 0) {
       closeSlow("its handshake or a frame took longer than cql.request-timeout");
+    }
+    if (!admitted
+        && TICK.multipliedBy(handshakeTicks++)
+                .compareTo(context.config().requestTimeout().multipliedBy(HANDSHAKE_TIMEOUTS))
+            > 0) {
+      closeSlow(
+          "it has not logged in within %d times cql.request-timeout".formatted(HANDSHAKE_TIMEOUTS));
     }
     unusedTicks =
         context.topology().get().isLeaving() && requests.size() == 0 ? unusedTicks + 1 : 0;

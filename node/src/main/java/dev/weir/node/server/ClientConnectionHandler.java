@@ -365,7 +365,10 @@ final class ClientConnectionHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
-    if (event == ConnectionAcceptor.DRAIN) {
+    if (event == TlsHandlers.DISTRUST && state == State.DRAINING && requests.count() == 0) {
+      // The client has had time to read its last responses.
+      var _ = channel.close();
+    } else if (event == ConnectionAcceptor.DRAIN || event == TlsHandlers.DISTRUST) {
       drain();
     } else if (event == ConnectionAcceptor.TABLE) {
       writer.sendTable();

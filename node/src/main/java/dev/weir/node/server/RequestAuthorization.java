@@ -1,6 +1,7 @@
 package dev.weir.node.server;
 
 import dev.weir.client.protocol.Query;
+import dev.weir.client.tls.TlsPeer;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Payload;
 import dev.weir.messages.WeirException;
@@ -8,13 +9,11 @@ import dev.weir.node.foundation.auth.AuthenticatedClient;
 import dev.weir.node.foundation.auth.ClientAuthenticator;
 import dev.weir.node.foundation.auth.Permissions;
 import dev.weir.node.foundation.auth.Role;
+import dev.weir.node.foundation.eventloops.TlsPeerWatch;
 import io.netty.channel.Channel;
-import io.netty.handler.ssl.SslHandler;
-import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 import java.util.function.Function;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +28,7 @@ final class RequestAuthorization {
   private final ClientAuthenticator authenticator;
   private final Channel channel;
   private Payload credentials = Payload.EMPTY;
-  private Optional<X509Certificate> certificate = Optional.empty();
+  private Optional<TlsPeer> peer = Optional.empty();
   private Optional<AuthenticatedClient> principal = Optional.empty();
   private boolean audited;
 
@@ -49,7 +48,7 @@ final class RequestAuthorization {
     }
     switch (query) {
       case Query.Hello hello -> {
-        certificate = certificate();
+        peer = TlsPeerWatch.peerOf(channel);
         authenticate(hello.credentials());
       }
       case Query.Authenticate renewed -> authenticate(renewed.credentials());
@@ -82,7 +81,9 @@ final class RequestAuthorization {
 
   private void authenticate(Payload shown) {
     try {
-      principal = Optional.of(authenticator.authenticate(shown, certificate));
+      AuthenticatedClient client = authenticator.authenticate(shown, certificate());
+      requireTrust(principal.isEmpty() ? ErrorCode.UNAUTHENTICATED : ErrorCode.DRAINING);
+      principal = Optional.of(client);
       credentials = shown;
       audited = false;
     } catch (WeirException e) {
@@ -95,10 +96,9 @@ final class RequestAuthorization {
     AuthenticatedClient last =
         principal.orElseThrow(() ->
             new WeirException(ErrorCode.UNAUTHENTICATED, "authenticate with new credentials"));
+    AuthenticatedClient now;
     try {
-      AuthenticatedClient now = authenticator.revalidate(last, credentials, certificate);
-      principal = Optional.of(now);
-      return now;
+      now = authenticator.revalidate(last, credentials, certificate());
     } catch (WeirException e) {
       // Avoids verifying the refused credentials again for each request.
       principal = Optional.empty();
@@ -108,6 +108,17 @@ final class RequestAuthorization {
           last.subject(),
           e.getMessage());
       throw e;
+    }
+    principal = Optional.of(now);
+    // After a rotation the client has a new secret, and needs only a new connection.
+    requireTrust(ErrorCode.DRAINING);
+    return now;
+  }
+
+  private void requireTrust(ErrorCode otherwise) {
+    Optional<String> distrust = peer.flatMap(TlsPeer::distrust);
+    if (distrust.isPresent()) {
+      throw new WeirException(otherwise, distrust.get());
     }
   }
 
@@ -123,15 +134,6 @@ final class RequestAuthorization {
 
   /** The client certificate that TLS has verified. */
   private Optional<X509Certificate> certificate() {
-    SslHandler tls = channel.pipeline().get(SslHandler.class);
-    if (tls == null) {
-      return Optional.empty();
-    }
-    try {
-      Certificate[] chain = tls.engine().getSession().getPeerCertificates();
-      return chain[0] instanceof X509Certificate own ? Optional.of(own) : Optional.empty();
-    } catch (SSLPeerUnverifiedException e) {
-      return Optional.empty();
-    }
+    return peer.map(TlsPeer::certificate);
   }
 }

@@ -3,6 +3,7 @@ package dev.weir.node.server;
 import dev.weir.client.tls.Tls;
 import dev.weir.messages.ErrorCode;
 import dev.weir.node.foundation.eventloops.TlsHandshakePool;
+import dev.weir.node.foundation.eventloops.TlsPeerWatch;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -21,6 +22,9 @@ import org.slf4j.LoggerFactory;
 final class TlsHandlers implements AutoCloseable {
 
   private static final Logger audit = LoggerFactory.getLogger("dev.weir.audit");
+
+  /** The event that tells a connection that its client's certificate has lost its trust. */
+  static final Object DISTRUST = new Object();
 
   private final Tls tls;
   private final ConnectionAcceptor acceptor;
@@ -42,9 +46,15 @@ final class TlsHandlers implements AutoCloseable {
         SslHandler handler = new SslHandler(tls.welcoming(), false, handshakes.of(channel));
         handler.setHandshakeTimeoutMillis(acceptor.config().helloTimeout().toMillis());
         handler.handshakeFuture().addListener(done -> auditFailure(channel, done.cause()));
+        TlsPeerWatch.start(channel, handler, tls, reason -> onDistrust(channel, reason));
         channel.pipeline().addLast(handler).addLast(inner);
       }
     };
+  }
+
+  private static void onDistrust(Channel channel, String reason) {
+    audit.info("closing the connection of {}: {}", channel.remoteAddress(), reason);
+    channel.pipeline().fireUserEventTriggered(DISTRUST);
   }
 
   /** Ignores connections that just close, such as port checks. */

@@ -8,6 +8,7 @@ import dev.weir.node.foundation.auth.AccessConfig;
 import dev.weir.node.foundation.auth.ChannelScope;
 import dev.weir.node.foundation.auth.ClientAuthenticator;
 import dev.weir.node.foundation.auth.Permissions;
+import dev.weir.node.foundation.auth.RevocationList;
 import dev.weir.node.foundation.auth.Role;
 import dev.weir.node.foundation.auth.ServerSecurity;
 import dev.weir.node.foundation.auth.TestCertificateAuthority;
@@ -54,7 +55,7 @@ class AdminAuthFilterTest {
     tls.refresh();
     AccessConfig access =
         new AccessConfig(
-            Optional.of(keys), Optional.empty(), "weir", Duration.ZERO, Duration.ofDays(1));
+            Optional.of(keys), RevocationList.NONE, "weir", Duration.ZERO, Duration.ofDays(1));
     server =
         new FakeOperations("eu-1")
             .served(

@@ -61,7 +61,7 @@ class FrozenMemberIT {
             new ClusterConfig(
                 members.get(number),
                 new ClusterConfig.Discovery.Fixed(members),
-                tls.map(some -> new ClusterConfig.Shared(some.lasting())),
+                tls.map(ClusterConfig.Shared::new),
                 Duration.ofSeconds(2)));
     var transport = (TCP) channel.stack().getTransport();
     transport.setSendBufSize(SOCKET_BUFFER_BYTES).setRecvBufSize(SOCKET_BUFFER_BYTES);

@@ -76,7 +76,7 @@ class JoinDiagnosisIT {
             new ClusterConfig(
                 members.get(channels.size()),
                 new ClusterConfig.Discovery.Fixed(members),
-                tls.map(some -> new ClusterConfig.Shared(some.lasting())),
+                tls.map(ClusterConfig.Shared::new),
                 Duration.ofSeconds(10))));
     channels.getLast().connect("secrets");
   }

@@ -29,6 +29,10 @@ class NetworkConfigCheckTest {
         settings
             .replace("TIER", "MEMBERS SECRET listen=HOST:7400 cluster.listen=HOST:7500")
             .replace("MEMBERS", "cluster.discovery=static cluster.members=192.0.2.2:7500")
+            .replace(
+                "CERTIFIED",
+                "cql.listen=127.0.0.1:9142 server.tls.certificate=PEM server.tls.key=PEM"
+                    + " server.tls.authorities=PEM")
             .replace("SECRET", "secret-file=PEM")
             .replace("HOST", "192.0.2.1");
     for (String setting : expanded.split(" ", -1)) {
@@ -70,6 +74,9 @@ class NetworkConfigCheckTest {
     "cql.listen=127.0.0.1:9142 SECRET database.tls.authorities=PEM database.tls.certificate=PEM"
         + " database.tls.key=PEM, database.tls.certificate",
     "TIER cql.listen=127.0.0.1:9142, admin.listen cql.listen",
+    "CERTIFIED, cql.tls.authorities",
+    "CERTIFIED cql.tls.authorities=PEM, ''",
+    "CERTIFIED database.username=weir database.password-file=PEM, ''",
   })
   void validPorts_mayHaveWarnings(String settings, String keys) {
     List<String> warned =

@@ -262,6 +262,19 @@ class CqlConnectionIT {
     }
   }
 
+  /** The endpoint's clock stands still, so the request itself never times out. */
+  @Test
+  void handshakeThatAlwaysHasARequestRunning_isClosed() throws IOException {
+    try (var weir = new TestEndpoint(Map.of("cql.request-timeout", "1s"))) {
+      weir.relay.hold();
+      RawDriver driver = weir.open();
+      driver.send(1, new Startup());
+
+      driver.awaitClosed();
+      assertThat(weir.metric("refused", "reason", "slow_driver")).isOne();
+    }
+  }
+
   @Test
   void stoppingNode_finishesRunningRequests_andRefusesNewOnes() throws Exception {
     try (var weir = new TestEndpoint(Map.of())) {

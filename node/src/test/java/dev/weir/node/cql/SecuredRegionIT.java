@@ -30,6 +30,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +69,7 @@ class SecuredRegionIT {
     nodes = new TestCertificateAuthority(directory, "nodes");
     drivers = new TestCertificateAuthority(directory, "drivers");
     ofNode = nodes.issue("node", true);
+    Files.setPosixFilePermissions(ofNode.key(), PosixFilePermissions.fromString("rw-r--r--"));
     revoked = Files.createFile(directory.resolve("revoked"));
     first =
         node(0, Map.of("rack", "attic", "cql.tls.authorities", drivers.certificate().toString()));
@@ -141,6 +143,16 @@ class SecuredRegionIT {
   }
 
   @Test
+  void startAndAdvice_nameDriversRights_readableKeys_andExpiries() {
+    assertThat(logged("CQL drivers need a certificate of server.tls.authorities")).isOne();
+    assertThat(logged(ofNode.key() + " is readable by every user")).isEqualTo(2);
+    eventually(() ->
+        admin(second, ofNode, "/advice")
+            .body()
+            .matches("(?s).*certificate-expiry.*server.tls.certificate.*driver-has-node-rights.*"));
+  }
+
+  @Test
   void revocation_closesAnOpenConnection() throws IOException {
     Leaf stolen = drivers.issue("stolen", true);
     try (RawDriver driver = open(first, stolen)) {
@@ -198,10 +210,14 @@ class SecuredRegionIT {
   }
 
   private static int adminStatus(Leaf leaf) throws IOException, InterruptedException {
+    return admin(first, leaf, "/status").statusCode();
+  }
+
+  private static HttpResponse<String> admin(Node node, Leaf leaf, String path)
+      throws IOException, InterruptedException {
     try (var http = HttpClient.newBuilder().sslContext(showing(leaf).context()).build()) {
-      var request =
-          HttpRequest.newBuilder(URI.create("https://" + first.adminAddress() + "/status"));
-      return http.send(request.build(), HttpResponse.BodyHandlers.discarding()).statusCode();
+      var request = HttpRequest.newBuilder(URI.create("https://" + node.adminAddress() + path));
+      return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
   }
 

@@ -10,6 +10,7 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.TestAddresses;
 import dev.weir.node.cluster.ClusterConfig;
 import dev.weir.node.cluster.ClusterConfig.Discovery;
+import dev.weir.node.foundation.auth.RevocationList;
 import dev.weir.topology.Member;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;
@@ -113,7 +114,7 @@ class OwnershipIT {
 
   @Test
   void tls_admitsOnlyThoseWithACertificate(@TempDir Path directory) throws Exception {
-    Optional<ClusterConfig.Tls> tls = Optional.of(certificate(directory));
+    Optional<ClusterConfig.Encryption> tls = Optional.of(certificate(directory));
     List<Ownership> two = List.of(join(1, fixed(), tls), join(2, fixed(), tls));
     awaitOneTable(two, 2);
     Ownership stranger = join(3, fixed(), Optional.empty());
@@ -124,7 +125,7 @@ class OwnershipIT {
 
   @Test
   void tls_unansweredHandshake_doesNotKeepAMemberOut(@TempDir Path directory) throws Exception {
-    Optional<ClusterConfig.Tls> tls = Optional.of(certificate(directory));
+    Optional<ClusterConfig.Encryption> tls = Optional.of(certificate(directory));
     Ownership first = join(1, fixed(), tls);
     Socket silent;
     try (var frozen = new ServerSocket(address(2).port(), 1, InetAddress.getLoopbackAddress())) {
@@ -136,7 +137,7 @@ class OwnershipIT {
     }
   }
 
-  private static ClusterConfig.Tls certificate(Path directory) throws Exception {
+  private static ClusterConfig.Encryption certificate(Path directory) throws Exception {
     Path store = directory.resolve("node.p12");
     Process keytool =
         new ProcessBuilder(
@@ -160,7 +161,7 @@ class OwnershipIT {
             .start();
     assertThat(new String(keytool.getInputStream().readAllBytes(), UTF_8)).doesNotContain("rror");
     assertThat(keytool.waitFor()).isZero();
-    return new ClusterConfig.Stores(store, store, "changeit");
+    return new ClusterConfig.Stores(store, store, "changeit", RevocationList.NONE);
   }
 
   @Test
@@ -207,7 +208,7 @@ class OwnershipIT {
     return join(number, discovery, Optional.empty());
   }
 
-  private Ownership join(int number, Discovery discovery, Optional<ClusterConfig.Tls> tls) {
+  private Ownership join(int number, Discovery discovery, Optional<ClusterConfig.Encryption> tls) {
     return join(number, new ClusterConfig(address(number), discovery, tls, FAILURE));
   }
 

@@ -10,6 +10,7 @@ import dev.weir.node.foundation.auth.AccessConfig;
 import dev.weir.node.foundation.auth.ChannelScope;
 import dev.weir.node.foundation.auth.ClientAuthenticator;
 import dev.weir.node.foundation.auth.Permissions;
+import dev.weir.node.foundation.auth.RevocationList;
 import dev.weir.node.foundation.auth.Role;
 import dev.weir.node.foundation.auth.TestCertificateAuthority;
 import dev.weir.node.foundation.auth.TokenIssuer;
@@ -59,7 +60,11 @@ public final class SecuredServer implements AutoCloseable {
     this.authenticator =
         ClientAuthenticator.of(
             new AccessConfig(
-                Optional.of(keys), Optional.of(revoked), "weir", Duration.ZERO, Duration.ofDays(1)),
+                Optional.of(keys),
+                new RevocationList(revoked),
+                "weir",
+                Duration.ZERO,
+                Duration.ofDays(1)),
             InstantSource.system());
     TestCertificateAuthority.Leaf own = authority.issue("node", true);
     this.tls = Tls.trusting(authorities).withCertificate(own.certificate(), own.key());

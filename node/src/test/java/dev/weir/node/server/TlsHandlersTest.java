@@ -41,6 +41,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -48,6 +49,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -291,6 +294,50 @@ class TlsHandlersTest {
     assertServes(before);
     assertThat(secured.server.acceptor().connections()).isEqualTo(2);
     assertNotConnected(() -> secured.connect(hurried(secured.config())), "PKIX path");
+  }
+
+  /** The last step of a rotation. The client's connection is from before the first. */
+  @Test
+  void removedAuthority_endsItsConnections_andARenewedClientNoticesNothing() throws Exception {
+    WeirClient renewed = secured.connect(secured.config(secured.authority.issue("peer", true)));
+    CompletableFuture<Found> inFlight = get(renewed);
+    FakeMessages.Asked asked = secured.messages.take();
+    secured.connect(secured.config(secured.authority.issue("left-behind", true)));
+    TestCertificateAuthority next = new TestCertificateAuthority(directory, "next");
+    next.issue("peer", true);
+    Files.write(secured.authorities, Files.readAllBytes(next.certificate()));
+    assertThat(secured.tls.refresh()).isTrue();
+
+    assertServes(renewed);
+    asked.answer(new Found(Optional.empty()));
+    assertThat(inFlight.get().message()).isEmpty();
+    await().until(() -> secured.server.acceptor().connections() == 1);
+  }
+
+  @Test
+  void revokedNode_getsNoFurtherRequest_andNoNewConnection() throws Exception {
+    var revoked = new AtomicReference<Predicate<X509Certificate>>(_ -> false);
+    TestCertificateAuthority.Leaf own = secured.authority.issue("peer", true);
+    Tls tls = Tls.trusting(secured.authorities).withCertificate(own.certificate(), own.key());
+    ClientConfig config = secured.config().withTls(tls.revoking(revoked::get));
+    WeirClient client = secured.connect(hurried(config));
+    assertServes(client);
+
+    revoked.set(node -> node.getSubjectX500Principal().getName().equals("CN=node"));
+
+    var _ = get(client);
+    await().until(() -> secured.server.acceptor().connections() == 0);
+    assertThat(secured.messages.waiting()).isZero();
+    assertNotConnected(() -> secured.connect(hurried(config)), "'CN=node' was revoked");
+  }
+
+  @Test
+  void givenContext_takesNoCertificate() throws Exception {
+    TestCertificateAuthority.Leaf own = secured.authority.issue("peer", true);
+    Tls given = Tls.of(secured.tls.context());
+    assertThatThrownBy(() -> given.withCertificate(own.certificate(), own.key()))
+        .isInstanceOf(WeirException.class)
+        .hasMessageContaining("cannot be added to an SSLContext");
   }
 
   /** No request is served on an expired certificate, and none is lost. */

@@ -12,7 +12,6 @@ import dev.weir.node.foundation.config.ConfigException;
 import dev.weir.node.foundation.config.ConfigFile;
 import dev.weir.topology.NodeAddress;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,8 +66,7 @@ final class ConfigCommand extends CommandGroup {
     public int run(CommandContext context) throws ConfigException {
       ConfigFile yaml = ConfigFile.read(file);
       NodeConfig config = NodeConfig.read(Optional.of(yaml), context.environment(), Map.of());
-      List<String> warnings = new ArrayList<>(ConfigWarnings.ofPorts(config));
-      warnings.addAll(ConfigWarnings.of(yaml, context.environment(), context.clock().instant()));
+      List<String> warnings = ConfigWarnings.of(config, context.clock().instant());
       warnings.forEach(warning -> context.output().note("warning: " + warning));
       if (context.output().isJson()) {
         Map<String, Object> verdict = new LinkedHashMap<>();

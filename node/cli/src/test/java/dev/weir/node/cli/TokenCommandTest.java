@@ -8,6 +8,7 @@ import dev.weir.node.foundation.auth.AuthenticatedClient;
 import dev.weir.node.foundation.auth.ChannelScope;
 import dev.weir.node.foundation.auth.ClientAuthenticator;
 import dev.weir.node.foundation.auth.Permissions;
+import dev.weir.node.foundation.auth.RevocationList;
 import dev.weir.node.foundation.auth.Role;
 import dev.weir.node.foundation.auth.TestCertificateAuthority;
 import java.io.IOException;
@@ -44,7 +45,7 @@ class TokenCommandTest {
     authenticator =
         ClientAuthenticator.of(
             new AccessConfig(
-                Optional.of(keys), Optional.empty(), "weir", Duration.ZERO, Duration.ofDays(1)),
+                Optional.of(keys), RevocationList.NONE, "weir", Duration.ZERO, Duration.ofDays(1)),
             InstantSource.fixed(CommandFixture.NOW));
   }
 

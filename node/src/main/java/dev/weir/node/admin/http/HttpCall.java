@@ -1,8 +1,8 @@
 package dev.weir.node.admin.http;
 
+import dev.weir.client.tls.TlsPeer;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.security.cert.X509Certificate;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -12,14 +12,14 @@ import java.util.TreeMap;
  *
  * @param headers case-insensitive; the first value of a repeated header
  * @param caller the client's address, without reverse lookup
- * @param certificate the verified client certificate
+ * @param peer present if the client has shown a certificate
  */
 public record HttpCall(
     String method,
     URI uri,
     Map<String, String> headers,
     InetSocketAddress caller,
-    Optional<X509Certificate> certificate,
+    Optional<TlsPeer> peer,
     String body) {
 
   static Map<String, String> headers(Iterable<Map.Entry<String, String>> sent) {

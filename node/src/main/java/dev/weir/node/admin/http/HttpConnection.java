@@ -1,5 +1,6 @@
 package dev.weir.node.admin.http;
 
+import dev.weir.node.foundation.eventloops.TlsPeerWatch;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -13,21 +14,17 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
-import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
-import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Date;
 import java.util.Deque;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -93,7 +90,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
               uri,
               HttpCall.headers(request.headers()),
               (InetSocketAddress) context.channel().remoteAddress(),
-              certificate(context),
+              TlsPeerWatch.peerOf(context.channel()),
               request.content().toString(StandardCharsets.UTF_8)));
       answerNext(context);
     } catch (URISyntaxException e) {
@@ -183,18 +180,6 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                 answerNext(context);
               }
             });
-  }
-
-  private static Optional<X509Certificate> certificate(ChannelHandlerContext context) {
-    SslHandler tls = context.pipeline().get(SslHandler.class);
-    try {
-      return tls != null
-              && tls.engine().getSession().getPeerCertificates()[0] instanceof X509Certificate own
-          ? Optional.of(own)
-          : Optional.empty();
-    } catch (SSLPeerUnverifiedException e) {
-      return Optional.empty();
-    }
   }
 
   @Override

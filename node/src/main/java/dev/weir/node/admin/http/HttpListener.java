@@ -2,6 +2,7 @@ package dev.weir.node.admin.http;
 
 import dev.weir.client.tls.Tls;
 import dev.weir.node.foundation.eventloops.EventLoops;
+import dev.weir.node.foundation.eventloops.TlsPeerWatch;
 import dev.weir.topology.NodeAddress;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -25,6 +26,8 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An HTTP/1.1 server with optional TLS. {@link Limits#timeout} applies to handshakes, requests and
@@ -34,6 +37,8 @@ import java.util.function.Function;
  * <p>{@link #open} and {@link #close} block.
  */
 public final class HttpListener implements AutoCloseable {
+
+  private static final Logger audit = LoggerFactory.getLogger("dev.weir.audit");
 
   /** Small, because a body holds only a copy's settings or a statement rule. */
   private static final int MAX_BODY_BYTES = 64 << 10;
@@ -136,13 +141,26 @@ public final class HttpListener implements AutoCloseable {
   }
 
   private void addHandlers(ChannelPipeline pipeline) {
-    // Handshake signatures take milliseconds, so they run off the event loop.
-    tls.ifPresent(some -> pipeline.addLast(new SslHandler(some.welcoming(), false, threads)));
+    tls.ifPresent(some -> encrypt(pipeline.channel(), some));
     pipeline
         .addLast(new HttpServerCodec())
         .addLast(new HttpServerKeepAliveHandler())
         .addLast(new HttpObjectAggregator(MAX_BODY_BYTES, true))
         .addLast(new HttpConnection(limiter, threads, wall, handler));
+  }
+
+  private void encrypt(Channel channel, Tls files) {
+    // Handshake signatures take milliseconds, so they run off the event loop.
+    var encryption = new SslHandler(files.welcoming(), false, threads);
+    TlsPeerWatch.start(
+        channel,
+        encryption,
+        files,
+        reason -> {
+          audit.info("closing the admin connection of {}: {}", channel.remoteAddress(), reason);
+          var _ = channel.close();
+        });
+    channel.pipeline().addLast(encryption);
   }
 
   /** Returns the bound port. */

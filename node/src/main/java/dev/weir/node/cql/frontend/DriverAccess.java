@@ -1,6 +1,7 @@
 package dev.weir.node.cql.frontend;
 
 import dev.weir.client.tls.Tls;
+import dev.weir.client.tls.TlsPeer;
 import dev.weir.messages.Payload;
 import dev.weir.messages.WeirException;
 import dev.weir.node.cql.protocol.ForwardFrames;
@@ -8,6 +9,7 @@ import dev.weir.node.cql.upstream.Database;
 import dev.weir.node.foundation.auth.DriverTls;
 import dev.weir.node.foundation.auth.ServerSecurity;
 import dev.weir.node.foundation.eventloops.TlsHandshakePool;
+import dev.weir.node.foundation.eventloops.TlsPeerWatch;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -20,15 +22,11 @@ import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides which drivers may use the CQL endpoint. Where drivers can have client certificates, a
@@ -43,7 +41,6 @@ import org.slf4j.LoggerFactory;
  * endpoint.
  */
 public final class DriverAccess {
-  private static final Logger log = LoggerFactory.getLogger(DriverAccess.class);
   private static final String PEER_NAME = "hop.weir.invalid";
   private static final AttributeKey<Boolean> DRIVER_AUTHORITIES =
       AttributeKey.valueOf(DriverAccess.class, "driverAuthorities");
@@ -54,7 +51,6 @@ public final class DriverAccess {
 
   private final ServerSecurity security;
   private final Database database;
-  private final AtomicBoolean warned = new AtomicBoolean();
 
   public DriverAccess(ServerSecurity security, Database database) {
     this.security = security;
@@ -63,8 +59,12 @@ public final class DriverAccess {
 
   /** Adds TLS to a new connection, if the node has a certificate. */
   public void encrypt(Channel channel, TlsHandshakePool handshakes) {
-    Function<SSLEngine, SslHandler> handler =
-        engine -> new SslHandler(engine, false, handshakes.of(channel));
+    Encryption handler =
+        (tls, engine) -> {
+          var encryption = new SslHandler(engine, false, handshakes.of(channel));
+          TlsPeerWatch.remember(channel, encryption, tls);
+          return encryption;
+        };
     Optional<DriverTls> drivers = security.endpoint().tls();
     if (drivers.isPresent()) {
       channel.pipeline().addFirst(new TlsChoice(drivers.get(), handler));
@@ -73,22 +73,9 @@ public final class DriverAccess {
     }
   }
 
-  /** Creates the engines of this node's connections to peers; empty for plaintext. */
+  /** The TLS of this node's connections to peers; empty for plaintext. */
   public Optional<Function<InetSocketAddress, SSLEngine>> towardsPeers() {
-    return security
-        .tls()
-        .map(tls ->
-            peer -> {
-              SSLEngine engine =
-                  tls.context().createSSLEngine(peer.getHostString(), peer.getPort());
-              engine.setUseClientMode(true);
-              SSLParameters parameters = engine.getSSLParameters();
-              parameters.setServerNames(List.of(new SNIHostName(PEER_NAME)));
-              // No certificate has that name, so the JDK checks the peer's host.
-              parameters.setEndpointIdentificationAlgorithm("HTTPS");
-              engine.setSSLParameters(parameters);
-              return engine;
-            });
+    return security.tls().map(tls -> new PeerTls(tls)::engine);
   }
 
   /**
@@ -99,7 +86,8 @@ public final class DriverAccess {
     if (session.refusal().isPresent() || open) {
       return session.refusal();
     }
-    Optional<X509Certificate> certificate = certificateOf(channel);
+    Optional<TlsPeer> peer = TlsPeerWatch.peerOf(channel);
+    Optional<X509Certificate> certificate = peer.map(TlsPeer::certificate);
     boolean trustsNodes = !channel.hasAttr(DRIVER_AUTHORITIES);
     if (session.isPeer() && !(trustsNodes && certificate.isPresent())) {
       return Optional.of(
@@ -109,9 +97,12 @@ public final class DriverAccess {
       try {
         security.authenticator().authenticate(Payload.EMPTY, certificate);
         if (trustsNodes && !session.isPeer()) {
-          warnOfNodeRights(certificate.orElseThrow());
+          security
+              .endpoint()
+              .tls()
+              .ifPresent(tls -> tls.onNodeCertificate(certificate.orElseThrow()));
         }
-        return Optional.empty();
+        return peer.flatMap(TlsPeer::distrust);
       } catch (WeirException e) {
         return Optional.of(String.valueOf(e.getMessage()));
       }
@@ -128,37 +119,31 @@ public final class DriverAccess {
         : Optional.of("a client certificate is required, because the database asks for no login");
   }
 
-  /**
-   * Warns once if drivers' certificates come from the nodes' authority, and so have all
-   * permissions. It does not warn at the start, because drivers with passwords need no authority.
-   */
-  private void warnOfNodeRights(X509Certificate certificate) {
-    if (warned.compareAndSet(false, true)) {
-      log.warn(
-          "the CQL driver's certificate '{}' has all permissions on every port, because"
-              + " server.tls.authorities trusts it; set cql.tls.authorities to a separate"
-              + " authority",
-          certificate.getSubjectX500Principal().getName());
-    }
+  /** Makes a connection's TLS handler from an engine of {@code tls}. */
+  private interface Encryption {
+    SslHandler apply(Tls tls, SSLEngine engine);
   }
 
-  private static Optional<X509Certificate> certificateOf(Channel channel) {
-    SslHandler tls = channel.pipeline().get(SslHandler.class);
-    try {
-      return tls == null
-          ? Optional.empty()
-          : Optional.of((X509Certificate) tls.engine().getSession().getPeerCertificates()[0]);
-    } catch (SSLPeerUnverifiedException _) {
-      return Optional.empty();
+  private record PeerTls(Tls tls) {
+
+    SSLEngine engine(InetSocketAddress peer) {
+      SSLEngine engine = tls.context().createSSLEngine(peer.getHostString(), peer.getPort());
+      engine.setUseClientMode(true);
+      SSLParameters parameters = engine.getSSLParameters();
+      parameters.setServerNames(List.of(new SNIHostName(PEER_NAME)));
+      // No certificate has that name, so the JDK checks the peer's host.
+      parameters.setEndpointIdentificationAlgorithm("HTTPS");
+      engine.setSSLParameters(parameters);
+      return engine;
     }
   }
 
   /** Lets peers use the node's TLS on a port whose drivers use plaintext. */
   private static final class OptionalTls extends ByteToMessageDecoder {
     private final Tls tls;
-    private final Function<SSLEngine, SslHandler> handler;
+    private final Encryption handler;
 
-    OptionalTls(Tls tls, Function<SSLEngine, SslHandler> handler) {
+    OptionalTls(Tls tls, Encryption handler) {
       this.tls = tls;
       this.handler = handler;
     }
@@ -166,7 +151,7 @@ public final class DriverAccess {
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf bytes, List<Object> out) {
       if (bytes.getByte(bytes.readerIndex()) == TLS_HANDSHAKE) {
-        context.pipeline().replace(this, "tls", handler.apply(tls.welcoming()));
+        context.pipeline().replace(this, "tls", handler.apply(tls, tls.welcoming()));
       } else {
         context.pipeline().remove(this);
       }
@@ -177,31 +162,34 @@ public final class DriverAccess {
    * Picks the node's or the drivers' TLS by the server name. The connection's own timer bounds the
    * wait for it.
    */
-  private final class TlsChoice extends AbstractSniHandler<SSLEngine> {
+  private final class TlsChoice extends AbstractSniHandler<SslHandler> {
     private final DriverTls drivers;
-    private final Function<SSLEngine, SslHandler> handler;
+    private final Encryption handler;
 
-    TlsChoice(DriverTls drivers, Function<SSLEngine, SslHandler> handler) {
+    TlsChoice(DriverTls drivers, Encryption handler) {
       super(MAX_HELLO_BYTES, 0);
       this.drivers = drivers;
       this.handler = handler;
     }
 
     @Override
-    protected Future<SSLEngine> lookup(ChannelHandlerContext context, @Nullable String name) {
+    protected Future<SslHandler> lookup(ChannelHandlerContext context, @Nullable String name) {
       Optional<Tls> ofNode = security.tls().filter(_ -> PEER_NAME.equals(name));
-      if (ofNode.isEmpty() && drivers.authorities().isPresent()) {
+      if (ofNode.isEmpty() && drivers.hasOwnAuthorities()) {
         context.channel().attr(DRIVER_AUTHORITIES).set(true);
       }
       return context
           .executor()
-          .newSucceededFuture(ofNode.map(Tls::welcoming).orElseGet(drivers::engine));
+          .newSucceededFuture(
+              handler.apply(
+                  ofNode.orElseGet(drivers::tls),
+                  ofNode.map(Tls::welcoming).orElseGet(drivers::engine)));
     }
 
     @Override
     protected void onLookupComplete(
-        ChannelHandlerContext context, @Nullable String name, Future<SSLEngine> engine) {
-      context.pipeline().replace(this, "tls", handler.apply(engine.getNow()));
+        ChannelHandlerContext context, @Nullable String name, Future<SslHandler> chosen) {
+      context.pipeline().replace(this, "tls", chosen.getNow());
     }
   }
 }

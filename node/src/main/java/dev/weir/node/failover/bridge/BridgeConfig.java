@@ -37,7 +37,7 @@ public record BridgeConfig(
     int number,
     NodeAddress listen,
     Map<Region, RegionMembers> regions,
-    Optional<ClusterConfig.Tls> tls,
+    Optional<ClusterConfig.Encryption> tls,
     Duration failureTimeout) {
 
   /** The offset from {@code listen} to the port for remote site masters. */
@@ -60,9 +60,9 @@ public record BridgeConfig(
   public static final ConfigKey<NodeAddress> LISTEN =
       KEYS.address("bridge.listen", "127.0.0.1:7900", MAX_PORT)
           .help(
-              "The address for the bridge between regions. The node also uses the ports"
-                  + " 100, 1000 and 1100 above it. Beyond loopback it needs TLS, like"
-                  + " cluster.listen.");
+              "The address for the bridge between regions. The node also uses the port 1000 above"
+                  + " it, and 100 and 1100 above it for older members. Beyond loopback it needs"
+                  + " TLS, like cluster.listen.");
   private static final ConfigKey<Map<Region, RegionMembers>> MEMBERS =
       KEYS.parsed(
               "bridge.members",

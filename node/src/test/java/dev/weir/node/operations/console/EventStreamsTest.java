@@ -10,6 +10,7 @@ import dev.weir.node.foundation.auth.AccessConfig;
 import dev.weir.node.foundation.auth.ChannelScope;
 import dev.weir.node.foundation.auth.ClientAuthenticator;
 import dev.weir.node.foundation.auth.Permissions;
+import dev.weir.node.foundation.auth.RevocationList;
 import dev.weir.node.foundation.auth.Role;
 import dev.weir.node.foundation.auth.ServerSecurity;
 import dev.weir.node.foundation.auth.TestCertificateAuthority;
@@ -103,7 +104,11 @@ class EventStreamsTest {
     Path revoked = Files.createFile(directory.resolve("revoked"));
     AccessConfig access =
         new AccessConfig(
-            Optional.of(keys), Optional.of(revoked), "weir", Duration.ZERO, Duration.ofDays(1));
+            Optional.of(keys),
+            new RevocationList(revoked),
+            "weir",
+            Duration.ZERO,
+            Duration.ofDays(1));
     authenticator = ClientAuthenticator.of(access, () -> now);
     server =
         new FakeOperations("eu-1")

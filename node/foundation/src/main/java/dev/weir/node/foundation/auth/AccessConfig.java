@@ -11,7 +11,7 @@ import java.util.Optional;
 /** Settings for verifying access tokens and for revoking credentials. */
 public record AccessConfig(
     Optional<Path> keys,
-    Optional<Path> revoked,
+    RevocationList revoked,
     String audience,
     Duration leeway,
     Duration longestLife) {
@@ -24,7 +24,7 @@ public record AccessConfig(
               "A PEM file with the token issuers' public keys, Ed25519 or P-256. List both keys"
                   + " during a rotation. If empty, the key of secret-file; without that, access"
                   + " tokens are off. Reloaded on change.");
-  private static final ConfigKey<Optional<Path>> REVOKED =
+  static final ConfigKey<Optional<Path>> REVOKED =
       KEYS.path("auth.revoked")
           .help(
               "A file with one revocation per line: a token's jti or sub, or a"
@@ -41,7 +41,7 @@ public record AccessConfig(
                   + " use of a stolen token.");
 
   /** Reads the {@link #KEYS} and checks their files. */
-  static AccessConfig read(Settings settings) {
+  static AccessConfig read(Settings settings, RevocationList revoked) {
     ConfigKey<Optional<Path>> source =
         settings.get(ISSUER_KEYS).isEmpty() && settings.get(SecurityConfig.SECRET).isPresent()
             ? SecurityConfig.SECRET
@@ -49,7 +49,7 @@ public record AccessConfig(
     AccessConfig config =
         new AccessConfig(
             settings.get(source),
-            settings.get(REVOKED),
+            revoked,
             settings.get(AUDIENCE),
             settings.get(LEEWAY),
             settings.get(LONGEST_LIFE));

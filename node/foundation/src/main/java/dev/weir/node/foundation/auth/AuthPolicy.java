@@ -8,7 +8,6 @@ import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * An immutable snapshot of trusted issuers and revocations.
@@ -18,8 +17,6 @@ import java.util.Locale;
  * @param version increases whenever keys or revocations change
  */
 record AuthPolicy(AccessConfig config, List<PublicKey> keys, Revocations revoked, int version) {
-
-  private static final int HEXADECIMAL = 16;
 
   AuthPolicy {
     keys = List.copyOf(keys);
@@ -51,7 +48,9 @@ record AuthPolicy(AccessConfig config, List<PublicKey> keys, Revocations revoked
           "ends at %s, more than %s from now (auth.longest-life)"
               .formatted(until, config.longestLife()));
     }
-    requireNotRevoked("the access token", token.id(), token.subject());
+    if (revoked.contains(token.id()) || revoked.contains(token.subject())) {
+      throw AccessToken.refused("was revoked");
+    }
     return new AuthenticatedClient(
         token.subject(), token.permissions(), until.plus(config.leeway()).toEpochMilli(), version);
   }
@@ -63,8 +62,9 @@ record AuthPolicy(AccessConfig config, List<PublicKey> keys, Revocations revoked
    */
   AuthenticatedClient authenticate(X509Certificate certificate, long nowMillis) {
     String subject = certificate.getSubjectX500Principal().getName();
-    String serial = serialOf(certificate);
-    requireNotRevoked("the certificate", serial, subject);
+    if (revoked.test(certificate)) {
+      throw new WeirException(ErrorCode.UNAUTHENTICATED, "the certificate was revoked");
+    }
     long until = certificate.getNotAfter().toInstant().toEpochMilli();
     if (nowMillis > until) {
       // A connection may outlive the certificate of its handshake.
@@ -72,17 +72,5 @@ record AuthPolicy(AccessConfig config, List<PublicKey> keys, Revocations revoked
           ErrorCode.UNAUTHENTICATED, "the certificate expired at " + Instant.ofEpochMilli(until));
     }
     return new AuthenticatedClient(subject, Permissions.ALL, until, version);
-  }
-
-  /** Formats the serial number like {@code openssl x509 -serial}. */
-  private static String serialOf(X509Certificate certificate) {
-    String digits = certificate.getSerialNumber().toString(HEXADECIMAL).toUpperCase(Locale.ROOT);
-    return digits.length() % 2 == 0 ? digits : "0" + digits;
-  }
-
-  private void requireNotRevoked(String what, String id, String subject) {
-    if (revoked.contains(id) || revoked.contains(subject)) {
-      throw new WeirException(ErrorCode.UNAUTHENTICATED, what + " was revoked");
-    }
   }
 }

@@ -38,6 +38,24 @@ public final class CertificateReloader {
         thread);
   }
 
+  /** Reloads revocations that no authenticator reads, until {@code thread} is shut down. */
+  public static void start(RevocationList revoked, ScheduledExecutorService thread) {
+    start(reading(revoked), thread);
+  }
+
+  /** Reloads what decides about other nodes once. Blocks. */
+  public static void reloadNow(SecurityConfig config) {
+    config.tls().ifPresent(tls -> new CertificateReloader(tls::refresh).reload());
+    new CertificateReloader(reading(config.revoked())).reload();
+  }
+
+  private static BooleanSupplier reading(RevocationList revoked) {
+    return () -> {
+      revoked.refresh();
+      return false;
+    };
+  }
+
   /** Reloads the files of {@code tls} until {@code thread} is shut down. */
   public static void start(Tls tls, ScheduledExecutorService thread) {
     start(tls::refresh, thread);

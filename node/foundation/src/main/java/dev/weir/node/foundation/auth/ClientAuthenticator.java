@@ -4,7 +4,6 @@ import dev.weir.client.tls.Pem;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Payload;
 import dev.weir.messages.WeirException;
-import java.nio.file.Path;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -13,16 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Authenticates clients by access token or certificate. {@link #refresh} reloads keys and
  * revocations; changes also apply to connected clients.
  */
 public final class ClientAuthenticator {
-
-  private static final Logger log = LoggerFactory.getLogger(ClientAuthenticator.class);
 
   /** Bounded because each key costs a signature check. A key rotation needs two. */
   private static final int MAX_KEYS = 8;
@@ -73,25 +68,14 @@ public final class ClientAuthenticator {
     List<WeirException> problems = new ArrayList<>();
     List<PublicKey> keys = latest(() -> keys(files), policy.map(AuthPolicy::keys), problems);
     Revocations revoked =
-        latest(
-            () -> files.revoked().map(Revocations::read).orElse(Revocations.NONE),
-            policy.map(AuthPolicy::revoked),
-            problems);
+        latest(files.revoked()::refresh, policy.map(AuthPolicy::revoked), problems);
     int version = policy.map(AuthPolicy::version).orElse(0);
     if (policy.isEmpty() || !policy.get().hasRead(keys, revoked)) {
       policy = Optional.of(new AuthPolicy(files, keys, revoked, version + 1));
-      files.revoked().ifPresent(file -> logRevocations(file, revoked));
     }
     if (!problems.isEmpty()) {
       throw problems.getFirst();
     }
-  }
-
-  private static void logRevocations(Path file, Revocations revoked) {
-    log.info("{} entries of {} revoke tokens or certificates", revoked.count(), file);
-    revoked
-        .unrecognized()
-        .forEach(line -> log.warn("'{}' in {} is not an id, serial number or subject", line, file));
   }
 
   private static <T> T latest(Supplier<T> file, Optional<T> before, List<WeirException> problems) {

@@ -7,27 +7,48 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.security.auth.x500.X500Principal;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The TLS between drivers and the CQL endpoint.
- *
- * @param protocols the JDK's names of the accepted versions
- * @param authorities the file of {@code cql.tls.authorities}, which no other port trusts
- * @param nodeAuthorities the file of {@code server.tls.authorities}, to warn of an overlap
- */
-public record DriverTls(
-    Tls tls, List<String> protocols, Optional<Path> authorities, Optional<Path> nodeAuthorities) {
+/** The TLS between drivers and the CQL endpoint. Thread-safe. */
+public final class DriverTls {
   private static final Logger log = LoggerFactory.getLogger(DriverTls.class);
 
   /** The suites of TLS 1.3, and those of 1.2 with forward secrecy and authenticated encryption. */
   private static final Pattern CIPHERS =
       Pattern.compile("TLS_(ECDHE_(RSA|ECDSA)_WITH_)?(AES_(128|256)_GCM|CHACHA20_POLY1305)_.*");
+
+  private final Tls tls;
+  private final List<String> protocols;
+  private final Optional<Path> authorities;
+  private final Optional<Path> nodeAuthorities;
+
+  /** The drivers' authorities that the nodes trust too. */
+  private volatile List<String> overlap = List.of();
+
+  /** The subject of the first driver that has shown a certificate of the nodes' authority. */
+  private final AtomicReference<@Nullable String> driverAsNode = new AtomicReference<>();
+
+  /**
+   * Reads no file.
+   *
+   * @param protocols the JDK's names of the accepted versions
+   * @param authorities the file of {@code cql.tls.authorities}, which no other port trusts
+   * @param nodeAuthorities the file of {@code server.tls.authorities}
+   */
+  private DriverTls(
+      Tls tls, List<String> protocols, Optional<Path> authorities, Optional<Path> nodeAuthorities) {
+    this.tls = tls;
+    this.protocols = protocols;
+    this.authorities = authorities;
+    this.nodeAuthorities = nodeAuthorities;
+  }
 
   /** Loads the files; empty without a certificate for drivers. The secret's is for nodes only. */
   static Optional<DriverTls> read(Settings settings, Optional<Tls> ofNode) {
@@ -62,6 +83,20 @@ public record DriverTls(
     };
   }
 
+  public Tls tls() {
+    return tls;
+  }
+
+  /** Whether {@code cql.tls.authorities} is set, so that a driver's certificate is no node's. */
+  public boolean hasOwnAuthorities() {
+    return authorities.isPresent();
+  }
+
+  /** Whether the nodes' authorities check the drivers' certificates, for lack of other ones. */
+  public boolean usesNodeAuthorities() {
+    return authorities.isEmpty() && nodeAuthorities.isPresent();
+  }
+
   /** Creates the server engine for a driver's connection. */
   public SSLEngine engine() {
     SSLEngine engine = tls.welcoming();
@@ -77,7 +112,7 @@ public record DriverTls(
   boolean refresh() {
     boolean changed = tls.refresh();
     if (changed) {
-      warnOfOverlap();
+      checkOverlap();
     }
     return changed;
   }
@@ -85,18 +120,38 @@ public record DriverTls(
   /**
    * An overlap is allowed, because drivers need both authorities while they change certificates.
    */
-  void warnOfOverlap() {
-    overlap()
-        .forEach(name ->
-            log.warn(
-                "server.tls.authorities also trusts '{}' of cql.tls.authorities, so its"
-                    + " certificates have all permissions on every port; give drivers a separate"
-                    + " root",
-                name));
+  void checkOverlap() {
+    overlap = readOverlap();
+    overlap.forEach(name -> log.warn("{}; give drivers a separate root", ofOverlap(name)));
+  }
+
+  private static String ofOverlap(String authority) {
+    return "server.tls.authorities also trusts '%s' of cql.tls.authorities, so its certificates have all permissions on every port"
+        .formatted(authority);
+  }
+
+  /** Notes that a driver has shown a certificate of the nodes' authority, and warns once. */
+  public void onNodeCertificate(X509Certificate certificate) {
+    String subject = certificate.getSubjectX500Principal().getName();
+    if (driverAsNode.compareAndSet(null, subject)) {
+      log.warn("{}; set cql.tls.authorities to a separate authority", ofDriver(subject));
+    }
+  }
+
+  private static String ofDriver(String subject) {
+    return "the CQL driver's certificate '%s' has all permissions on every port, because server.tls.authorities trusts it"
+        .formatted(subject);
+  }
+
+  /** Returns the evidence that a driver's certificate has a node's rights, if there is any. */
+  public Optional<String> nodeRights() {
+    return Optional.ofNullable(driverAsNode.get())
+        .map(DriverTls::ofDriver)
+        .or(() -> overlap.stream().findFirst().map(DriverTls::ofOverlap));
   }
 
   /** Names the drivers' authorities that are the nodes' too, or that one of these has issued. */
-  private List<String> overlap() {
+  private List<String> readOverlap() {
     List<X500Principal> ofNodes =
         nodeAuthorities.map(Pem::certificates).orElse(List.of()).stream()
             .map(X509Certificate::getSubjectX500Principal)

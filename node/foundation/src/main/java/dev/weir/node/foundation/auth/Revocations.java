@@ -6,11 +6,13 @@ import dev.weir.node.foundation.text.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.security.auth.x500.X500Principal;
@@ -25,10 +27,12 @@ import javax.security.auth.x500.X500Principal;
  * @param entries token ids and subjects, certificate serial numbers and subjects
  * @param unrecognized lines that match none of these forms
  */
-record Revocations(int count, Set<String> entries, List<String> unrecognized) {
+record Revocations(int count, Set<String> entries, List<String> unrecognized)
+    implements Predicate<X509Certificate> {
 
   static final Revocations NONE = new Revocations(0, Set.of(), List.of());
 
+  private static final int HEXADECIMAL = 16;
   private static final long MAX_BYTES = 16 << 20;
   private static final String BYTE_ORDER_MARK = "\ufeff";
   private static final Pattern COMMENT = Pattern.compile("(^|\\s)#.*");
@@ -93,7 +97,7 @@ record Revocations(int count, Set<String> entries, List<String> unrecognized) {
     }
   }
 
-  /** Normalizes to the form that {@link AuthPolicy} uses: upper-case hex pairs without colons. */
+  /** Normalizes to the form of {@code openssl x509 -serial}: upper-case pairs without colons. */
   private static String serial(String text) {
     String digits = text.replaceFirst("(?i)^0x", "").replace(":", "").toUpperCase(Locale.ROOT);
     String significant = digits.replaceFirst("^0+(?=.)", "");
@@ -116,5 +120,12 @@ record Revocations(int count, Set<String> entries, List<String> unrecognized) {
 
   boolean contains(String id) {
     return entries.contains(id);
+  }
+
+  /** Whether the certificate is revoked. */
+  @Override
+  public boolean test(X509Certificate certificate) {
+    return contains(serial(certificate.getSerialNumber().toString(HEXADECIMAL)))
+        || contains(certificate.getSubjectX500Principal().getName());
   }
 }

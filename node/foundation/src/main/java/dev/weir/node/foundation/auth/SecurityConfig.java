@@ -9,16 +9,19 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLContext;
 
 /**
  * The node's encryption and authentication.
  *
  * @param tls empty disables encryption
  * @param access empty disables authentication
+ * @param revoked also holds for the cluster's own key stores, which need no {@code access}
  */
 public record SecurityConfig(
-    Optional<Tls> tls, Optional<AccessConfig> access, EndpointSecurity endpoint) {
+    Optional<Tls> tls,
+    Optional<AccessConfig> access,
+    RevocationList revoked,
+    EndpointSecurity endpoint) {
 
   public static final ConfigSection KEYS = new ConfigSection("TLS");
 
@@ -72,11 +75,13 @@ public record SecurityConfig(
    * Reads the keys and loads their files, so that a bad file is reported before the node starts.
    */
   public static SecurityConfig read(Settings settings) {
+    RevocationList revoked =
+        settings.get(AccessConfig.REVOKED).map(RevocationList::new).orElse(RevocationList.NONE);
     Optional<Tls> tls =
         settings
             .get(SECRET)
-            .map(file -> readSecret(settings, file))
-            .or(() -> readCertificate(settings));
+            .map(file -> readSecret(settings, file, revoked))
+            .or(() -> readCertificate(settings, revoked));
     boolean authenticates =
         Stream.of(SECRET, AUTHORITIES, AccessConfig.ISSUER_KEYS)
             .anyMatch(key -> settings.get(key).isPresent());
@@ -93,23 +98,25 @@ public record SecurityConfig(
     }
     return new SecurityConfig(
         tls,
-        tls.filter(_ -> authenticates).map(_ -> AccessConfig.read(settings)),
+        tls.filter(_ -> authenticates).map(_ -> AccessConfig.read(settings, revoked)),
+        revoked,
         EndpointSecurity.read(settings, tls));
   }
 
-  private static Tls readSecret(Settings settings, Path file) {
+  private static Tls readSecret(Settings settings, Path file, RevocationList revoked) {
     if (Stream.of(CERTIFICATE, KEY, AUTHORITIES).anyMatch(key -> settings.get(key).isPresent())) {
       settings.reject(
           SECRET,
           "set either secret-file or server.tls; a certificate for drivers belongs in cql.tls");
     }
-    Tls tls = Tls.ofSecret(file);
+    Tls tls = revoked.applyTo(Tls.ofSecret(file));
     settings.tryLoading(SECRET, tls::refresh);
     return tls;
   }
 
-  private static Optional<Tls> readCertificate(Settings settings) {
-    Optional<Tls> tls = tlsOf(settings, CERTIFICATE, KEY, settings.get(AUTHORITIES));
+  private static Optional<Tls> readCertificate(Settings settings, RevocationList revoked) {
+    Optional<Tls> tls =
+        tlsOf(settings, CERTIFICATE, KEY, settings.get(AUTHORITIES)).map(revoked::applyTo);
     tls.ifPresent(some -> settings.tryLoading(CERTIFICATE, some::refresh));
     return tls;
   }
@@ -139,14 +146,9 @@ public record SecurityConfig(
     return tls.isPresent() && access.isPresent();
   }
 
-  /** Returns the TLS context for cluster traffic; empty unless it {@link #authenticatesNodes}. */
-  public Optional<SSLContext> clusterContext() {
-    return tls.filter(Tls::hasAuthorities).map(Tls::lasting);
-  }
-
   /** Loads the keys. Blocks while it reads the files. */
   public ServerSecurity load(InstantSource wall) {
-    endpoint.tls().ifPresent(DriverTls::warnOfOverlap);
+    endpoint.tls().ifPresent(DriverTls::checkOverlap);
     return new ServerSecurity(
         tls,
         access.map(some -> ClientAuthenticator.of(some, wall)).orElseGet(ClientAuthenticator::open),

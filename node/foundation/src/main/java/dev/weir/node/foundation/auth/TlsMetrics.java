@@ -1,13 +1,14 @@
 package dev.weir.node.foundation.auth;
 
-import dev.weir.client.tls.Tls;
 import dev.weir.node.foundation.metrics.Metric;
 import dev.weir.node.foundation.metrics.MetricGroup;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.util.function.Supplier;
 
-/** The metrics of the node's certificate. */
+/** The metrics of the node's certificates. */
 public final class TlsMetrics {
 
   public static final MetricGroup METRICS = new MetricGroup("TLS");
@@ -15,17 +16,16 @@ public final class TlsMetrics {
   public static final Metric LEFT =
       METRICS
           .gauge("weir.tls.certificate.left.seconds")
-          .help("Seconds until the first certificate in server.tls.certificate expires.");
+          .help(
+              "Seconds until the first of the node's own certificates expires: that of server.tls,"
+                  + " cql.tls, database.tls or cluster.tls.");
 
   private TlsMetrics() {}
 
   /** Registers the gauge. */
-  public static void register(MeterRegistry registry, Tls tls, InstantSource wall) {
+  public static void register(
+      MeterRegistry registry, Supplier<Instant> earliest, InstantSource wall) {
     LEFT.observe(
-        registry,
-        () ->
-            tls.expiry()
-                .map(expiry -> (double) Duration.between(wall.instant(), expiry).toSeconds())
-                .orElse(Double.NaN));
+        registry, () -> (double) Duration.between(wall.instant(), earliest.get()).toSeconds());
   }
 }

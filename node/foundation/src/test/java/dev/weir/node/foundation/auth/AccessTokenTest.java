@@ -68,7 +68,7 @@ class AccessTokenTest {
     return ClientAuthenticator.of(
         new AccessConfig(
             Optional.of(keys),
-            Optional.of(revoked),
+            new RevocationList(revoked),
             "weir",
             Duration.ofSeconds(10),
             Duration.ofDays(1)),

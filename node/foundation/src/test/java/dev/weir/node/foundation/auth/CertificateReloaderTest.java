@@ -40,7 +40,11 @@ final class CertificateReloaderTest {
     ClientAuthenticator authenticator =
         ClientAuthenticator.of(
             new AccessConfig(
-                Optional.of(keys), Optional.of(revoked), "weir", Duration.ZERO, Duration.ofDays(1)),
+                Optional.of(keys),
+                new RevocationList(revoked),
+                "weir",
+                Duration.ZERO,
+                Duration.ofDays(1)),
             InstantSource.fixed(Instant.ofEpochSecond(100)));
     Payload stolen = token(issuer, "4711");
     AuthenticatedClient principal = authenticator.authenticate(stolen, Optional.empty());

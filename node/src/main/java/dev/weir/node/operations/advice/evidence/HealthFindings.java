@@ -1,6 +1,8 @@
 package dev.weir.node.operations.advice.evidence;
 
 import dev.weir.node.admin.DecisionView;
+import dev.weir.node.foundation.auth.CertificateExpiry;
+import dev.weir.node.foundation.auth.SecurityConfig;
 import dev.weir.node.foundation.text.ShellQuoting;
 import dev.weir.node.operations.advice.Advice;
 import dev.weir.node.operations.advice.Rule;
@@ -13,6 +15,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The advice rules about a node's own state. */
@@ -94,23 +97,50 @@ public final class HealthFindings {
                     reporter.command(step.command())));
   }
 
-  /** Evaluates the certificate that the node serves. */
-  public static Optional<Advice> certificate(Reporter reporter, Instant expiry, Instant now) {
-    Duration left = Duration.between(now, expiry);
-    if (left.compareTo(RENEW_WITHIN) > 0) {
+  /**
+   * Evaluates the node's certificates that expire soon. {@code expiries} has the earliest first.
+   */
+  public static Optional<Advice> certificates(
+      Reporter reporter, List<CertificateExpiry> expiries, Instant now) {
+    List<CertificateExpiry> due =
+        expiries.stream().filter(each -> !each.at().isAfter(now.plus(RENEW_WITHIN))).toList();
+    if (due.isEmpty()) {
       return Optional.empty();
     }
-    Instant at = expiry.truncatedTo(ChronoUnit.SECONDS);
     return Optional.of(
         Rule.CERTIFICATE_EXPIRY.advice(
             reporter.node().name(),
-            "The certificate of %s %s. Replace server.tls.certificate; the node reloads it."
-                .formatted(reporter.node(), left.isPositive() ? "expires soon" : "has expired"),
-            left.isPositive()
-                ? "It is valid until %s: %d d %d h are left."
-                    .formatted(at, left.toDays(), left.toHoursPart())
-                : "It was valid until %s.".formatted(at),
-            "openssl s_client -connect %s </dev/null | openssl x509 -noout -subject -enddate"
-                .formatted(ShellQuoting.quoted(reporter.admin().toString()))));
+            "A certificate of %s %s. Replace %s; %s."
+                .formatted(
+                    reporter.node(),
+                    due.getFirst().at().isAfter(now) ? "expires soon" : "has expired",
+                    due.stream().map(CertificateExpiry::key).collect(Collectors.joining(" and ")),
+                    due.stream().allMatch(CertificateExpiry::isReloaded)
+                        ? "the node reloads it"
+                        : "then restart the node"),
+            due.stream().map(each -> validity(each, now)).collect(Collectors.joining(" ")),
+            due.getFirst().key().equals(SecurityConfig.CERTIFICATE.name())
+                ? "openssl s_client -connect %s </dev/null | openssl x509 -noout -subject -enddate"
+                    .formatted(ShellQuoting.quoted(reporter.admin().toString()))
+                : reporter.command("weir advise")));
+  }
+
+  private static String validity(CertificateExpiry expiry, Instant now) {
+    Duration left = Duration.between(now, expiry.at());
+    Instant at = expiry.at().truncatedTo(ChronoUnit.SECONDS);
+    return left.isPositive()
+        ? "%s is valid until %s: %d d %d h are left."
+            .formatted(expiry.key(), at, left.toDays(), left.toHoursPart())
+        : "%s was valid until %s.".formatted(expiry.key(), at);
+  }
+
+  /** The finding of a node whose drivers have or need certificates that the nodes trust. */
+  public static Advice driversWithNodeRights(Reporter reporter, String evidence) {
+    return Rule.DRIVER_HAS_NODE_RIGHTS.advice(
+        reporter.node().name(),
+        "A CQL driver's certificate can join the cluster and change rules. Give drivers an"
+            + " authority of their own, in cql.tls.authorities.",
+        "%s reports: %s.".formatted(reporter.node(), evidence),
+        reporter.command("weir cql report"));
   }
 }

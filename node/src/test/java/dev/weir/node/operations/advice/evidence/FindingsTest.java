@@ -3,6 +3,7 @@ package dev.weir.node.operations.advice.evidence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.node.cql.statistics.CqlReport;
+import dev.weir.node.foundation.auth.CertificateExpiry;
 import dev.weir.node.operations.advice.Advice;
 import dev.weir.node.operations.advice.Rule;
 import dev.weir.node.store.TombstoneScan;
@@ -80,11 +81,12 @@ class FindingsTest {
   void certificate_isReportedInItsLastWeek() {
     Instant expiry = Instant.parse("2030-01-15T00:00:00Z");
     Instant edge = expiry.minus(Duration.ofDays(7));
-    assertThat(HealthFindings.certificate(REPORTER, expiry, edge.minusSeconds(1))).isEmpty();
-    Advice soon = HealthFindings.certificate(REPORTER, expiry, edge).orElseThrow();
+    var own = List.of(new CertificateExpiry("server.tls.certificate", expiry, true));
+    assertThat(HealthFindings.certificates(REPORTER, own, edge.minusSeconds(1))).isEmpty();
+    Advice soon = HealthFindings.certificates(REPORTER, own, edge).orElseThrow();
     assertThat(soon.evidence()).contains("2030-01-15T00:00:00Z", "7 d 0 h");
     assertThat(soon.command()).contains("-connect '[::1]:7480' ");
-    assertThat(HealthFindings.certificate(REPORTER, expiry, expiry).orElseThrow().cause())
+    assertThat(HealthFindings.certificates(REPORTER, own, expiry).orElseThrow().cause())
         .contains("has expired");
   }
 
