@@ -62,13 +62,18 @@ final class OlderRegions implements AutoCloseable {
     databases.forEach(EmbeddedCassandra::awaitReady);
   }
 
-  /** Starts us first, because it stores the claims of eu. */
-  void startNodes() {
-    startNode(1, "safe");
-    startNode(0, "region");
+  /**
+   * Starts us first, because it stores the claims of eu.
+   *
+   * @param failover the {@code cql.failover} of eu
+   * @param holdDown how long eu stays away at least, once it has failed over
+   */
+  void startNodes(String failover, String holdDown) {
+    startNode(1, "safe", holdDown);
+    startNode(0, failover, holdDown);
   }
 
-  private void startNode(int number, String failover) {
+  private void startNode(int number, String failover, String holdDown) {
     String region = REPLICAS.get(number).dataCenter();
     String host = HOSTS.get(number);
     int peer = 1 - number;
@@ -81,6 +86,7 @@ final class OlderRegions implements AutoCloseable {
     settings.put("cluster.listen", host + ":7500");
     settings.put("cql.listen", host + ":" + CQL_PORT);
     settings.put("cql.failover", failover);
+    settings.put("failover.hold-down", holdDown);
     settings.put("bridge.listen", host + ":7900");
     settings.put(
         "bridge.members",
@@ -168,6 +174,11 @@ final class OlderRegions implements AutoCloseable {
   String outageLine() {
     return line(
         "outage", get("/status").path("decision"), "refuge stance conditions behind outage");
+  }
+
+  /** Describes an outage that the catch-up can repair. */
+  String journalLine() {
+    return line("journal", get("/status").path("decision"), "refuge stance");
   }
 
   String copyLine() {

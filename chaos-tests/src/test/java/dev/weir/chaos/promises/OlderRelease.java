@@ -28,6 +28,7 @@ import javax.tools.ToolProvider;
 record OlderRelease(Path folder) {
 
   private static final String STATE_ARCHIVE = "state.zip";
+  private static final String SECRET = "weir.secret";
 
   /** Every release whose folder has its jars and messages. */
   static List<OlderRelease> all() {
@@ -37,6 +38,11 @@ record OlderRelease(Path folder) {
   /** Every release whose folder has its rules, an outage and a copy. */
   static List<OlderRelease> withState() {
     return having(STATE_ARCHIVE);
+  }
+
+  /** Every release whose folder has a secret file. */
+  static List<OlderRelease> withSecret() {
+    return having(SECRET);
   }
 
   private static List<OlderRelease> having(String file) {
@@ -73,6 +79,20 @@ record OlderRelease(Path folder) {
   /** What every later version must read from {@link #stateArchive}. */
   Path stateText() {
     return folder.resolve("state.txt");
+  }
+
+  /** Whether the outage in {@link #stateArchive} has leased claims and a journal. */
+  boolean hasJournal() {
+    try {
+      return Files.readString(stateText()).startsWith("journal ");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** A file of {@code weir secret create}, which protects nothing. */
+  Path secret() {
+    return folder.resolve(SECRET);
   }
 
   /** The client's jars. */

@@ -80,6 +80,7 @@ final class OlderReleaseMaker {
   public static void main(String... arguments) throws Exception {
     Path folder = Path.of(arguments[0]);
     copyJars(folder);
+    weir("secret", "create", new OlderRelease(folder).secret().toString());
     for (int format = 1; format <= OlderData.FORMATS; format++) {
       write(new OlderData(new OlderRelease(folder), format));
     }

@@ -3,6 +3,8 @@ package dev.weir.chaos.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.Row;
@@ -36,9 +38,11 @@ class OlderStateIT {
 
   private static OlderRegions regions;
 
+  private final OlderRelease release;
   private final List<String> recorded;
 
   OlderStateIT(OlderRelease release) throws IOException {
+    this.release = release;
     recorded = Files.readAllLines(release.stateText());
   }
 
@@ -47,7 +51,7 @@ class OlderStateIT {
     regions = new OlderRegions();
     OlderDatabase.unpack(release.stateArchive(), directory);
     regions.startDatabases(directory);
-    regions.startNodes();
+    regions.startNodes(release.hasJournal() ? "auto" : "region", "2s");
     // No statement at LOCAL_QUORUM is sent before eu has read its claims through us.
     eventually(() -> assertThat(decision().path("claims")).isNotEmpty());
   }
@@ -72,7 +76,20 @@ class OlderStateIT {
   }
 
   @Test
-  void outage_lastsUntilItsRepairIsReported() {
+  void outageWithAJournal_isCaughtUpWith() {
+    assumeTrue(release.hasJournal());
+
+    eventually(() -> assertThat(decision().path("stance").asString()).isEqualTo("home"));
+
+    // No hint and no other read delivers this row.
+    try (CqlSession replica = OlderRegions.connectDirectly(OlderRegions.EU)) {
+      assertThat(replica.execute(ORDER + 1).all()).as("the outage's write in eu").hasSize(1);
+    }
+  }
+
+  @Test
+  void outageWithoutAJournal_lastsUntilItsRepairIsReported() {
+    assumeFalse(release.hasJournal());
     eventually(() -> assertThat(regions.outageLine()).isEqualTo(recorded("outage").getFirst()));
     try (CqlSession replica = OlderRegions.connectDirectly(OlderRegions.EU);
         CqlSession shop = OlderRegions.connectThroughWeir("shop")) {

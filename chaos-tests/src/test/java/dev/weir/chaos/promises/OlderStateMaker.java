@@ -41,16 +41,16 @@ final class OlderStateMaker {
     try (OlderRegions regions = new OlderRegions()) {
       regions.startDatabases(directory);
       fillDatabases();
-      regions.startNodes();
+      // The outage lasts until the nodes stop, because they would catch up with it at once.
+      regions.startNodes("auto", "10m");
       try (CqlSession application = OlderRegions.connectThroughWeir("shop")) {
         OlderStateMaker maker = new OlderStateMaker(regions, application);
         maker.awaitMode("home");
-        // The rules come first, because their scan would repair the outage's write.
         maker.addRules();
-        maker.causeOutage();
         maker.copyPartly();
+        maker.causeOutage();
       }
-      lines.add(regions.outageLine());
+      lines.add(regions.journalLine());
       lines.add(regions.copyLine());
       lines.addAll(regions.ruleLines());
     }
@@ -80,13 +80,22 @@ final class OlderStateMaker {
     database.execute("CREATE TABLE shop.views (id int PRIMARY KEY, total counter)");
   }
 
-  /** Leaves one order that only the replica of us has. */
+  /** Leaves a leased claim, and a journal with one order that only the replica of us has. */
   private void causeOutage() {
     regions.source().stop(OlderRegions.EU.name());
     awaitMode("away");
     application.execute("INSERT INTO shop.orders (id, item) VALUES (1, 'tea')");
     regions.source().restart(OlderRegions.EU.name());
-    await("/status", "/decision/outage", JsonNode::isNumber);
+    // A node needs its database to leave the copy without a gap.
+    Eventually.await("the copy's source", this::readsCopy, System::nanoTime);
+  }
+
+  private boolean readsCopy() {
+    try {
+      return regions.get("/copy").path("problems").isEmpty();
+    } catch (IllegalStateException _) {
+      return false;
+    }
   }
 
   /** Leaves copied ranges, untouched ranges, and missed keys that wait for their repair. */

@@ -17,7 +17,9 @@ import dev.weir.node.admin.NodeView;
 import dev.weir.node.config.NodeConfig;
 import dev.weir.node.operations.telemetry.NodeState;
 import dev.weir.node.operations.telemetry.NodeState.Status;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -93,6 +95,30 @@ class UpgradeIT {
     try (OlderNode older =
         OlderNode.start(data.release(), database, directory.resolve("node.log"), flags)) {
       writeAndRead(older.contact(), older.contact(), "back");
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("dev.weir.chaos.promises.OlderRelease#withSecret")
+  void secretFileOfARelease_admitsBothVersions(OlderRelease release, @TempDir Path directory)
+      throws Exception {
+    var data = new OlderData(release, 1);
+    String database = OlderDatabase.of(release).database();
+    Path secret = Files.copy(release.secret(), directory.resolve("weir.secret"));
+    Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rw-------"));
+    Map<String, String> first = member(1, data);
+    Map<String, String> second = member(2, data);
+    List.of(first, second).forEach(flags -> flags.put("secret-file", secret.toString()));
+
+    try (var _ = OlderNode.start(release, database, directory.resolve("node.log"), first);
+        Node newer = newer(database, data, second)) {
+      // A member that counted as one of another database would get no range.
+      await()
+          .atMost(ONE_REGION)
+          .untilAsserted(() ->
+              assertThat(newer.core().ownership().members())
+                  .hasSize(2)
+                  .allMatch(member -> member.present() && member.owned() > 0));
     }
   }
 
