@@ -37,7 +37,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -65,12 +68,13 @@ public record CqlEndpointFactory(
     String datacenter = connection.localDatacenter();
     var ring = new DriverRing(() -> store.topology().map(DatabaseTopology::session), datacenter);
     Database database = database(store, connection, ring);
+    Predicate<EndpointReport> sameCluster = sameCluster();
     return Optional.of(
         create(
             database,
             () -> connection.login().map(StoreConnection.Login::saslToken),
-            () -> remote(bridge),
-            region -> endpointsOf(region, bridge),
+            () -> remote(bridge, sameCluster),
+            region -> endpointsOf(region, bridge, sameCluster),
             slowdown));
   }
 
@@ -255,13 +259,28 @@ public record CqlEndpointFactory(
         status.rack());
   }
 
-  private boolean servesThisCluster(EndpointReport remote) {
-    return core.membership().database().sharesClusterWith(remote.database());
+  /** Returns a test of another region's endpoint, which logs once that one fails it. */
+  private Predicate<EndpointReport> sameCluster() {
+    Set<NodeId> logged = ConcurrentHashMap.newKeySet();
+    return remote -> {
+      Optional<String> served = core.membership().database().clusterDifference(remote.database());
+      if (served.isEmpty()) {
+        logged.remove(remote.node());
+      } else if (logged.size() < RegionDigest.MAX_NODES && logged.add(remote.node())) {
+        log.warn(
+            "{} of another region serves {}, so this node sends it no statement and lists it to no"
+                + " driver",
+            remote.node(),
+            served.orElseThrow());
+      }
+      return served.isEmpty();
+    };
   }
 
-  private List<CqlMember> remote(Optional<RegionBridge> bridge) {
+  private static List<CqlMember> remote(
+      Optional<RegionBridge> bridge, Predicate<EndpointReport> wanted) {
     return bridge.map(RegionBridge::remoteEndpoints).orElse(List.of()).stream()
-        .filter(this::servesThisCluster)
+        .filter(wanted)
         .map(each ->
             new CqlMember(
                 each.node().name(),
@@ -272,12 +291,13 @@ public record CqlEndpointFactory(
         .toList();
   }
 
-  private List<Database.Node> endpointsOf(Region region, Optional<RegionBridge> bridge) {
+  private static List<Database.Node> endpointsOf(
+      Region region, Optional<RegionBridge> bridge, Predicate<EndpointReport> wanted) {
     return bridge.stream()
         .flatMap(some -> some.remoteRegions().all().stream())
         .filter(status -> status.region().equals(region))
         .flatMap(status -> status.digest().stream())
-        .flatMap(this::endpointsIn)
+        .flatMap(digest -> endpointsIn(digest, wanted))
         .toList();
   }
 
@@ -285,11 +305,12 @@ public record CqlEndpointFactory(
    * Returns a region's endpoints, except those on another host's loopback address, which would lead
    * to this host.
    */
-  private Stream<Database.Node> endpointsIn(RegionDigest digest) {
+  private static Stream<Database.Node> endpointsIn(
+      RegionDigest digest, Predicate<EndpointReport> wanted) {
     Map<NodeId, String> hosts = new HashMap<>();
     digest.nodes().forEach(node -> hosts.put(node.node(), node.address().host()));
     return digest.endpoints().stream()
-        .filter(this::servesThisCluster)
+        .filter(wanted)
         .map(each ->
             PeerPools.node(
                 each.node(),

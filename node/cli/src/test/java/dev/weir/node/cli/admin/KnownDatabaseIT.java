@@ -17,6 +17,7 @@ import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.node.embedded.EmbeddedCassandra;
 import dev.weir.node.embedded.TestSessions;
+import dev.weir.node.operations.telemetry.NodeState;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,6 +70,22 @@ class KnownDatabaseIT {
       append(foreign, 2 * CHANNELS);
       assertThat(messagesIn(first)).isEqualTo(CHANNELS);
       assertThat(messagesIn(second)).isEqualTo(2 * CHANNELS);
+    }
+  }
+
+  @Test
+  void regionWithAnotherCluster_isListedToNoDriver() {
+    var far = new CassandraMember("far", second.address(), "us", "r1");
+    try (var _ = furnished("live", first);
+        var _ = database("staging", far);
+        Node near = bridged(11, first);
+        var _ = bridged(12, far)) {
+      eventually(() ->
+          assertThat(near.snapshot().nodes())
+              .filteredOn(node -> node.status() == NodeState.Status.READY)
+              .hasSize(2));
+
+      await().during(Duration.ofSeconds(3)).untilAsserted(() -> assertServes(near, "live", 1));
     }
   }
 
@@ -152,6 +169,16 @@ class KnownDatabaseIT {
             "database.create-replication", "eu=1",
             "database.format", "1",
             "warm-up", "0s"));
+  }
+
+  private Node bridged(int number, CassandraMember database) {
+    return start(
+        number,
+        database.address(),
+        Map.of(
+            "messages", "false",
+            "region", database.dataCenter(),
+            "bridge.members", "eu/0 = %1$s11:7900; us/1 = %1$s12:7900".formatted(network)));
   }
 
   private Node start(int number, String contacts, Map<String, String> more) {

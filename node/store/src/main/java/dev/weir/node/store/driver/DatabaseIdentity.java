@@ -44,35 +44,31 @@ public record DatabaseIdentity(String clusterName, String datacenter, List<Long>
 
   /** Describes what {@code other} serves, if that is another cluster or another data centre. */
   public Optional<String> difference(DatabaseIdentity other) {
-    boolean differs =
-        !datacenter.isEmpty()
-            && !other.datacenter.isEmpty()
-            && !datacenter.equals(other.datacenter);
-    return clusterDifference(other)
-        .or(() ->
-            Optional.of(other)
-                .filter(_ -> differs)
-                .map(_ ->
-                    "the data centre '%s' instead of '%s'".formatted(other.datacenter, datacenter)))
-        .map(ControlCharacters::escape);
+    return clusterDifference(other).or(() -> datacenterDifference(other));
   }
 
-  /** Whether {@code other} may serve any data centre of this cluster. */
-  public boolean sharesClusterWith(DatabaseIdentity other) {
-    return clusterDifference(other).isEmpty();
-  }
-
-  private Optional<String> clusterDifference(DatabaseIdentity other) {
+  /** Describes what {@code other} serves, if that is another cluster. */
+  public Optional<String> clusterDifference(DatabaseIdentity other) {
     if (hosts.isEmpty() || other.hosts.isEmpty()) {
       return Optional.empty();
     }
     if (!clusterName.equals(other.clusterName)) {
-      return Optional.of(
+      return printable(
           "the cluster '%s' instead of '%s'".formatted(other.clusterName, clusterName));
     }
     return Collections.disjoint(hosts, other.hosts)
-        ? Optional.of("another cluster with the name '%s'".formatted(clusterName))
+        ? printable("another cluster with the name '%s'".formatted(clusterName))
         : Optional.empty();
+  }
+
+  private Optional<String> datacenterDifference(DatabaseIdentity other) {
+    return datacenter.isEmpty() || other.datacenter.isEmpty() || datacenter.equals(other.datacenter)
+        ? Optional.empty()
+        : printable("the data centre '%s' instead of '%s'".formatted(other.datacenter, datacenter));
+  }
+
+  private static Optional<String> printable(String text) {
+    return Optional.of(ControlCharacters.escape(text));
   }
 
   public void writeTo(DataOutput out) throws IOException {

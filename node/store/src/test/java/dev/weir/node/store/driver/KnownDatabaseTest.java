@@ -88,8 +88,8 @@ class KnownDatabaseTest {
     assertThat(own.difference(identity("staging", "eu", 1, 2, 3)))
         .contains("the cluster 'staging' instead of 'live'");
     assertThat(own.difference(identity("", "us"))).contains("the data centre 'us' instead of 'eu'");
-    assertThat(own.sharesClusterWith(identity("live", "us", 1, 2, 3))).isTrue();
-    assertThat(own.sharesClusterWith(identity("live", "us", 4, 5))).isFalse();
+    assertThat(own.clusterDifference(identity("live", "us", 1, 2, 3))).isEmpty();
+    assertThat(own.clusterDifference(identity("live", "us", 4, 5))).isPresent();
   }
 
   private static DatabaseIdentity identity(String name, String datacenter, int... hosts) {
