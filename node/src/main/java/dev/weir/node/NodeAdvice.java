@@ -66,7 +66,12 @@ final class NodeAdvice {
     this.findings =
         new NodeFindings(
             () ->
-                Stream.of(foreign(store), database(store).stream(), certificates(), decision())
+                Stream.of(
+                        foreign(store),
+                        database(store).stream(),
+                        certificates(),
+                        decision(),
+                        drivers(cql))
                     .flatMap(each -> each)
                     .toList(),
             List.of(
@@ -121,6 +126,11 @@ final class NodeAdvice {
   private Stream<Advice> decision() {
     return core.decision().stream()
         .flatMap(each -> HealthFindings.decision(reporter(), each.view()));
+  }
+
+  private Stream<Advice> drivers(Optional<CqlEndpoint> cql) {
+    return cql.flatMap(endpoint -> endpoint.regions().driverWithoutWarnings()).stream()
+        .map(caller -> HealthFindings.driverWithoutWarnings(reporter(), caller));
   }
 
   private Stream<Advice> certificates() {

@@ -32,6 +32,8 @@ public enum Rule {
   /** An absent node's row in {@code region_claims} can block a failover or the return. */
   ABSENT_NODE_CLAIMS(WARNING, 10, 0),
   FAILOVER_SETTING_DIFFERS(WARNING, 10, 0),
+  /** A driver's protocol version carries neither a failover's warning nor the fallback mark. */
+  DRIVER_MISSES_WARNINGS(WARNING, 0, 0),
   /** A region's database needs repair after an outage. */
   REGION_BEHIND(WARNING, 2, 0),
   NODE_NOT_READY(WARNING, 5, 10),
@@ -92,6 +94,7 @@ public enum Rule {
       case FOREIGN_MEMBER -> "a-member-serves-another-database";
       case DATABASE_UNAVAILABLE -> "a-database-is-down";
       case REGION_STALE -> "the-link-between-regions-is-cut";
+      case DRIVER_MISSES_WARNINGS -> "a-driver-misses-warnings";
       case REGION_SPLIT -> "a-region-is-split";
       case REFUGE_UNREACHABLE, ABSENT_NODE_CLAIMS, FAILOVER_SETTING_DIFFERS ->
           "cql-failover-is-blocked";

@@ -84,6 +84,16 @@ public final class HealthFindings {
                 reporter.command("weir status")));
   }
 
+  /** The finding of a node that may fail over the local quorums of this driver, without a mark. */
+  public static Advice driverWithoutWarnings(Reporter reporter, String caller) {
+    return Rule.DRIVER_MISSES_WARNINGS.advice(
+        reporter.node().name(),
+        "A driver uses CQL protocol version 3. Its reads cannot tell a failover, and its local"
+            + " quorums fail where others get a marked answer. Configure version 4 in the driver.",
+        "%s has served %s.".formatted(reporter.node(), caller),
+        reporter.command("weir cql statements"));
+  }
+
   /** Returns advice for each step of a CQL failover that needs an operator. */
   public static Stream<Advice> decision(Reporter reporter, DecisionView view) {
     return view.next().stream()
