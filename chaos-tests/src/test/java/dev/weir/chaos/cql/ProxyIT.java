@@ -75,6 +75,10 @@ class ProxyIT {
     try (Node staying = start(first)) {
       try (Node leaving = start(second)) {
         assertThat(List.of(read(staying), read(leaving))).containsOnly("[tea]");
+        var wildcard =
+            HttpRequest.BodyPublishers.ofString("{\"caller\": \"10.0.1.*\", \"block\": true}");
+        assertThat(send(request(leaving, "/cql/rules/add").POST(wildcard)).body())
+            .contains("INVALID_ARGUMENT", "10.0.1.0/24");
         var block = HttpRequest.BodyPublishers.ofString("{\"login\": \"app\", \"block\": true}");
         assertThat(send(request(leaving, "/cql/rules/add").POST(block)).statusCode())
             .isEqualTo(200);

@@ -22,6 +22,7 @@ import dev.weir.chaos.cluster.cqlproxy.ScyllaTablets;
 import dev.weir.node.CqlTrial;
 import dev.weir.node.TestAddresses;
 import dev.weir.node.config.NodeConfig;
+import dev.weir.node.cql.RawDriver;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.routing.Sharding;
@@ -223,8 +224,11 @@ class ScyllaEndpointIT {
       Frame error = driver.call("UPDATE spread.c SET n = n + 1 WHERE k = 1");
 
       assertThat(RawConnection.describe(error)).startsWith("error 0x1100").contains("alive 1");
+      var amount = RawDriver.options(List.of(ByteBuffer.allocate(8).putLong(0, 2)), Map.of());
+      error = driver.call(new Query("UPDATE spread.c SET n = n + ? WHERE k = 1", amount));
+      assertThat(RawConnection.describe(error)).startsWith("error 0x1100");
       assertThat(RawConnection.describe(driver.call("SELECT cast(n AS text) FROM spread.c")))
-          .isEqualTo("[1]");
+          .isEqualTo("[3]");
     } finally {
       scylla.lackReplicasForCounters(false);
     }

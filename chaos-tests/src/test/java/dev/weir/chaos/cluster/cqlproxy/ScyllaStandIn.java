@@ -45,7 +45,7 @@ public final class ScyllaStandIn implements AutoCloseable {
   /** The driver adds this clause for sharded databases. */
   private static final Pattern TIMEOUT = Pattern.compile("(?i)\\s+USING\\s+TIMEOUT\\s+\\d+ms");
 
-  private static final Pattern INCREMENT = Pattern.compile("(\\w+) = \\1 \\+ \\d");
+  private static final Pattern INCREMENT = Pattern.compile("(\\w+) = \\1 \\+ [\\d?]");
   private static final Pattern READ = Pattern.compile("(?is)\\s*SELECT\\b.*");
 
   private final CqlProxy proxy;
@@ -376,7 +376,9 @@ public final class ScyllaStandIn implements AutoCloseable {
     @Override
     public void onResponse(CqlFrame answer, ProxiedCqlConnection line) throws IOException {
       awaitResume();
-      if (unavailable.remove(answer.stream())) {
+      // The shard prepares a query with values first, on the same stream.
+      boolean applied = answer.isResult() && answer.body().length == Integer.BYTES;
+      if (applied && unavailable.remove(answer.stream())) {
         refuse(answer, ScyllaError.tooFewReplicas(), line);
         return;
       }
