@@ -24,10 +24,12 @@ import dev.weir.node.ownership.route.OwnerRouting.RouteOutcome;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -461,12 +463,34 @@ class CqlForwardingIT {
     assertThat(owner.metric("requests")).isZero();
   }
 
+  @Test
+  void revokedOwner_losesItsConnections_andGetsNoFurtherLogin() throws IOException {
+    startSecured("127.0.0.1");
+    eventually(this::hops);
+
+    Files.writeString(directory.resolve("revoked"), "CN=node");
+    entry.security.authenticator().refresh();
+
+    eventually(() -> link.connections() == 0);
+    long before = owner.metric("requests");
+    link.hold();
+    eventually(() -> {
+      entry.pass(Duration.ofSeconds(1));
+      return !hops() && link.connections() > 0;
+    });
+    link.awaitHeldAnswer();
+    link.release();
+    eventually(() -> link.connections() == 0);
+    assertThat(owner.metric("requests")).isEqualTo(before);
+  }
+
   /** Returns the sockets of a driver, whose certificate has an authority of its own. */
   private SocketFactory startSecured(String ownersHost) throws IOException {
     var nodes = new TestCertificateAuthority(directory, "nodes");
     var drivers = new TestCertificateAuthority(directory, "drivers");
     var ofDriver = drivers.issue("driver", true);
-    var settings = TestEndpoint.secured(nodes, drivers);
+    var settings = new HashMap<>(TestEndpoint.secured(nodes, drivers));
+    settings.put("auth.revoked", Files.createFile(directory.resolve("revoked")).toString());
     Tls tls =
         Tls.trusting(nodes.certificate()).withCertificate(ofDriver.certificate(), ofDriver.key());
     tls.refresh();

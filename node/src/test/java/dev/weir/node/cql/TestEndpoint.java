@@ -20,6 +20,7 @@ import dev.weir.node.cql.upstream.Outcomes;
 import dev.weir.node.cql.upstream.UpstreamRequest;
 import dev.weir.node.embedded.SharedCassandra;
 import dev.weir.node.failover.RegionalWork;
+import dev.weir.node.foundation.auth.ServerSecurity;
 import dev.weir.node.foundation.auth.TestCertificateAuthority;
 import dev.weir.node.foundation.eventloops.Activity;
 import dev.weir.node.foundation.eventloops.EventLoops;
@@ -94,6 +95,7 @@ final class TestEndpoint implements AutoCloseable {
   final AdmissionControl admission;
   final CqlEndpoint endpoint;
   final NodeAddress address;
+  final ServerSecurity security;
 
   /** Sends each statement that may leave to {@link #FAR}. */
   volatile boolean away;
@@ -137,6 +139,7 @@ final class TestEndpoint implements AutoCloseable {
     Map<String, String> flags = new HashMap<>(settings);
     flags.put("cql.listen", "127.0.0.1:0");
     NodeConfig config = NodeConfig.read(Optional.empty(), Map.of(), flags);
+    security = config.security().load(InstantSource.system());
     String datacenter = settings.getOrDefault("database.local-datacenter", "eu");
     nodes.add(new Database.Node(new UUID(0, 1), relay.address(), datacenter, "rack1", true));
     admission =
@@ -169,7 +172,7 @@ final class TestEndpoint implements AutoCloseable {
                 new KnownKeyspaces(),
                 config.rack()),
             routing().then(this::serve),
-            config.security().load(InstantSource.system()),
+            security,
             loops,
             new CqlEndpoint.Instruments(registry, observers, Optional.empty(), new Activity()),
             nanos::get,

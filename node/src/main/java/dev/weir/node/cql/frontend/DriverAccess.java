@@ -6,6 +6,7 @@ import dev.weir.messages.Payload;
 import dev.weir.messages.WeirException;
 import dev.weir.node.cql.protocol.ForwardFrames;
 import dev.weir.node.cql.upstream.Database;
+import dev.weir.node.cql.upstream.UpstreamTls;
 import dev.weir.node.foundation.auth.DriverTls;
 import dev.weir.node.foundation.auth.ServerSecurity;
 import dev.weir.node.foundation.eventloops.TlsHandshakePool;
@@ -22,7 +23,7 @@ import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
@@ -74,8 +75,8 @@ public final class DriverAccess {
   }
 
   /** The TLS of this node's connections to peers; empty for plaintext. */
-  public Optional<Function<InetSocketAddress, SSLEngine>> towardsPeers() {
-    return security.tls().map(tls -> new PeerTls(tls)::engine);
+  public Optional<UpstreamTls> towardsPeers() {
+    return security.tls().map(PeerTls::new);
   }
 
   /**
@@ -124,9 +125,10 @@ public final class DriverAccess {
     SslHandler apply(Tls tls, SSLEngine engine);
   }
 
-  private record PeerTls(Tls tls) {
+  private record PeerTls(Tls tls) implements UpstreamTls {
 
-    SSLEngine engine(InetSocketAddress peer) {
+    @Override
+    public SSLEngine engine(InetSocketAddress peer) {
       SSLEngine engine = tls.context().createSSLEngine(peer.getHostString(), peer.getPort());
       engine.setUseClientMode(true);
       SSLParameters parameters = engine.getSSLParameters();
@@ -135,6 +137,11 @@ public final class DriverAccess {
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
       engine.setSSLParameters(parameters);
       return engine;
+    }
+
+    @Override
+    public void watch(Channel channel, SslHandler handler, Consumer<String> onDistrust) {
+      TlsPeerWatch.start(channel, handler, tls, onDistrust);
     }
   }
 

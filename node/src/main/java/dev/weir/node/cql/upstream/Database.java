@@ -7,9 +7,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Function;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLEngine;
 
 /**
  * What the endpoint needs to know about the database. The functions are thread-safe and do not
@@ -17,7 +15,7 @@ import javax.net.ssl.SSLEngine;
  *
  * @param datacenter the local one; empty if all {@code nodes} serve
  * @param nodes all known database nodes, in any data centre
- * @param tls creates the engine of a new connection; empty for plaintext
+ * @param tls empty for plaintext
  * @param showsCertificate whether the database sees this node's client certificate
  * @param retries shared with the node's other requests
  * @param rack this Weir node's, if one is configured
@@ -26,7 +24,7 @@ import javax.net.ssl.SSLEngine;
 public record Database(
     String datacenter,
     Supplier<List<Node>> nodes,
-    Optional<Function<InetSocketAddress, SSLEngine>> tls,
+    Optional<UpstreamTls> tls,
     boolean showsCertificate,
     RetryBudget retries,
     Ring ring,
@@ -37,7 +35,7 @@ public record Database(
   public Database(
       String datacenter,
       Supplier<List<Node>> nodes,
-      Optional<Function<InetSocketAddress, SSLEngine>> tls,
+      Optional<UpstreamTls> tls,
       boolean showsCertificate,
       RetryBudget retries,
       Ring ring,

@@ -85,6 +85,9 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
     /** Further requests may fit. */
     void onRoom();
 
+    /** The node's certificate has lost its trust, so it must get no further request. */
+    void onDistrust(String reason);
+
     /** Called once, before the requests in flight end. */
     void onClosed(String reason);
   }
@@ -132,6 +135,10 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
 
   InPlaceReads inPlaceReads() {
     return new InPlaceReads(decoder);
+  }
+
+  void onDistrust(String reason) {
+    listener.onDistrust(reason);
   }
 
   /** Starts the clock for the node's first byte. */

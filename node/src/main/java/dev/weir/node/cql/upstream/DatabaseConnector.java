@@ -197,12 +197,11 @@ final class DatabaseConnector implements AutoCloseable {
       channel.pipeline().addLast(connection);
       database
           .tls()
-          .ifPresent(engines ->
-              channel
-                  .pipeline()
-                  .addFirst(
-                      new SslHandler(
-                          engines.apply(node.node().address()), handshakes.of(channel))));
+          .ifPresent(tls -> {
+            var handler = new SslHandler(tls.engine(node.node().address()), handshakes.of(channel));
+            tls.watch(channel, handler, connection::onDistrust);
+            channel.pipeline().addFirst(handler);
+          });
       connected.accept(shardPort);
     }
   }

@@ -19,7 +19,6 @@ import dev.weir.node.foundation.requests.Outcome;
 import dev.weir.node.foundation.text.ControlCharacters;
 import dev.weir.topology.Region;
 import io.netty.channel.EventLoop;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -36,7 +35,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import javax.net.ssl.SSLEngine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -116,7 +114,7 @@ public final class OtherRegions implements AutoCloseable {
       BooleanSupplier canFailOver,
       Database database,
       DatabasePools local,
-      Optional<Function<InetSocketAddress, SSLEngine>> tls,
+      Optional<UpstreamTls> tls,
       EventLoop loop) {
     this.contacts = contacts;
     this.canFailOver = canFailOver;

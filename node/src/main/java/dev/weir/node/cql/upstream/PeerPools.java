@@ -10,9 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Function;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,9 +37,7 @@ public final class PeerPools implements AutoCloseable {
    * @param nodes the endpoints that serve, each made by {@link #node}
    */
   public PeerPools(
-      DatabasePools database,
-      Supplier<List<Database.Node>> nodes,
-      Optional<Function<InetSocketAddress, SSLEngine>> tls) {
+      DatabasePools database, Supplier<List<Database.Node>> nodes, Optional<UpstreamTls> tls) {
     this(database, Link.PEER, nodes, tls);
   }
 
@@ -49,7 +45,7 @@ public final class PeerPools implements AutoCloseable {
       DatabasePools database,
       Link link,
       Supplier<List<Database.Node>> nodes,
-      Optional<Function<InetSocketAddress, SSLEngine>> tls) {
+      Optional<UpstreamTls> tls) {
     this.database = database;
     this.link = link;
 

@@ -242,6 +242,15 @@ final class PooledConnection implements DatabaseConnection.Listener, Handshake.L
     close(reason);
   }
 
+  /** Requests in flight get their answers, because a rotation also ends honest connections. */
+  @Override
+  public void onDistrust(String reason) {
+    if (!isRetired()) {
+      log.info("closing a CQL connection to {}: {}", node, reason);
+      retire();
+    }
+  }
+
   @Override
   public void onRoom() {
     if (isReady()) {
