@@ -1,14 +1,17 @@
 package dev.weir.node.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.DefaultConsistencyLevel;
-import com.datastax.oss.protocol.internal.Message;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
 import com.datastax.oss.protocol.internal.request.Query;
 import com.datastax.oss.protocol.internal.request.Startup;
 import com.datastax.oss.protocol.internal.request.query.QueryOptions;
 import com.datastax.oss.protocol.internal.response.error.Unavailable;
+import dev.weir.node.Node;
+import dev.weir.node.SharedDatabaseNode;
+import dev.weir.node.TestAddresses;
 import dev.weir.node.admission.Work;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
@@ -17,11 +20,18 @@ import dev.weir.node.cql.steps.RegionalStatement;
 import dev.weir.node.failover.RegionalWork.Reach;
 import dev.weir.node.foundation.requests.Outcome;
 import java.io.IOException;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -87,17 +97,53 @@ class RegionalStatementIT {
   void version3_getsNoFallback_thatWouldBreakItsLevel(
       int version, String where, DefaultConsistencyLevel level, boolean fallsBack)
       throws IOException {
-    RawDriver driver = region.open();
-    for (Message request :
-        List.of(new Startup(), deletion(where, level, DefaultConsistencyLevel.LOCAL_SERIAL))) {
-      driver.send(RawDriver.bytes(1, MessageCodec.encode(version, request)));
-      driver.receive();
-    }
+    call(region.open(), version, deletion(where, level, DefaultConsistencyLevel.LOCAL_SERIAL));
 
     assertThat(((RegionalStatement) region.latest).mayFallBack()).isEqualTo(fallsBack);
-    if (!fallsBack) {
-      assertThat(region.endpoint.regions().driverWithoutWarnings()).contains("127.0.0.1");
+  }
+
+  /** The failover region never answers, so the node is in the mode FALLBACK. */
+  @Test
+  void nodeThatFallsBack_refusesALocalQuorumOfVersion3_andAdvisesOfIt() throws Exception {
+    String own = TestAddresses.host();
+    String far = TestAddresses.host();
+    Map<String, String> settings =
+        Map.of(
+            "cql.listen", "127.0.0.1:0",
+            "cql.failover", "auto",
+            "drain.timeout", "0s",
+            "region", "eu",
+            "ids.region", "0",
+            "regions.peers", "far/1 = %s:7400".formatted(far),
+            "bridge.listen", own + ":7900",
+            "bridge.members", "eu = %s:7900; far = %s:7900".formatted(own, far));
+    Query write =
+        deletion("k = 1", DefaultConsistencyLevel.LOCAL_QUORUM, DefaultConsistencyLevel.SERIAL);
+    try (Node node = SharedDatabaseNode.start("regional_statement_it", settings);
+        HttpClient http = HttpClient.newHttpClient()) {
+      int port = node.cqlAddress().orElseThrow().port();
+      try (var marked = new RawDriver(new Socket("127.0.0.1", port));
+          var unmarked = new RawDriver(new Socket("127.0.0.1", port))) {
+        assertThat(call(marked, 4, write).errorText()).as("the database's").contains("not exist");
+        assertThat(call(unmarked, 3, write).errorText()).contains("no region");
+      }
+
+      var advice =
+          HttpRequest.newBuilder(URI.create("http://%s/advice".formatted(node.adminAddress())));
+      await()
+          .atMost(Duration.ofSeconds(30))
+          .until(
+              () -> http.send(advice.build(), HttpResponse.BodyHandlers.ofString()).body(),
+              body -> body.contains("driver-misses-warnings"));
     }
+  }
+
+  /** Opens the session in a protocol version, and returns the answer to the statement. */
+  private static Frame call(RawDriver driver, int version, Query statement) throws IOException {
+    driver.send(RawDriver.bytes(1, MessageCodec.encode(version, new Startup())));
+    driver.receive();
+    driver.send(RawDriver.bytes(1, MessageCodec.encode(version, statement)));
+    return driver.receive();
   }
 
   @ParameterizedTest
