@@ -3,6 +3,7 @@ package dev.weir.node.foundation.auth;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import java.security.PublicKey;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -30,7 +31,7 @@ record AccessToken(
   private static final int MAX_CHARS = 3 << 10;
 
   /** jose4j would skip other characters, and so give one token many spellings. */
-  private static final Pattern COMPACT_FORM = Pattern.compile("[\\w=-]+\\.[\\w=-]+\\.[\\w=-]*");
+  private static final Pattern COMPACT_FORM = Pattern.compile("([\\w-]+={0,2}\\.){2}[\\w-]*={0,2}");
 
   /**
    * Parses a token. The signature is verified before any claim is read.
@@ -46,7 +47,7 @@ record AccessToken(
         textOf(claims, "jti"),
         textOf(claims, "sub"),
         new Permissions(roles(claims), channels(claims)),
-        claims.hasClaim("nbf") ? secondsOf(claims, "nbf") : 0,
+        claims.getClaimsMap().containsKey("nbf") ? secondsOf(claims, "nbf") : 0,
         secondsOf(claims, "exp"));
   }
 
@@ -117,7 +118,8 @@ record AccessToken(
     Object value = claims.getClaimValue(name);
     List<?> all =
         switch (value) {
-          case null -> List.of();
+          case null ->
+              claims.getClaimsMap().containsKey(name) ? Collections.singletonList(null) : List.of();
           case List<?> list -> list;
           default -> List.of(value);
         };

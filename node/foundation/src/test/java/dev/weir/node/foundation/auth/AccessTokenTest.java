@@ -201,6 +201,15 @@ class AccessTokenTest {
         "extensions");
   }
 
+  @Test
+  void nullClaim_andTextAfterThePadding_areRefused() throws Exception {
+    for (String claim : List.of("jti", "nbf")) {
+      assertRefused(
+          signed("{\"aud\": \"weir\", \"exp\": %d, \"%s\": null}".formatted(NOW, claim)), claim);
+    }
+    assertRefused(good() + "=more", "not a JSON Web Token");
+  }
+
   /** Changing any single character invalidates the token. */
   @Test
   void changed_isRefused() {
