@@ -186,7 +186,7 @@ public final class Node implements AutoCloseable {
     failover.ifPresent(each -> started.add(each.start(factory, cql.orElseThrow())));
     copy.serve(admin);
 
-    NodeAdvice advice = new NodeAdvice(config, core, store, cql, ground);
+    NodeAdvice advice = new NodeAdvice(config, core, store, cql, bridge, ground);
     var parts = new NodeTelemetry.Parts(store, checks, cql, diagnostics, advice, copy);
     var links = new Telemetry.Links(platform.map().peerChannel(), bridge);
     NodeTelemetry telemetry = started.add(new NodeTelemetry(config, core, parts, links, ground));

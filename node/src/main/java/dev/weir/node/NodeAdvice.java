@@ -7,6 +7,7 @@ import dev.weir.node.config.NodeConfig;
 import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.failover.BreakerState;
 import dev.weir.node.failover.RegionStatus;
+import dev.weir.node.failover.bridge.RegionBridge;
 import dev.weir.node.foundation.auth.DriverTls;
 import dev.weir.node.operations.advice.Advice;
 import dev.weir.node.operations.advice.AdviceReport;
@@ -51,7 +52,12 @@ final class NodeAdvice {
 
   /** Starts to gather evidence. */
   NodeAdvice(
-      NodeConfig config, NodeCore core, NodeStore store, Optional<CqlEndpoint> cql, Ground ground) {
+      NodeConfig config,
+      NodeCore core,
+      NodeStore store,
+      Optional<CqlEndpoint> cql,
+      Optional<RegionBridge> bridge,
+      Ground ground) {
     this.config = config;
     this.core = core;
     this.ground = ground;
@@ -68,6 +74,7 @@ final class NodeAdvice {
             () ->
                 Stream.of(
                         foreign(store),
+                        bridge.stream().flatMap(this::foreignRegion),
                         database(store).stream(),
                         certificates(),
                         decision(),
@@ -103,6 +110,14 @@ final class NodeAdvice {
         store.topology().flatMap(DatabaseTopology::foreignNode).stream()
             .map(node -> HealthFindings.foreignNode(reporter(), node)),
         HealthFindings.foreignMembers(reporter(), core.ownership()).stream());
+  }
+
+  private Stream<Advice> foreignRegion(RegionBridge bridge) {
+    return bridge.remoteEndpoints().stream()
+        .flatMap(remote ->
+            core.membership().database().clusterDifference(remote.database()).stream()
+                .map(served -> HealthFindings.foreignRegion(reporter(), remote.node(), served)))
+        .limit(1);
   }
 
   private Optional<Advice> database(NodeStore store) {

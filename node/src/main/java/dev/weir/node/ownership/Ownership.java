@@ -151,6 +151,8 @@ public final class Ownership implements AutoCloseable {
     if (!served.equals(database)) {
       database = served;
       change(record -> record.withDatabase(served));
+      // The CQL endpoint lists the members to drivers before this node is announced.
+      run(this::updateStatus);
     }
   }
 
@@ -281,7 +283,11 @@ public final class Ownership implements AutoCloseable {
         }
       }
     }
-    OwnershipStatus latest = OwnershipStatus.of(machine, rangeCounts);
+    updateStatus();
+  }
+
+  private void updateStatus() {
+    OwnershipStatus latest = OwnershipStatus.of(machine, rangeCounts, database);
     if (!latest.equals(status)) {
       latest.members().forEach(this::logIfForeign);
       status = latest;

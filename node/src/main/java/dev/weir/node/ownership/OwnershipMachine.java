@@ -1,5 +1,6 @@
 package dev.weir.node.ownership;
 
+import dev.weir.node.store.driver.DatabaseIdentity;
 import dev.weir.topology.Candidate;
 import dev.weir.topology.Candidate.Standing;
 import dev.weir.topology.Epoch;
@@ -260,14 +261,15 @@ final class OwnershipMachine {
   }
 
   private boolean isForeign(Member member) {
-    return difference(member.node()).isPresent();
+    return own.flatMap(mine -> difference(mine.database(), member.node())).isPresent();
   }
 
-  /** Describes what a foreign member serves. No member is foreign until this node is announced. */
-  Optional<String> difference(NodeId other) {
-    return own.filter(_ -> !other.equals(node))
-        .flatMap(mine ->
-            roster.record(other).flatMap(record -> mine.database().difference(record.database())));
+  /** Describes what another member serves, if that is not {@code served}. */
+  Optional<String> difference(DatabaseIdentity served, NodeId other) {
+    return roster
+        .record(other)
+        .filter(_ -> !other.equals(node))
+        .flatMap(record -> served.difference(record.database()));
   }
 
   private void plan(long nowNanos) {

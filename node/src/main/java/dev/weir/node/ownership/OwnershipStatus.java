@@ -1,5 +1,6 @@
 package dev.weir.node.ownership;
 
+import dev.weir.node.store.driver.DatabaseIdentity;
 import dev.weir.topology.Member;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;
@@ -43,7 +44,11 @@ public record OwnershipStatus(
       int standby,
       Optional<String> foreign) {}
 
-  static OwnershipStatus of(OwnershipMachine machine, RangeCounts rangeCounts) {
+  /**
+   * {@code served} is this node's database, which the machine learns only with the announcement.
+   */
+  static OwnershipStatus of(
+      OwnershipMachine machine, RangeCounts rangeCounts, DatabaseIdentity served) {
     List<MemberStatus> members =
         machine.records().stream()
             .map(record -> {
@@ -59,7 +64,7 @@ public record OwnershipStatus(
                   machine.isPresent(record.member()),
                   rangeCounts.owned(node),
                   rangeCounts.standby(node),
-                  machine.difference(node));
+                  machine.difference(served, node));
             })
             .toList();
     return new OwnershipStatus(

@@ -11,6 +11,7 @@ import dev.weir.node.TestAddresses;
 import dev.weir.node.cluster.ClusterConfig;
 import dev.weir.node.cluster.ClusterConfig.Discovery;
 import dev.weir.node.foundation.auth.RevocationList;
+import dev.weir.node.store.driver.DatabaseIdentity;
 import dev.weir.topology.Member;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;
@@ -26,6 +27,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
@@ -96,6 +98,20 @@ class OwnershipIT {
     await().atMost(SOON).until(() -> back.table().isPresent());
     assertThat(table(two.get(0)).movesSince(before)).isZero();
     assertThat(table(back)).isEqualTo(table(two.get(0)));
+  }
+
+  @Test
+  void startingNode_knowsAForeignMember_beforeItIsAnnounced() {
+    Ownership first = join(1, fixed());
+    first.setDatabase(DatabaseIdentity.of("shop", "eu", List.of(new UUID(0, 1))));
+    Ownership starting =
+        joinUnannounced(2, new ClusterConfig(address(2), fixed(), Optional.empty(), FAILURE));
+
+    starting.setDatabase(DatabaseIdentity.of("shop", "eu", List.of(new UUID(0, 2))));
+
+    await()
+        .atMost(SOON)
+        .until(() -> starting.status().member(node(1)).flatMap(each -> each.foreign()).isPresent());
   }
 
   @Test
@@ -217,6 +233,13 @@ class OwnershipIT {
   }
 
   private Ownership join(int number, ClusterConfig cluster) {
+    Ownership ownership = joinUnannounced(number, cluster);
+    NodeAddress address = new NodeAddress("127.0.0.1", 7_400 + number);
+    ownership.announce(new Member(node(number), address), address, adopted -> {});
+    return ownership;
+  }
+
+  private Ownership joinUnannounced(int number, ClusterConfig cluster) {
     OwnershipSettings settings =
         OwnershipSettings.of(RANGES, 1, Duration.ofSeconds(60), Duration.ofSeconds(1));
     Ownership ownership =
@@ -235,8 +258,6 @@ class OwnershipIT {
     synchronized (open) {
       open.add(ownership);
     }
-    NodeAddress address = new NodeAddress("127.0.0.1", 7_400 + number);
-    ownership.announce(new Member(node(number), address), address, adopted -> {});
     return ownership;
   }
 

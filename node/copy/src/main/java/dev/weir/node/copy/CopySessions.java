@@ -108,7 +108,7 @@ final class CopySessions implements AutoCloseable {
         : Optional.of(
             access.stream()
                 .flatMap(some -> some.known().foreignNodes().stream())
-                .map(Object::toString)
+                .map(node -> node + "; if that is the restored target, restart Weir's nodes")
                 .findFirst()
                 .orElse("none of its nodes answers"));
   }

@@ -9,6 +9,7 @@ import dev.weir.node.operations.advice.Rule;
 import dev.weir.node.ownership.OwnershipStatus;
 import dev.weir.node.ownership.OwnershipStatus.MemberStatus;
 import dev.weir.node.store.driver.KnownDatabase;
+import dev.weir.topology.NodeId;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -142,6 +143,16 @@ public final class HealthFindings {
         ? "%s is valid until %s: %d d %d h are left."
             .formatted(expiry.key(), at, left.toDays(), left.toHoursPart())
         : "%s was valid until %s.".formatted(expiry.key(), at);
+  }
+
+  /** The finding of a node that has seen another region's endpoint serve another cluster. */
+  public static Advice foreignRegion(Reporter reporter, NodeId remote, String served) {
+    return Rule.FOREIGN_MEMBER.advice(
+        remote.name(),
+        "%s of another region serves another database, so %s cannot fail over to it. Correct database.contact-points of the wrong one, and restart it."
+            .formatted(remote, reporter.node()),
+        "%s serves %s.".formatted(remote, served),
+        reporter.command("weir region status"));
   }
 
   /** The finding of a node whose drivers have or need certificates that the nodes trust. */
