@@ -1,7 +1,6 @@
 package dev.weir.node.cluster;
 
 import java.io.IOException;
-import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,8 +72,8 @@ final class CrashDetector extends FD_SOCK2 implements WatchPort.Watched {
     try {
       transport.connectTo(peer);
       schedule(peer, NEXT_PAUSE);
-    } catch (SocketTimeoutException _) {
-      // A slow member is left to the heartbeats, which allow it more time.
+    } catch (HandshakeDeadline.PassedException _) {
+      // Its port is open, so the member is only slow. The heartbeats allow it more time.
       checking.remove(peer);
     } catch (Exception _) {
       checking.remove(peer);

@@ -31,8 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 final class GuardedServerSocket<S extends Socket> extends ServerSocket {
 
-  /** At this many unfinished handshakes, the host that has the most loses its oldest one. */
-  static final int MAX_HANDSHAKES = 128;
+  private static final int MAX_HANDSHAKES = 128;
 
   private static final Logger audit = LoggerFactory.getLogger("dev.weir.audit");
 
@@ -46,6 +45,7 @@ final class GuardedServerSocket<S extends Socket> extends ServerSocket {
 
   private final Supplier<S> sockets;
   private final Guard<S> guard;
+  private final int maxHandshakes;
   private final Thread acceptor = Thread.ofVirtual().name("weir-members").unstarted(this::listen);
 
   /** Oldest first. Its lock also orders {@link #close} and the end of a handshake. */
@@ -56,6 +56,12 @@ final class GuardedServerSocket<S extends Socket> extends ServerSocket {
 
   /** Creates an unbound socket. {@code sockets} returns unconnected ones. */
   GuardedServerSocket(Supplier<S> sockets, Guard<S> guard) throws IOException {
+    this(sockets, guard, MAX_HANDSHAKES);
+  }
+
+  /** Beyond {@code maxHandshakes} unfinished ones, the host that has the most loses its oldest. */
+  GuardedServerSocket(Supplier<S> sockets, Guard<S> guard, int maxHandshakes) throws IOException {
+    this.maxHandshakes = maxHandshakes;
     this.sockets = sockets;
     this.guard = guard;
   }
@@ -95,7 +101,7 @@ final class GuardedServerSocket<S extends Socket> extends ServerSocket {
   private void add(S socket) {
     synchronized (handshaking) {
       handshaking.add(socket);
-      if (handshaking.size() > MAX_HANDSHAKES) {
+      if (handshaking.size() > maxHandshakes) {
         Map<InetAddress, List<S>> byHost =
             handshaking.stream().collect(Collectors.groupingBy(Socket::getInetAddress));
         S oldest =

@@ -21,12 +21,19 @@ final class HandshakeDeadline {
     void run() throws IOException;
   }
 
+  /** The peer has accepted the connection, but has not finished the handshake. */
+  static final class PassedException extends SocketTimeoutException {
+    PassedException() {
+      super("no handshake within %d s".formatted(LIMIT.toSeconds()));
+    }
+  }
+
   private HandshakeDeadline() {}
 
   /**
    * Runs the handshake on this thread. Closes the socket if it fails.
    *
-   * @throws SocketTimeoutException after {@link #LIMIT}
+   * @throws PassedException after {@link #LIMIT}
    */
   static void run(Socket socket, Handshake handshake) throws IOException {
     var inTime =
@@ -48,7 +55,7 @@ final class HandshakeDeadline {
     }
     inTime.complete(true);
     if (!inTime.join()) {
-      throw new SocketTimeoutException("no handshake within %d s".formatted(LIMIT.toSeconds()));
+      throw new PassedException();
     }
   }
 }

@@ -296,7 +296,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
 
   private StatementRouter.Route route(DriverRequest request) {
     // A failed heartbeat would make the driver drop the requests that are still running.
-    if ((state != State.OPEN || isGone())
+    if ((state != State.OPEN || isGone() || (peer != null && peer.isDistrusted()))
         && !(admitted && request.frame().opcode() == Opcode.OPTIONS)) {
       return sendElsewhere(request);
     }
@@ -396,6 +396,9 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
       return Optional.empty();
     }
     Optional<String> denial = context.access().refusal(channel, session);
+    if (denial.isPresent() && peer != null && !peer.onDistrust()) {
+      return denial;
+    }
     admitted = denial.isEmpty();
     if (admitted && peer == null && session.isPeer()) {
       peer = new PeerLink(context, codec);

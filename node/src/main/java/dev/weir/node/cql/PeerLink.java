@@ -26,6 +26,9 @@ final class PeerLink {
   private long pauseNanos;
   private long pauseEndNanos;
 
+  /** The ticks at which the peer's certificate has been without trust. */
+  private int distrustedTicks;
+
   PeerLink(EndpointContext context, DriverCodec codec) {
     this.awakeNanos = context.ticker().nanos();
     this.context = context;
@@ -56,6 +59,21 @@ final class PeerLink {
     unanswered.remove(request.frame().stream());
   }
 
+  /**
+   * Notes at a tick that the peer's certificate has lost its trust. After a rotation the peer is
+   * honest, so it gets two ticks to close the connection itself.
+   *
+   * @return whether that time is over
+   */
+  boolean onDistrust() {
+    return ++distrustedTicks > 2;
+  }
+
+  /** Whether the peer's requests are refused. */
+  boolean isDistrusted() {
+    return distrustedTicks > 0;
+  }
+
   /** Withdraws the request on this stream, unless it has been answered meanwhile. */
   void onWithdrawal(int stream) {
     DriverRequest request = unanswered.get(stream);
@@ -65,12 +83,12 @@ final class PeerLink {
   }
 
   /**
-   * Tells the peer if this node reaches no database node. The peer then closes the connection,
-   * because a close from here could lose a write that is on its way.
+   * Tells the peer if this node reaches no database node, or distrusts it. The peer then closes the
+   * connection, because a close from here could lose a write that is on its way.
    */
   void tick() {
     notePause(context.ticker().nanos());
-    if (context.pools().isCutOff()) {
+    if (context.pools().isCutOff() || isDistrusted()) {
       codec.send(
           Frame.EVENT_STREAM,
           ForwardFrames.cutOff(codec.innerVersion(), context.topology().get().self().address()));

@@ -157,12 +157,13 @@ class MemberPortsIT {
   @Test
   void hostWithManySlowHandshakes_losesItsOwn() throws Exception {
     List<Socket> sockets = new ArrayList<>();
-    try (var port = new GuardedServerSocket<>(Socket::new, each -> each.getInputStream().read())) {
-      port.bind(new InetSocketAddress("127.0.0.1", 0), 1_000);
+    try (var port =
+        new GuardedServerSocket<>(Socket::new, each -> each.getInputStream().read(), 3)) {
+      port.bind(new InetSocketAddress("127.0.0.1", 0));
       var admitted = reloads.submit(() -> port.accept());
       Socket member = new Socket("127.0.0.1", port.getLocalPort());
       sockets.add(member);
-      for (int i = 0; i < GuardedServerSocket.MAX_HANDSHAKES; i++) {
+      for (int i = 0; i < 3; i++) {
         sockets.add(
             new Socket("127.0.0.1", port.getLocalPort(), InetAddress.getByName("127.0.0.2"), 0));
       }

@@ -484,6 +484,26 @@ class CqlForwardingIT {
     assertThat(owner.metric("requests")).isEqualTo(before);
   }
 
+  /** The owner reloads its files first, while a write is on its way there. */
+  @Test
+  void ownerThatDistrustsAPeer_runsNoneOfItsWrites_andLosesNone() throws IOException {
+    startSecured("127.0.0.1");
+    eventually(this::hops);
+    Execute write = driver.prepare("UPDATE hop.c SET n = n + 1 WHERE k = ?", key(71));
+
+    Files.writeString(directory.resolve("revoked"), "CN=node");
+    owner.security.authenticator().refresh();
+    long sent = 0;
+    do {
+      assertThat(driver.call(write).opcode()).isEqualTo(Opcode.RESULT);
+      sent++;
+    } while (link.connections() > 0);
+
+    assertThat(entry.routes).contains(RouteOutcome.FALLEN_BACK);
+    var counted = RawDriver.rows(TestEndpoint.direct("SELECT n FROM hop.c WHERE k = 71"));
+    assertThat(counted.getFirst().getFirst().getLong()).isEqualTo(sent);
+  }
+
   /** Returns the sockets of a driver, whose certificate has an authority of its own. */
   private SocketFactory startSecured(String ownersHost) throws IOException {
     var nodes = new TestCertificateAuthority(directory, "nodes");

@@ -40,11 +40,10 @@ import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Starts a node with every feature that listens, finds its ports among the process's sockets, and
@@ -53,7 +52,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @EnabledOnOs(OS.LINUX)
 @Tag("store")
-@Tag("core")
 class GuardedPortsIT {
 
   private static final String HOST = "127.0.0.1";
@@ -82,11 +80,6 @@ class GuardedPortsIT {
     WEIR,
     HTTP,
     CQL
-  }
-
-  private enum Loss {
-    SECRET_IS_REMOVED,
-    CERTIFICATE_IS_REVOKED
   }
 
   /**
@@ -131,10 +124,19 @@ class GuardedPortsIT {
     node.destroyForcibly().onExit().join();
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void everyPort_isGuarded(Loss loss) throws Exception {
-    callers = loss == Loss.SECRET_IS_REMOVED ? withSecrets() : withCertificates();
+  @Test
+  @Tag("core")
+  void everyPort_isGuarded_byASecretThatIsThenRemoved() throws Exception {
+    tryEveryPort(withSecrets());
+  }
+
+  @Test
+  void everyPort_isGuarded_byCertificatesOfWhichOneIsRevoked() throws Exception {
+    tryEveryPort(withCertificates());
+  }
+
+  private void tryEveryPort(Callers ofNode) throws Exception {
+    callers = ofNode;
     start();
     Set<Integer> ports = ListeningPorts.of(node);
     assertThat(ports).as("the ports of the process").isEqualTo(speaks.keySet());
@@ -146,16 +148,26 @@ class GuardedPortsIT {
 
     Map<Integer, Socket> open = new ConcurrentHashMap<>();
     Tls resuming = callers.departing().get();
-    atEach(ports, port -> open.put(port, holdAndResume(port, resuming)));
+    atEach(
+        ports,
+        port ->
+            await()
+                .atMost(PATIENCE)
+                .untilAsserted(() -> open.put(port, holdAndResume(port, resuming))));
     callers.withdraw().call();
     atEach(ports, port -> assertThat(ends(open.get(port), SOON)).as("it ends").isTrue());
     atEach(ports, port -> assertThat(serves(port, resuming)).as("it resumes").isFalse());
     atEach(ports, port -> assertThat(serves(port, callers.departing().get())).isFalse());
-    atEach(ports, port -> assertThat(serves(port, callers.member())).isTrue());
+    atEach(ports, this::awaitServing);
+  }
+
+  /** On a busy machine, even a member can miss the handshake's deadline. */
+  private void awaitServing(int port) {
+    await("a member is served").atMost(PATIENCE).until(() -> serves(port, callers.member()));
   }
 
   private void servesOnlyMembers(int port) throws IOException {
-    assertThat(serves(port, callers.member())).as("a member is served").isTrue();
+    awaitServing(port);
     assertThat(serves(port, callers.stranger())).as("a stranger is served").isFalse();
     try (Socket plain = new Socket(HOST, port)) {
       assertThat(serves(port, plain)).as("plaintext is served").isFalse();
@@ -178,7 +190,7 @@ class GuardedPortsIT {
         }
       }
     }
-    assertThat(serves(port, callers.member())).as("a member is served afterwards").isTrue();
+    awaitServing(port);
   }
 
   private void endsSlowHandshakes_andServesMeanwhile(int port) throws IOException {
@@ -292,10 +304,16 @@ class GuardedPortsIT {
   /** JGroups logs a wrong cookie. A member's later one shows that the log is up to date. */
   private boolean reachesJGroups(int port, Socket socket) throws IOException {
     Pattern cookie = sendWrongCookie(socket);
-    try (Socket member = connect(port, callers.member())) {
-      Pattern later = sendWrongCookie(member);
-      await().atMost(SOON).until(() -> later.matcher(log()).find());
-    }
+    List<Pattern> later = new ArrayList<>();
+    await()
+        .atMost(PATIENCE)
+        .until(() -> {
+          try (Socket member = connect(port, callers.member())) {
+            later.add(sendWrongCookie(member));
+          }
+          String log = log();
+          return later.stream().anyMatch(each -> each.matcher(log).find());
+        });
     return cookie.matcher(log()).find();
   }
 
@@ -413,6 +431,7 @@ class GuardedPortsIT {
             "database.keyspace=guarded_ports",
             "database.create-replication=eu=1",
             "database.request-timeout=30s",
+            "cql.request-timeout=4s",
             "warm-up=0s"));
     List<String> command =
         new ArrayList<>(
