@@ -209,7 +209,11 @@ final class ClientConnectionHandler extends ChannelInboundHandlerAdapter {
       authorization.require(request.query());
       return true;
     } catch (WeirException e) {
-      if (state == State.NEW || request.query() instanceof Query.Ping) {
+      if (e.code() == ErrorCode.DRAINING && request.query() instanceof Query.Ping) {
+        // A client also pings while an answer is late. That answer must still reach it.
+        answer(request.id(), new Reply.Pong());
+        drain();
+      } else if (state == State.NEW || request.query() instanceof Query.Ping) {
         // A ping means the client is idle. An idle client without valid credentials is
         // disconnected.
         refuse(state == State.NEW ? request.id() : NO_REQUEST, e.code(), e.getMessage());

@@ -300,7 +300,8 @@ class TlsHandlersTest {
   @Test
   void removedAuthority_endsItsConnections_andARenewedClientNoticesNothing() throws Exception {
     WeirClient renewed = secured.connect(secured.config(secured.authority.issue("peer", true)));
-    CompletableFuture<Found> inFlight = get(renewed);
+    Call patient = Call.by(Deadline.in(SecuredServer.LONG, System::nanoTime));
+    var inFlight = renewed.get(new Get(new ChannelId(2), ID), patient).toCompletableFuture();
     FakeMessages.Asked asked = secured.messages.take();
     secured.connect(secured.config(secured.authority.issue("left-behind", true)));
     TestCertificateAuthority next = new TestCertificateAuthority(directory, "next");
@@ -309,6 +310,8 @@ class TlsHandlersTest {
     assertThat(secured.tls.refresh()).isTrue();
 
     assertServes(renewed);
+    // Meanwhile the client pings on its old connection, whose answer is late.
+    await().during(Duration.ofSeconds(2)).until(() -> secured.server.acceptor().connections() == 2);
     asked.answer(new Found(Optional.empty()));
     assertThat(inFlight.get().message()).isEmpty();
     await().until(() -> secured.server.acceptor().connections() == 1);
