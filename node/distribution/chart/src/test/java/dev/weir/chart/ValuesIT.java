@@ -79,7 +79,7 @@ class ValuesIT {
     Release release = Release.of("tokens");
     AccessConfig access = kubelet.load(release).security().access().orElseThrow();
     assertThat(access.keys().orElseThrow()).content().contains("PUBLIC KEY");
-    assertThat(access.revoked().orElseThrow()).hasContent("stolen");
+    assertThat(access.revoked().file().orElseThrow()).hasContent("stolen");
     assertThat(access.audience()).isEqualTo("chat");
     assertThat(release.get(Certificate.class).getSpec().getSecretName()).isEqualTo("certificates");
   }

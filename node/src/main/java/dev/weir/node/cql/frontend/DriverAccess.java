@@ -182,7 +182,7 @@ public final class DriverAccess {
     @Override
     protected Future<SslHandler> lookup(ChannelHandlerContext context, @Nullable String name) {
       Optional<Tls> ofNode = security.tls().filter(_ -> PEER_NAME.equals(name));
-      if (ofNode.isEmpty() && drivers.hasOwnAuthorities()) {
+      if (ofNode.isEmpty() && drivers.authorities().isPresent()) {
         context.channel().attr(DRIVER_AUTHORITIES).set(true);
       }
       return context

@@ -87,9 +87,9 @@ public final class DriverTls {
     return tls;
   }
 
-  /** Whether {@code cql.tls.authorities} is set, so that a driver's certificate is no node's. */
-  public boolean hasOwnAuthorities() {
-    return authorities.isPresent();
+  /** The file of {@code cql.tls.authorities}. With it, a driver's certificate is no node's. */
+  public Optional<Path> authorities() {
+    return authorities;
   }
 
   /** Whether the nodes' authorities check the drivers' certificates, for lack of other ones. */

@@ -27,6 +27,10 @@ public final class RevocationList {
     this.file = file;
   }
 
+  public Optional<Path> file() {
+    return file;
+  }
+
   /** Returns a copy of {@code tls} that follows this list. */
   public Tls applyTo(Tls tls) {
     return tls.revoking(() -> current);
