@@ -87,8 +87,9 @@ public final class KnownDatabase {
     connection.query(
         LOCAL,
         local -> {
-          String name = column(local, 0).map(KnownDatabase::text).findFirst().orElse("");
-          List<UUID> own = ids(local, 1).toList();
+          String name =
+              column(local, "cluster_name").map(KnownDatabase::text).findFirst().orElse("");
+          List<UUID> own = ids(local).toList();
           if (knowsAny(own)) {
             verdict.accept(decide(address, name, own));
             return;
@@ -97,20 +98,24 @@ public final class KnownDatabase {
               PEERS,
               peers ->
                   verdict.accept(
-                      decide(address, name, Stream.concat(own.stream(), ids(peers, 0)).toList())));
+                      decide(address, name, Stream.concat(own.stream(), ids(peers)).toList())));
         });
   }
 
-  private static Stream<ByteBuffer> column(Rows rows, int index) {
-    return rows.getData().stream().map(row -> row.get(index)).filter(Objects::nonNull);
+  private static Stream<ByteBuffer> column(Rows rows, String name) {
+    int index =
+        rows.getMetadata().columnSpecs.stream().map(column -> column.name).toList().indexOf(name);
+    return index < 0
+        ? Stream.empty()
+        : rows.getData().stream().map(row -> row.get(index)).filter(Objects::nonNull);
   }
 
   private static String text(ByteBuffer cell) {
     return String.valueOf(TypeCodecs.TEXT.decode(cell, ProtocolVersion.DEFAULT));
   }
 
-  private static Stream<UUID> ids(Rows rows, int index) {
-    return column(rows, index)
+  private static Stream<UUID> ids(Rows rows) {
+    return column(rows, "host_id")
         .flatMap(cell -> Stream.ofNullable(TypeCodecs.UUID.decode(cell, ProtocolVersion.DEFAULT)));
   }
 

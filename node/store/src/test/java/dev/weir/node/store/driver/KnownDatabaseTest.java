@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.ProtocolVersion;
 import com.datastax.oss.driver.api.core.type.codec.TypeCodecs;
+import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
 import com.datastax.oss.protocol.internal.response.result.DefaultRows;
 import com.datastax.oss.protocol.internal.response.result.RowsMetadata;
 import java.net.InetSocketAddress;
@@ -104,15 +105,22 @@ class KnownDatabaseTest {
         (cql, callback) -> {
           queries.add(cql);
           Queue<List<ByteBuffer>> rows = new ArrayDeque<>();
+          List<ColumnSpec> columns = new ArrayList<>(List.of(column("host_id")));
           if (cql.contains("system.local")) {
-            rows.add(List.of(TypeCodecs.TEXT.encode(name, ProtocolVersion.DEFAULT), cell(own)));
+            // The training's stub database ignores the order that the query asks for.
+            columns.add(column("cluster_name"));
+            rows.add(List.of(cell(own), TypeCodecs.TEXT.encode(name, ProtocolVersion.DEFAULT)));
           } else {
             Arrays.stream(peers).forEach(peer -> rows.add(List.of(cell(peer))));
           }
-          callback.accept(new DefaultRows(new RowsMetadata(0, null, null, null), rows));
+          callback.accept(new DefaultRows(new RowsMetadata(columns, null, null, null), rows));
         },
         verdict::complete);
     return verdict.resultNow();
+  }
+
+  private static ColumnSpec column(String name) {
+    return new ColumnSpec("system", "local", name, 0, null);
   }
 
   private static ByteBuffer cell(int number) {
