@@ -185,15 +185,14 @@ public final class BenchCommand extends CommandGroup {
         paramLabel = "CASE",
         split = ",",
         description =
-            "Cases of cql: unshared, hot, writes, proxy, canned, echo, allocation,"
-                + " connections, measure, protect, rules, partitions, hop, ring. Of"
-                + " bystander: rest, scan, page, cursors, tombstones, writers, rewrites,"
-                + " conditions, bulk, bulk_rewrites. Of"
-                + " overload: native, ports."
-                + " Of harm: points, step-local, step-quorum, far-quorum, fan-out,"
-                + " fan-out-local, in-list, spark, bulk, global-lwt, sick-set, gc-pause,"
-                + " same-read, hot-shard, hot-flood, hot-range, hot-costly, cold-reads,"
-                + " cold-partition, sick-partition, bypass (default: all).")
+            "Cases of cql: unshared, hot, writes, proxy, canned, echo, allocation, connections,"
+                + " measure, protect, rules, partitions, hop, ring. Of bystander: rest, scan, page,"
+                + " cursors, tombstones, busy_neighbour, zipf_neighbours, tier, tier_writers,"
+                + " writers, rewrites, conditions, bulk, bulk_rewrites. Of overload: native, ports."
+                + " Of harm: points, step-local, step-quorum, far-quorum, fan-out, fan-out-local,"
+                + " in-list, spark, bulk, global-lwt, sick-set, gc-pause, same-read, hot-shard,"
+                + " hot-flood, hot-range, hot-costly, cold-reads, cold-partition, sick-partition,"
+                + " bypass (default: all).")
     private List<String> cases = List.of();
 
     @Option(
@@ -201,9 +200,9 @@ public final class BenchCommand extends CommandGroup {
         paramLabel = "SIDE",
         split = ",",
         description =
-            "Sides of the bystander scenario: direct, few, endpoint, shared, client, off, echo,"
-                + " direct_apart, endpoint_apart, shared_apart, client_apart (default:"
-                + " all).")
+            "Sides of the bystander scenario: direct, few, endpoint, tier, shared, client, off,"
+                + " echo, direct_apart, endpoint_apart, shared_apart, client_apart (default:"
+                + " direct, endpoint and tier, and a few others in cursors and writers).")
     private List<String> sides = List.of();
 
     @Option(

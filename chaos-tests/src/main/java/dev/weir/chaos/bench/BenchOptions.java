@@ -18,7 +18,7 @@ import java.util.function.Function;
  * @param window the length of a round; empty for the scenario's default
  * @param warmUp maximum warm-up windows per contender; empty for the scenario's default
  * @param perSecond rate of open-loop loads; empty for the scenario's default
- * @param sides the contenders that the bystander scenario compares; empty for all
+ * @param sides the contenders that the bystander scenario compares; empty for its default
  * @param nodeJvm extra JVM flags for the node
  * @param dsBulk the jar of DataStax Bulk Loader
  * @param baseline the directory of another build's jars

@@ -70,6 +70,13 @@ record BenchRegion(RegionPlan plan, LocalCluster cluster, Ticker ticker, Consume
     cluster.startFrom(jars, alone(node).with(settings), node);
   }
 
+  /** Starts nodes that know only each other, all at once. Blocks until they agree on owners. */
+  void startCluster(List<NodePlan> nodes, Map<String, String> settings) {
+    cluster.startNodes(
+        new RegionPlan(plan.region(), plan.number(), plan.databaseAddress(), nodes), settings);
+    RegionUnderLoad.awaitOneTable(nodes, 0, ticker);
+  }
+
   private RegionPlan alone(NodePlan node) {
     return new RegionPlan(plan.region(), plan.number(), plan.databaseAddress(), List.of(node));
   }

@@ -1,5 +1,7 @@
 package dev.weir.chaos.bench;
 
+import dev.weir.chaos.bench.load.CrowdRound.Periods;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -21,6 +23,14 @@ enum BystanderCase {
   REST,
   /** Each caller reads at its own cursor, above 20,000 tombstones. */
   TOMBSTONES,
+  /** The crowd of {@link #TOMBSTONES}. The bystander reads one partition, at its usual rate. */
+  BUSY_NEIGHBOUR,
+  /** The crowd of {@link #TOMBSTONES}. The bystander's partitions have Zipf popularity. */
+  ZIPF_NEIGHBOURS,
+  /** The crowd of {@link #CURSORS}, also through three proxies. */
+  TIER,
+  /** The crowd of {@link #WRITERS}, also through three proxies. */
+  TIER_WRITERS,
   /** All callers insert into one partition. */
   WRITERS,
   /** Each caller rewrites 50 rows at once, so that the database is the bottleneck. */
@@ -33,6 +43,13 @@ enum BystanderCase {
   BULK_REWRITES;
 
   private static final int FEW_CALLERS = 32;
+  private static final Duration ONSET = Duration.ofSeconds(3);
+
+  /** The crowd's age at the start of its tenth second. */
+  private static final Duration TENTH_SECOND = Duration.ofSeconds(9);
+
+  /** The time in which a node learns the usual rate of the bystander's partitions. */
+  private static final Duration NEIGHBOURS_LEAD = Duration.ofSeconds(3);
 
   /** The compared routes to the database. The endpoint is a Weir node's CQL port. */
   enum Side {
@@ -43,6 +60,8 @@ enum BystanderCase {
 
     /** CQL through the endpoint; the bystander has its own connection. */
     ENDPOINT,
+    /** CQL through three proxies of one cluster, which crowd and bystander use in turn. */
+    TIER,
     /** CQL through the endpoint; the bystander uses the crowd's connections. */
     SHARED,
     /** The Java client on Weir's own tables. */
@@ -70,7 +89,7 @@ enum BystanderCase {
         case ENDPOINT_APART -> ENDPOINT;
         case SHARED_APART -> SHARED;
         case CLIENT_APART -> CLIENT;
-        case DIRECT, FEW, ENDPOINT, SHARED, CLIENT, OFF, ECHO -> this;
+        case DIRECT, FEW, ENDPOINT, TIER, SHARED, CLIENT, OFF, ECHO -> this;
       };
     }
 
@@ -79,7 +98,7 @@ enum BystanderCase {
     }
 
     boolean isProtected() {
-      return List.of(ENDPOINT, SHARED, CLIENT).contains(together());
+      return List.of(ENDPOINT, TIER, SHARED, CLIENT).contains(together());
     }
 
     /** The side without Weir on the same CPUs. */
@@ -98,12 +117,65 @@ enum BystanderCase {
       case REST -> List.of(Side.DIRECT, Side.ENDPOINT, Side.CLIENT);
       case PAGE -> List.of(Side.DIRECT, Side.ENDPOINT, Side.SHARED, Side.CLIENT, Side.ECHO);
       case TOMBSTONES, REWRITES -> List.of(Side.DIRECT, Side.ENDPOINT, Side.SHARED, Side.CLIENT);
-      case CURSORS, WRITERS -> List.copyOf(EnumSet.complementOf(EnumSet.of(Side.ECHO)));
+      case CURSORS, WRITERS -> List.copyOf(EnumSet.complementOf(EnumSet.of(Side.ECHO, Side.TIER)));
       case CONDITIONS -> List.of(Side.DIRECT, Side.ENDPOINT, Side.SHARED);
-      case BULK_REWRITES -> List.of(Side.DIRECT, Side.ENDPOINT);
+      case BUSY_NEIGHBOUR, ZIPF_NEIGHBOURS, BULK_REWRITES -> List.of(Side.DIRECT, Side.ENDPOINT);
+      case TIER, TIER_WRITERS -> List.of(Side.DIRECT, Side.ENDPOINT, Side.TIER);
       case SCAN, BULK ->
           List.of(Side.DIRECT, Side.ENDPOINT, Side.OFF, Side.DIRECT_APART, Side.ENDPOINT_APART);
     };
+  }
+
+  /** Returns the sides of a run without {@code --side}. All sides would take too long. */
+  List<Side> defaultSides() {
+    return switch (this) {
+      case CURSORS -> List.of(Side.DIRECT, Side.ENDPOINT, Side.CLIENT);
+      case WRITERS -> List.of(Side.DIRECT, Side.ENDPOINT, Side.DIRECT_APART, Side.ENDPOINT_APART);
+      case TIER, TIER_WRITERS, BUSY_NEIGHBOUR, ZIPF_NEIGHBOURS -> sides();
+      case SCAN, PAGE, REST, TOMBSTONES, REWRITES, CONDITIONS, BULK, BULK_REWRITES ->
+          List.of(Side.DIRECT, Side.ENDPOINT);
+    };
+  }
+
+  /** Returns the case whose crowd this case uses. */
+  BystanderCase crowd() {
+    return switch (this) {
+      case BUSY_NEIGHBOUR, ZIPF_NEIGHBOURS -> TOMBSTONES;
+      case TIER -> CURSORS;
+      case TIER_WRITERS -> WRITERS;
+      case SCAN,
+          PAGE,
+          CURSORS,
+          REST,
+          TOMBSTONES,
+          WRITERS,
+          REWRITES,
+          CONDITIONS,
+          BULK,
+          BULK_REWRITES ->
+          this;
+    };
+  }
+
+  /** Returns the periods of a measured round. A window from the tenth second is twice as long. */
+  Periods periods(Side side, Duration window) {
+    if (this == REST) {
+      return Periods.brief(window);
+    }
+    // The database alone learns no rates, so it needs no lead.
+    Duration lead =
+        hasBusyNeighbours() && side.isProtected() ? NEIGHBOURS_LEAD : Periods.SHORT_LEAD;
+    return hasBusyNeighbours() || hasTier()
+        ? new Periods(lead, ONSET, TENTH_SECOND, window.multipliedBy(2))
+        : new Periods(lead, ONSET, ONSET, window);
+  }
+
+  boolean hasBusyNeighbours() {
+    return this == BUSY_NEIGHBOUR || this == ZIPF_NEIGHBOURS;
+  }
+
+  boolean hasTier() {
+    return this == TIER || this == TIER_WRITERS;
   }
 
   int callers(Side side) {
@@ -115,7 +187,7 @@ enum BystanderCase {
    * would leave a long backlog.
    */
   int warmingCallers(Side side) {
-    return this == TOMBSTONES || this == CONDITIONS ? FEW_CALLERS : callers(side);
+    return crowd() == TOMBSTONES || this == CONDITIONS ? FEW_CALLERS : callers(side);
   }
 
   int callers() {
@@ -124,6 +196,7 @@ enum BystanderCase {
       case SCAN -> 16;
       case BULK, BULK_REWRITES -> 128;
       case PAGE, CURSORS, TOMBSTONES, WRITERS, REWRITES, CONDITIONS -> 1_000;
+      case BUSY_NEIGHBOUR, ZIPF_NEIGHBOURS, TIER, TIER_WRITERS -> crowd().callers();
     };
   }
 

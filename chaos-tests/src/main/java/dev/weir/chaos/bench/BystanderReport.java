@@ -21,6 +21,10 @@ final class BystanderReport {
 
   private static final double P99_OF_DIRECT = 0.05;
   private static final double P99_OF_REST = 5;
+  private static final Threshold ONSET_OF_DIRECT = Threshold.atMost(0.2);
+  private static final Threshold NEIGHBOURS_OF_DIRECT = Threshold.atMost(0.1);
+  private static final Threshold TIER_OF_DIRECT = Threshold.atMost(0.2);
+  private static final Threshold TIER_OF_ENDPOINT = Threshold.atMost(2);
 
   /** What Weir may add to the delay that a load causes without it. */
   private static final Threshold P99_OF_FLOOR = Threshold.atMost(1.5);
@@ -51,7 +55,10 @@ final class BystanderReport {
                 load + ": failures, " + side,
                 total.crowd().errors(),
                 0));
-      } else if (load != BystanderCase.REST && !direct.isEmpty()) {
+      } else if (load != BystanderCase.REST
+          && !load.hasBusyNeighbours()
+          && !load.hasTier()
+          && !direct.isEmpty()) {
         evaluateLatency(load, side, rounds, direct);
       }
     });
@@ -61,10 +68,24 @@ final class BystanderReport {
       evaluateThroughput(load, Side.ENDPOINT, Side.OFF, results);
       evaluateThroughput(load, Side.ENDPOINT_APART, Side.DIRECT_APART, results);
     }
-    if (load == BystanderCase.PAGE) {
-      evaluateFloor(load, Side.SHARED, Side.ECHO, results);
-    } else if (load == BystanderCase.WRITERS) {
-      evaluateFloor(load, Side.ENDPOINT, Side.FEW, results);
+    evaluateOwnTargets(load, results);
+  }
+
+  /** Adds the ratios that only some cases have. */
+  private void evaluateOwnTargets(BystanderCase load, Map<Side, List<CrowdRound>> results) {
+    switch (load) {
+      case PAGE -> evaluateSteady(load, Side.SHARED, Side.ECHO, P99_OF_FLOOR, results);
+      case WRITERS -> evaluateSteady(load, Side.ENDPOINT, Side.FEW, P99_OF_FLOOR, results);
+      case CURSORS, TOMBSTONES -> evaluateOnset(load, results);
+      case BUSY_NEIGHBOUR, ZIPF_NEIGHBOURS ->
+          evaluateSteady(load, Side.ENDPOINT, Side.DIRECT, NEIGHBOURS_OF_DIRECT, results);
+      case TIER -> {
+        evaluateSteady(load, Side.TIER, Side.DIRECT, TIER_OF_DIRECT, results);
+        evaluateSteady(load, Side.TIER, Side.ENDPOINT, TIER_OF_ENDPOINT, results);
+      }
+      case TIER_WRITERS ->
+          evaluateSteady(load, Side.TIER, Side.ENDPOINT, TIER_OF_ENDPOINT, results);
+      case SCAN, REST, REWRITES, CONDITIONS, BULK, BULK_REWRITES -> {}
     }
   }
 
@@ -78,6 +99,7 @@ final class BystanderReport {
               bystander.latencies().millis(50),
               bystander.latencies().millis(99),
               bystander.latenciesFromSend().millis(99),
+              total.onset().latencies().millis(50),
               total.onset().latencies().millis(99),
               total.failures().size()));
     }
@@ -119,20 +141,40 @@ final class BystanderReport {
             Threshold.atMost(byRest ? P99_OF_REST : P99_OF_DIRECT)));
   }
 
-  /** Compares a side with one that has the same load's unavoidable delays, and no Weir. */
-  private void evaluateFloor(
-      BystanderCase load, Side side, Side floor, Map<Side, List<CrowdRound>> results) {
-    List<CrowdRound> top = results.get(side);
-    List<CrowdRound> bottom = results.get(floor);
+  /** Compares the bystander's p99 in the crowd's first three seconds. */
+  private void evaluateOnset(BystanderCase load, Map<Side, List<CrowdRound>> results) {
+    List<CrowdRound> top = results.get(Side.ENDPOINT);
+    List<CrowdRound> bottom = results.get(Side.DIRECT);
     if (top != null && bottom != null) {
       ratios.add(
           MeasuredRatio.ofPercentile(
-              "%s_%s_p99_%s".formatted(load, side, floor),
-              "%s: bystander's p99, %s ÷ %s".formatted(load, side, floor),
+              load + "_endpoint_onset_p99",
+              load + ": bystander's p99 in the first 3 s, endpoint ÷ direct",
+              onsets(top),
+              onsets(bottom),
+              99,
+              ONSET_OF_DIRECT));
+    }
+  }
+
+  /** Compares the bystander's p99 on two sides in the steady window. */
+  private void evaluateSteady(
+      BystanderCase load,
+      Side side,
+      Side baseline,
+      Threshold target,
+      Map<Side, List<CrowdRound>> results) {
+    List<CrowdRound> top = results.get(side);
+    List<CrowdRound> bottom = results.get(baseline);
+    if (top != null && bottom != null) {
+      ratios.add(
+          MeasuredRatio.ofPercentile(
+              "%s_%s_p99_%s".formatted(load, side, baseline),
+              "%s: bystander's p99, %s ÷ %s".formatted(load, side, baseline),
               latencies(top),
               latencies(bottom),
               99,
-              P99_OF_FLOOR));
+              target));
     }
   }
 
@@ -157,6 +199,10 @@ final class BystanderReport {
 
   private static List<LatencyHistogram> latencies(List<CrowdRound> rounds) {
     return rounds.stream().map(round -> round.bystander().latencies()).toList();
+  }
+
+  private static List<LatencyHistogram> onsets(List<CrowdRound> rounds) {
+    return rounds.stream().map(round -> round.onset().latencies()).toList();
   }
 
   private static List<Double> throughputs(List<CrowdRound> rounds) {
@@ -187,6 +233,7 @@ final class BystanderReport {
                     "p50_millis",
                     "p99_millis",
                     "p99_from_send_millis",
+                    "onset_p50_millis",
                     "onset_p99_millis",
                     "bystander_failures"),
                 bystanders),

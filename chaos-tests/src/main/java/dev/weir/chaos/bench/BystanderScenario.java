@@ -1,11 +1,13 @@
 package dev.weir.chaos.bench;
 
 import dev.weir.chaos.bench.BystanderCase.Side;
+import dev.weir.chaos.bench.BystanderSetup.Crowd;
 import dev.weir.chaos.bench.load.AlternatingRounds;
 import dev.weir.chaos.bench.load.ClosedLoopLoad;
 import dev.weir.chaos.bench.load.Contender;
 import dev.weir.chaos.bench.load.CpuTime;
 import dev.weir.chaos.bench.load.CrowdRound;
+import dev.weir.chaos.bench.load.CrowdRound.Periods;
 import dev.weir.chaos.bench.load.JitActivity;
 import dev.weir.chaos.bench.load.OpenLoopLoad;
 import dev.weir.chaos.bench.load.RequestSender;
@@ -22,14 +24,17 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
  * Measures how much a hot partition slows the reads of other partitions. A crowd of 1,000 callers
- * loads one partition in a closed loop, while one caller, the bystander, reads others.
+ * loads one partition in a closed loop, while one caller, the bystander, reads others. Each such
+ * round has a new partition, so the node meets a new crowd.
  *
  * <p>{@code --case} picks the load; see {@link BystanderCase}:
  *
@@ -38,6 +43,10 @@ import java.util.function.Consumer;
  *       page, or each its own page above 20,000 tombstones.
  *   <li>{@code writers}, {@code rewrites}, {@code conditions}: they insert, overwrite 50 rows per
  *       request, or edit one row with lightweight transactions.
+ *   <li>{@code busy_neighbour}, {@code zipf_neighbours}: beside the crowd of {@code tombstones},
+ *       the bystander reads one partition, or partitions of unequal popularity.
+ *   <li>{@code tier}, {@code tier_writers}: the crowd of {@code cursors} or {@code writers} also
+ *       runs through three proxies.
  *   <li>{@code rest}: the bystander runs alone.
  *   <li>{@code bulk}, {@code bulk_rewrites}, {@code scan}: 128 inserts, 128 overwrites or 16 range
  *       scans run at once, without a bystander.
@@ -45,7 +54,11 @@ import java.util.function.Consumer;
  */
 final class BystanderScenario {
 
-  private static final RoundPlan PLAN = new RoundPlan(7, Duration.ofSeconds(1), 20);
+  private static final RoundPlan PLAN = new RoundPlan(5, Duration.ofSeconds(1), 10);
+
+  /** A crowd adds little code to that which the bystander's warm-up has compiled. */
+  private static final int CROWD_WARM_UP = 3;
+
   private static final double BYSTANDER_RATE = 200;
   private static final Duration DRAIN_LIMIT = Duration.ofSeconds(15);
 
@@ -60,7 +73,9 @@ final class BystanderScenario {
   private final CqlSetup processes;
   private final BystanderSetup setup;
   private final Optional<CpuSplit> cpus = CpuSplit.ofOwnCpus();
+  private final Set<Map.Entry<BystanderCase, Side>> warmed = new HashSet<>();
   private final RoundPlan plan;
+  private final int crowdWarmUp;
   private final OpenLoopLoad pace;
   private final Ticker ticker;
   private final Consumer<String> progress;
@@ -70,6 +85,7 @@ final class BystanderScenario {
     this.processes = processes;
     this.setup = setup;
     plan = options.plan(PLAN);
+    crowdWarmUp = options.warmUp().orElse(CROWD_WARM_UP);
     pace = new OpenLoopLoad(options.perSecond().orElse(BYSTANDER_RATE));
     ticker = context.ticker();
     progress = BenchScenario.progress(context);
@@ -79,7 +95,8 @@ final class BystanderScenario {
     List<Side> sides = options.sidesOf(List.of(Side.values()));
     Map<BystanderCase, List<Side>> cases = new EnumMap<>(BystanderCase.class);
     for (BystanderCase load : options.casesOf(List.of(BystanderCase.values()), Object::toString)) {
-      cases.put(load, load.sides().stream().filter(sides::contains).toList());
+      List<Side> offered = options.sides().isEmpty() ? load.defaultSides() : load.sides();
+      cases.put(load, offered.stream().filter(sides::contains).toList());
     }
     cases.values().removeIf(List::isEmpty);
     if (cases.isEmpty()) {
@@ -90,10 +107,9 @@ final class BystanderScenario {
     try (var processes = new CqlSetup(context, options, DATABASE);
         var setup = new BystanderSetup(processes, context.clock())) {
       var scenario = new BystanderScenario(context, options, processes, setup);
-      scenario.warmUp(cases.values().stream().flatMap(List::stream).toList());
-      Map<BystanderCase, Map<Side, List<CrowdRound>>> results = new EnumMap<>(BystanderCase.class);
-      cases.forEach((load, used) -> results.put(load, scenario.measure(load, used)));
-      return BenchScenario.report(context, options, scenario.report.build(results));
+      scenario.warmUp(
+          cases.values().stream().flatMap(List::stream).filter(side -> side != Side.TIER).toList());
+      return BenchScenario.report(context, options, scenario.report.build(scenario.measure(cases)));
     }
   }
 
@@ -102,7 +118,7 @@ final class BystanderScenario {
         sides.stream()
             .map(Side::together)
             .distinct()
-            .map(side -> new Contender(side.toString(), setup.route(side).bystander()))
+            .map(side -> new Contender(side.toString(), setup.route(side).evenReads()))
             .toList();
     progress.accept("warming up");
     var rounds = new AlternatingRounds(plan, _ -> processes.meter(), () -> 0, ticker, progress);
@@ -110,19 +126,44 @@ final class BystanderScenario {
     rounds.warnings().forEach(report::warn);
   }
 
-  /** Runs rounds until the JIT compilers are idle. */
+  /** Runs brief rounds on one partition until the JIT compilers are idle, once per route. */
   private void warmUp(BystanderCase load, Side side) {
-    CpuTime.Meter meter = processes.meter();
-    for (int window = 0; window < plan.warmUp(); window++) {
+    if (!warmed.add(Map.entry(load.crowd(), side.together()))) {
+      return;
+    }
+    // The tier's three JVMs start cold, and compile on the same CPUs.
+    int windows = side == Side.TIER ? plan.warmUp() + crowdWarmUp : crowdWarmUp;
+    Crowd crowd = setup.newCrowd(load, side);
+    for (int window = 0; window < windows; window++) {
+      CpuTime.Meter meter = processes.meter();
       long compilers = meter.compilerNanos();
       CpuTime before = meter.read();
-      runRound(load, side, load.warmingCallers(side));
+      runLoads(crowd, setup.route(side), load.warmingCallers(side), Periods.brief(plan.window()));
       if (!JitActivity.isBusy(
           meter.compilerNanos() - compilers, meter.read().since(before).total())) {
         return;
       }
     }
-    report.warn("%s, %s: not warm after %d windows".formatted(load, side, plan.warmUp()));
+    report.warn("%s, %s: not warm after %d windows".formatted(load, side, windows));
+  }
+
+  private Map<BystanderCase, Map<Side, List<CrowdRound>>> measure(
+      Map<BystanderCase, List<Side>> cases) {
+    Map<BystanderCase, Map<Side, List<CrowdRound>>> results = new EnumMap<>(BystanderCase.class);
+    cases.forEach((load, sides) -> {
+      List<CrowdRound> busy =
+          results.getOrDefault(BystanderCase.BUSY_NEIGHBOUR, Map.of()).get(Side.DIRECT);
+      if (load == BystanderCase.ZIPF_NEIGHBOURS && busy != null) {
+        // Without Weir, a read waits in the same queue whatever its partition. Both cases use the
+        // same direct rounds, because each takes 25 s.
+        var rounds = measure(load, sides.stream().filter(Side::isProtected).toList());
+        rounds.put(Side.DIRECT, busy);
+        results.put(load, rounds);
+      } else {
+        results.put(load, measure(load, sides));
+      }
+    });
+    return results;
   }
 
   private Map<Side, List<CrowdRound>> measure(BystanderCase load, List<Side> wanted) {
@@ -130,30 +171,55 @@ final class BystanderScenario {
     if (sides.size() < wanted.size()) {
       report.warn(load + ": the sides apart need two CPUs and taskset, so they are skipped");
     }
-    setup.fill(load);
+    if (!sides.contains(Side.TIER)) {
+      setup.stopTier();
+    } else if (!setup.hasTier()) {
+      warmUp(List.of(Side.TIER));
+    }
     Map<Side, List<CrowdRound>> results = new EnumMap<>(Side.class);
     sides.forEach(side -> warmUp(load, side));
+    long forwarded = setup.forwarded();
+    Optional<Crowd> lasting =
+        load.isAlone() ? Optional.of(setup.newCrowd(load, Side.DIRECT)) : Optional.empty();
     for (int round = 0; round < plan.rounds(); round++) {
       List<String> words = new ArrayList<>();
       for (Side side : SideOrder.of(sides, round)) {
-        CrowdRound result = runRound(load, side, load.callers(side));
+        CrowdRound result = runRound(lasting.orElseGet(() -> setup.newCrowd(load, side)), side);
         results.computeIfAbsent(side, _ -> new ArrayList<>()).add(result);
-        words.add(
-            "%s %.0f/s".formatted(side, result.crowd().perSecond())
-                + (load.isAlone()
-                    ? ""
-                    : " p99 %.1f ms".formatted(result.bystander().latencies().millis(99))));
+        words.add(describe(load, side, result));
       }
       progress.accept("%s, round %d: %s".formatted(load, round + 1, String.join("; ", words)));
     }
+    if (sides.contains(Side.TIER)) {
+      checkForwards(load, setup.forwarded() - forwarded);
+    }
     return results;
+  }
+
+  private void checkForwards(BystanderCase load, long forwarded) {
+    progress.accept("%s: the proxies forwarded %d requests".formatted(load, forwarded));
+    if (forwarded <= 0) {
+      report.warn(load + ": the proxies forwarded no request to an owner");
+    }
+  }
+
+  private static String describe(BystanderCase load, Side side, CrowdRound result) {
+    String crowd = "%s %.0f/s".formatted(side, result.crowd().perSecond());
+    return load.isAlone()
+        ? crowd
+        : "%s p99 %.1f ms, then %.1f ms"
+            .formatted(
+                crowd,
+                result.onset().latencies().millis(99),
+                result.bystander().latencies().millis(99));
   }
 
   private static boolean isServed(RequestSender reads) {
     return reads.send(0).handle((_, failure) -> failure == null).toCompletableFuture().join();
   }
 
-  private CrowdRound runRound(BystanderCase load, Side side, int callers) {
+  private CrowdRound runRound(Crowd crowd, Side side) {
+    BystanderCase load = crowd.load();
     // The database goes on with statements that it has answered with a timeout.
     if (!Eventually.holdsWithin(DRAIN_LIMIT, () -> processes.meter().isIdle(ticker), ticker)) {
       report.warn("%s, %s: a round started beside a busy process".formatted(load, side));
@@ -161,11 +227,12 @@ final class BystanderScenario {
     BystanderSetup.Route route = setup.route(side);
     // A crowd that queries the database directly can open the node's circuit breakers.
     if (!load.isAlone()
-        && !Eventually.holdsWithin(DRAIN_LIMIT, () -> isServed(route.bystander()), ticker)) {
+        && !Eventually.holdsWithin(DRAIN_LIMIT, () -> isServed(route.evenReads()), ticker)) {
       report.warn("%s, %s: reads failed before a round".formatted(load, side));
     }
+    Periods periods = load.periods(side, plan.window());
     if (!side.isApart()) {
-      return runLoads(load, route, callers);
+      return runLoads(crowd, route, load.callers(side), periods);
     }
     CpuTime.Meter all = processes.meter();
     List<Long> others = new ArrayList<>(all.nodes());
@@ -173,18 +240,19 @@ final class BystanderScenario {
     CpuSplit split = cpus.orElseThrow();
     try {
       split.separate(all.database(), others);
-      return runLoads(load, route, callers);
+      return runLoads(crowd, route, load.callers(side), periods);
     } finally {
       split.release(all.database());
       split.release(others);
     }
   }
 
-  private CrowdRound runLoads(BystanderCase load, BystanderSetup.Route route, int callers) {
+  private CrowdRound runLoads(
+      Crowd crowd, BystanderSetup.Route route, int callers, Periods periods) {
     ClosedLoopLoad loop = new ClosedLoopLoad(callers);
-    RequestSender crowd = route.crowd().apply(load);
-    return load.isAlone()
-        ? CrowdRound.alone(loop, crowd, plan.window(), ticker)
-        : CrowdRound.run(loop, crowd, pace, route.bystander(), plan.window(), ticker);
+    RequestSender requests = route.crowd().apply(crowd);
+    return crowd.load().isAlone()
+        ? CrowdRound.alone(loop, requests, periods.window(), ticker)
+        : CrowdRound.run(loop, requests, pace, route.bystander(crowd.load()), periods, ticker);
   }
 }

@@ -26,10 +26,14 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -43,15 +47,34 @@ final class BystanderSetup implements AutoCloseable {
   private static final int QUIET_CHANNELS = 500;
   private static final int PAGE = FilledChannels.PAGE;
   private static final int TOMBSTONES = 20_000;
-  private static final int FILL_CONCURRENCY = 32;
+  private static final int PROXIES = 3;
+  private static final ZipfDistribution POPULARITY = new ZipfDistribution(QUIET_CHANNELS);
 
   /** More than the callers, so that concurrent reads differ. */
   private static final int CURSORS = 4_000;
 
   private static final String TEXT = FilledChannels.content(0);
 
-  /** A side's requests. */
-  record Route(RequestSender bystander, Function<BystanderCase, RequestSender> crowd) {}
+  /** A crowd, and the channel that it loads. A channel is one partition. */
+  record Crowd(BystanderCase load, long channel) {}
+
+  /**
+   * A side's requests.
+   *
+   * @param evenReads reads the bystander's partitions in turn
+   */
+  record Route(RequestSender evenReads, Function<Crowd, RequestSender> crowd) {
+
+    /** Returns the bystander's requests in a case. */
+    RequestSender bystander(BystanderCase load) {
+      if (load == BystanderCase.BUSY_NEIGHBOUR) {
+        return _ -> evenReads.send(0);
+      }
+      return load == BystanderCase.ZIPF_NEIGHBOURS
+          ? n -> evenReads.send(POPULARITY.at(new SplittableRandom(n).nextDouble()))
+          : evenReads;
+    }
+  }
 
   private final CqlSetup setup;
   private final InstantSource clock;
@@ -61,6 +84,8 @@ final class BystanderSetup implements AutoCloseable {
   private final List<WeirClient> clients = new ArrayList<>();
   private final List<ServerProcess> servers = new ArrayList<>();
   private final AtomicLong written = new AtomicLong();
+  private Optional<CqlSetup.Tier> tier = Optional.empty();
+  private long nextChannel = QUIET_CHANNELS;
 
   /** The crowds' messages have consecutive ids from this one on. */
   private final long firstId;
@@ -84,6 +109,7 @@ final class BystanderSetup implements AutoCloseable {
       case DIRECT, FEW, DIRECT_APART -> cqlRoute(side, setup.direct(), CqlSetup.DATABASE);
       case ENDPOINT, SHARED, ENDPOINT_APART, SHARED_APART ->
           cqlRoute(side, endpoint.application(), endpoint.address());
+      case TIER -> tierRoute();
       case ECHO -> cqlRoute(side, setup.direct(), startEcho().toString());
       case CLIENT, CLIENT_APART -> {
         Route route = clientRoute();
@@ -111,28 +137,77 @@ final class BystanderSetup implements AutoCloseable {
   }
 
   private Supplier<Route> cqlRoute(Side side, ChatApplication application, String address) {
-    CrowdStatements crowd = new CrowdStatements(application);
-    BareConnections connections =
-        crowds.computeIfAbsent(
-            address, _ -> new BareConnections(NodeAddress.parse(address), CONNECTIONS));
+    return cqlRoute(side, application, connections(address, CONNECTIONS)::open);
+  }
+
+  private BareConnections connections(String address, int count) {
+    return crowds.computeIfAbsent(
+        address, _ -> new BareConnections(NodeAddress.parse(address), count));
+  }
+
+  private Supplier<Route> tierRoute() {
+    CqlSetup.Tier started = setup.startTier(PROXIES);
+    tier = Optional.of(started);
+    int each = Math.ceilDiv(CONNECTIONS, PROXIES);
+    List<BareConnections> proxies =
+        started.addresses().stream().map(address -> connections(address.toString(), each)).toList();
+    return cqlRoute(
+        Side.TIER,
+        started.application(),
+        () -> {
+          var open = proxies.stream().map(BareConnections::open).toList();
+          return IntStream.range(0, each * PROXIES)
+              .mapToObj(n -> open.get(n % PROXIES).get(n / PROXIES))
+              .toList();
+        });
+  }
+
+  boolean hasTier() {
+    return tier.isPresent();
+  }
+
+  /** Returns how many requests the running tier has forwarded. Blocks. */
+  long forwarded() {
+    return tier.map(CqlSetup.Tier::forwarded).orElse(0L);
+  }
+
+  /** Stops the tier's proxies if they run, so that they take no CPU time from later cases. */
+  void stopTier() {
+    tier.ifPresent(running -> {
+      for (NodeAddress address : running.addresses()) {
+        Objects.requireNonNull(crowds.remove(address.toString())).close();
+      }
+      setup.stop(running);
+    });
+    routes.remove(Side.TIER);
+    tier = Optional.empty();
+  }
+
+  private Supplier<Route> cqlRoute(
+      Side side,
+      ChatApplication application,
+      Supplier<List<BareConnections.Connection>> connections) {
+    CrowdStatements statements = new CrowdStatements(application);
     return () -> {
-      List<BareConnections.Connection> open = connections.open();
+      List<BareConnections.Connection> open = connections.get();
       return new Route(
           side == Side.SHARED || side == Side.ECHO
               ? n -> application.countRows(open.get((int) (n % CONNECTIONS)), n % QUIET_CHANNELS)
               : n -> application.readBytes(n % QUIET_CHANNELS),
-          load ->
+          crowd ->
               RequestSender.spreadOver(
-                  open.stream().map(via -> statements(crowd, via, load)).toList()));
+                  open.stream()
+                      .map(via -> statements(statements, via, crowd.load(), crowd.channel()))
+                      .toList()));
     };
   }
 
-  private RequestSender statements(CrowdStatements crowd, Transport via, BystanderCase load) {
-    long channel = channel(load);
+  private RequestSender statements(
+      CrowdStatements crowd, Transport via, BystanderCase load, long channel) {
     return switch (load) {
-      case REST, PAGE, CURSORS, TOMBSTONES ->
+      case REST, PAGE, CURSORS, TOMBSTONES, BUSY_NEIGHBOUR, ZIPF_NEIGHBOURS, TIER ->
           n -> crowd.readBefore(via, channel, cursor(load, n), PAGE);
-      case WRITERS -> _ -> crowd.store(via, channel, written.incrementAndGet(), TEXT);
+      case WRITERS, TIER_WRITERS -> _ -> crowd.store(via, channel, written.incrementAndGet(), TEXT);
       case CONDITIONS -> n -> crowd.editIf(via, channel, firstId, FilledChannels.content(n));
       case BULK -> _ -> crowd.store(crowd.driver(), channel, written.incrementAndGet(), TEXT);
       case REWRITES -> n -> crowd.storeAll(via, channel, rewritten(n), TEXT);
@@ -155,9 +230,9 @@ final class BystanderSetup implements AutoCloseable {
             quiet
                 .read(bystander, n, bystander.call())
                 .thenAccept(page -> expected.check(page.messages(), n)),
-        load ->
+        each ->
             RequestSender.spreadOver(
-                crowd.stream().map(client -> requests(client, load)).toList()));
+                crowd.stream().map(client -> requests(client, each)).toList()));
   }
 
   private WeirClient connect(ClientConfig config) {
@@ -165,8 +240,9 @@ final class BystanderSetup implements AutoCloseable {
     return clients.getLast();
   }
 
-  private RequestSender requests(WeirClient client, BystanderCase load) {
-    Channel channel = client.channel(channel(load));
+  private RequestSender requests(WeirClient client, Crowd crowd) {
+    BystanderCase load = crowd.load();
+    Channel channel = client.channel(crowd.channel());
     if (load == BystanderCase.REWRITES) {
       return n -> channel.appendAllAsync(messages(rewritten(n)));
     }
@@ -199,35 +275,38 @@ final class BystanderSetup implements AutoCloseable {
         .toList();
   }
 
-  private static long channel(BystanderCase load) {
-    return QUIET_CHANNELS + load.ordinal();
-  }
-
   private long cursor(BystanderCase load, long number) {
     return firstId + PAGE + deleted(load) + (load == BystanderCase.PAGE ? 0 : number % CURSORS);
   }
 
   private static int deleted(BystanderCase load) {
-    return load == BystanderCase.TOMBSTONES ? TOMBSTONES : 0;
+    return load.crowd() == BystanderCase.TOMBSTONES ? TOMBSTONES : 0;
   }
 
-  /** Fills the crowd's partition, and its channel if the client's side is open. Blocks. */
-  void fill(BystanderCase load) {
-    long channel = channel(load);
-    int kept = PAGE + (load == BystanderCase.CURSORS ? CURSORS : 0);
+  /**
+   * Fills a channel that no crowd has used. A CQL side's rows bypass Weir. The client's side must
+   * be open. Blocks.
+   */
+  Crowd newCrowd(BystanderCase load, Side side) {
+    long channel = nextChannel++;
+    int kept = PAGE + (load.crowd() == BystanderCase.CURSORS ? CURSORS : 0);
     List<List<Long>> deletions = batches(kept, deleted(load));
-    CrowdStatements direct = new CrowdStatements(setup.direct());
-    RequestSender stores = n -> direct.store(direct.driver(), channel, firstId + n, TEXT);
-    stores.sendAll(kept, FILL_CONCURRENCY);
-    RequestSender deletes = n -> direct.delete(channel, deletions.get((int) n));
-    deletes.sendAll(deletions.size(), 1);
-    if (!clients.isEmpty()) {
+    if (side.together() == Side.CLIENT) {
       Channel own = clients.getFirst().channel(channel);
       for (List<Long> ids : batches(0, kept + deleted(load))) {
         own.appendAll(messages(ids));
       }
       deletions.forEach(ids -> own.deleteAll(ids.stream().map(MessageId::new).toList()));
+    } else {
+      CrowdStatements direct = new CrowdStatements(setup.direct());
+      List<List<Long>> rows = batches(0, kept);
+      RequestSender stores =
+          n -> direct.storeAll(direct.driver(), channel, rows.get((int) n), TEXT);
+      stores.sendAll(rows.size(), 1);
+      RequestSender deletes = n -> direct.delete(channel, deletions.get((int) n));
+      deletes.sendAll(deletions.size(), 1);
     }
+    return new Crowd(load, channel);
   }
 
   private List<List<Long>> batches(int from, int count) {

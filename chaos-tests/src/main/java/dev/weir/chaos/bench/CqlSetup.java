@@ -30,16 +30,31 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A benchmark's database and Weir nodes in separate processes, with a {@link ChatApplication} for
- * each in this process. An endpoint is a node's CQL port. The nodes do not know each other, so none
- * forwards a read to a peer.
+ * each in this process. An endpoint is a node's CQL port. Only the proxies of a {@link Tier} know
+ * each other, and forward requests to a peer.
  */
 final class CqlSetup implements AutoCloseable {
 
   /** A running node, and the application that uses its endpoint. */
   record Endpoint(NodePlan node, String address, ChatApplication application) {}
+
+  /** Running proxies of one cluster, and an application that uses them in turn. */
+  record Tier(List<NodePlan> proxies, ChatApplication application) {
+
+    List<NodeAddress> addresses() {
+      return proxies.stream().flatMap(proxy -> proxy.cql().stream()).toList();
+    }
+
+    /** Returns how many requests the proxies have forwarded to an owner. Blocks. */
+    long forwarded() {
+      return BenchRegion.sum(proxies, "weir_route_requests_total{way=\"sent_on\"}");
+    }
+  }
 
   /**
    * A route to the database.
@@ -63,9 +78,11 @@ final class CqlSetup implements AutoCloseable {
   private static final RegionPlan PLAN =
       RegionUnderLoad.plan(1, SideBySideSetup.PORT, SideBySideSetup.DATABASE);
   private final List<Endpoint> endpoints = new ArrayList<>();
+  private final List<Tier> tiers = new ArrayList<>();
   private final BenchRegion region;
   private final ChatApplication direct;
   private int filled;
+  private int planned;
 
   /** Starts the database. Blocks until it is ready. */
   CqlSetup(CommandContext context, BenchOptions options) throws IOException {
@@ -153,17 +170,49 @@ final class CqlSetup implements AutoCloseable {
 
   private Endpoint start(
       Map<String, String> more, BiConsumer<NodePlan, Map<String, String>> starter) {
-    int index = endpoints.size();
-    NodePlan node = NodePlan.local("eu-" + (index + 1), SideBySideSetup.PORT + index);
-    String host = node.listen().host();
-    int port = FIRST_CQL_PORT + index;
-    String address = host + ":" + port;
+    int index = planned++;
+    NodePlan node = node(index);
+    String address = cqlAddress(index).toString();
     region.progress().accept("starting %s %.100s".formatted(node.id(), more));
     Map<String, String> settings = new HashMap<>(more);
     settings.put("cql.listen", address);
     starter.accept(node, settings);
     endpoints.add(new Endpoint(node, address, connect(address, 1)));
     return endpoints.getLast();
+  }
+
+  private static NodePlan node(int index) {
+    return NodePlan.local("eu-" + (index + 1), SideBySideSetup.PORT + index);
+  }
+
+  private static NodeAddress cqlAddress(int index) {
+    return new NodeAddress(node(index).listen().host(), FIRST_CQL_PORT + index);
+  }
+
+  /** Starts nodes without the message store, as {@code weir proxy --join} does. Blocks. */
+  Tier startTier(int size) {
+    List<NodePlan> proxies =
+        IntStream.range(planned, planned + size)
+            .mapToObj(index -> node(index).withCql(cqlAddress(index)))
+            .toList();
+    planned += size;
+    region.progress().accept("starting %d proxies".formatted(size));
+    region.startCluster(proxies, Map.of("messages", "false"));
+    List<InetSocketAddress> servers =
+        proxies.stream()
+            .flatMap(proxy -> proxy.cql().stream())
+            .map(address -> new InetSocketAddress(address.host(), address.port()))
+            .toList();
+    // Without a token map, the driver uses its servers in turn.
+    tiers.add(new Tier(proxies, new ChatApplication(servers, PLAN.region().name(), 1, false)));
+    return tiers.getLast();
+  }
+
+  /** Stops a tier's proxies. Blocks. */
+  void stop(Tier tier) {
+    tiers.remove(tier);
+    tier.application().close();
+    tier.proxies().forEach(proxy -> region.cluster().stop(proxy.id()));
   }
 
   /** Stops nodes, so that they take no CPU time from later measurements. */
@@ -191,7 +240,11 @@ final class CqlSetup implements AutoCloseable {
 
   /** Covers every node. */
   CpuTime.Meter meter() {
-    return meter(endpoints);
+    return region.meter(
+        Stream.concat(
+                endpoints.stream().map(Endpoint::node),
+                tiers.stream().flatMap(tier -> tier.proxies().stream()))
+            .toList());
   }
 
   private CpuTime.Meter meter(List<Endpoint> used) {
@@ -234,6 +287,7 @@ final class CqlSetup implements AutoCloseable {
   @Override
   public void close() {
     endpoints.forEach(each -> each.application().close());
+    tiers.forEach(each -> each.application().close());
     direct.close();
     region.close();
   }

@@ -161,7 +161,13 @@ final class Storm {
     var _ = new ClosedLoopLoad(WARMING_READERS).run(read, WARM_UP, ticker);
     long before = driver.databaseQueries();
     CrowdRound round =
-        CrowdRound.run(new ClosedLoopLoad(readers), read, BYSTANDER, others, length, ticker);
+        CrowdRound.run(
+            new ClosedLoopLoad(readers),
+            read,
+            BYSTANDER,
+            others,
+            CrowdRound.Periods.brief(length),
+            ticker);
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }

@@ -10,6 +10,8 @@ import dev.weir.chaos.bench.load.RoundResult;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The pass criteria of the bystander benchmark. The p99 at rest is 4 ms. */
 class BystanderReportTest {
@@ -18,8 +20,8 @@ class BystanderReportTest {
   void p99_mayMeetEitherBound() {
     assertThat(isMet(round(1_000, 100), round(49, 100))).isTrue();
     assertThat(isMet(round(1_000, 100), round(51, 100))).isFalse();
-    assertThat(isMet(round(100, 100), round(19, 100))).isTrue();
-    assertThat(isMet(round(100, 100), round(21, 100))).isFalse();
+    assertThat(isMet(round(100, 100), withOnset(4, round(19, 100)))).isTrue();
+    assertThat(isMet(round(100, 100), withOnset(4, round(21, 100)))).isFalse();
   }
 
   @Test
@@ -63,10 +65,57 @@ class BystanderReportTest {
         Map.of(Side.ECHO, List.of(round(10, 100)), Side.SHARED, List.of(shared)));
   }
 
-  private static boolean isMet(CrowdRound direct, CrowdRound endpoint) {
+  @ParameterizedTest
+  @EnumSource(names = {"CURSORS", "TOMBSTONES"})
+  void firstSeconds_mayTakeAFifthOfTheDirectOnes(BystanderCase load) {
+    CrowdRound direct = withOnset(500, round(1_000, 100));
+    assertThat(isMet(load, direct, withOnset(99, round(4, 100)))).isTrue();
+    assertThat(isMet(load, direct, withOnset(101, round(4, 100)))).isFalse();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"BUSY_NEIGHBOUR", "ZIPF_NEIGHBOURS"})
+  void neighbours_mayTakeATenthOfTheDirectP99_andNeverFail(BystanderCase load) {
+    assertThat(isMet(load, round(1_000, 100), withOnset(900, round(99, 100)))).isTrue();
+    assertThat(isMet(load, round(1_000, 100), round(101, 100))).isFalse();
+    assertThat(isMet(load, round(1_000, 100), round(4, 100, "overloaded"))).isFalse();
+  }
+
+  @Test
+  void tier_mayTakeAFifthOfTheDirectP99_exceptBesideWriters() {
+    assertThat(isMetByTier(BystanderCase.TIER, 150, round(199, 100))).isTrue();
+    assertThat(isMetByTier(BystanderCase.TIER, 150, round(201, 100))).isFalse();
+    assertThat(isMetByTier(BystanderCase.TIER_WRITERS, 150, round(201, 100))).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"TIER", "TIER_WRITERS"})
+  void tier_mayDoubleTheP99OfOneNode_andNeverFails(BystanderCase load) {
+    assertThat(isMetByTier(load, 20, round(39, 100))).isTrue();
+    assertThat(isMetByTier(load, 20, round(41, 100))).isFalse();
+    assertThat(isMetByTier(load, 20, round(20, 100, "overloaded"))).isFalse();
+  }
+
+  private static boolean isMetByTier(BystanderCase load, long endpointMillis, CrowdRound tier) {
     return isMet(
-        BystanderCase.CURSORS,
-        Map.of(Side.DIRECT, List.of(direct), Side.ENDPOINT, List.of(endpoint)));
+        load,
+        Map.of(
+            Side.DIRECT, List.of(round(1_000, 100)),
+            Side.ENDPOINT, List.of(round(endpointMillis, 100)),
+            Side.TIER, List.of(tier)));
+  }
+
+  private static CrowdRound withOnset(long millis, CrowdRound round) {
+    return new CrowdRound(
+        round.crowd(), round(millis, 0).onset(), round.bystander(), round.failures());
+  }
+
+  private static boolean isMet(CrowdRound direct, CrowdRound endpoint) {
+    return isMet(BystanderCase.CURSORS, direct, endpoint);
+  }
+
+  private static boolean isMet(BystanderCase load, CrowdRound direct, CrowdRound endpoint) {
+    return isMet(load, Map.of(Side.DIRECT, List.of(direct), Side.ENDPOINT, List.of(endpoint)));
   }
 
   private static boolean isMet(BystanderCase load, Map<Side, List<CrowdRound>> sides) {

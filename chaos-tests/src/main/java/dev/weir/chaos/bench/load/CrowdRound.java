@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 /**
  * One benchmark round that shows how a hot partition affects unrelated requests. The crowd, many
@@ -18,17 +19,34 @@ import java.util.concurrent.atomic.AtomicLong;
  * rate. Each sends from its own thread. A bystander's request that fails counts with the time until
  * its failure.
  *
- * @param onset the bystander from 100 ms before the crowd's start until 250 ms after it
- * @param bystander the bystander from then on
- * @param failures the bystander's failures in both periods
+ * @param onset the bystander in the crowd's first moments
+ * @param bystander the bystander in the steady window
+ * @param failures the bystander's failures in the whole round
  */
 public record CrowdRound(
     RoundResult crowd, RoundResult onset, RoundResult bystander, List<String> failures) {
 
-  private static final Duration HEAD_START = Duration.ofMillis(100);
+  /**
+   * The periods of a round.
+   *
+   * @param lead how long the bystander runs before the crowd starts
+   * @param onset the crowd's first moments. They are reported apart, because their weight in a
+   *     percentile would depend on the round's length.
+   * @param steadyFrom the crowd's age when the steady window starts; at least {@code onset}
+   * @param window the length of the steady window
+   */
+  public record Periods(Duration lead, Duration onset, Duration steadyFrom, Duration window) {
 
-  /** Reported apart, because its weight in a percentile would depend on the round's length. */
-  private static final Duration ONSET = Duration.ofMillis(250);
+    /** A lead that only gets the bystander's thread going. */
+    public static final Duration SHORT_LEAD = Duration.ofMillis(100);
+
+    private static final Duration SHORT_ONSET = Duration.ofMillis(250);
+
+    /** Returns the periods of a round that is little longer than its window. */
+    public static Periods brief(Duration window) {
+      return new Periods(SHORT_LEAD, SHORT_ONSET, SHORT_ONSET, window);
+    }
+  }
 
   private static final Executor OWN_THREAD = task -> Thread.ofPlatform().daemon().start(task);
 
@@ -42,7 +60,7 @@ public record CrowdRound(
       RequestSender crowd,
       OpenLoopLoad pace,
       RequestSender bystander,
-      Duration window,
+      Periods periods,
       Ticker ticker) {
     Queue<String> failures = new ConcurrentLinkedQueue<>();
     AtomicLong sent = new AtomicLong();
@@ -51,15 +69,22 @@ public record CrowdRound(
             bystander
                 .send(sent.getAndIncrement())
                 .handle((_, failure) -> failure != null && failures.add(failure.toString()));
-    var onset =
-        CompletableFuture.supplyAsync(
-            () -> pace.run(noting, HEAD_START.plus(ONSET), ticker), OWN_THREAD);
-    Eventually.sleep(HEAD_START, ticker);
+    // Each period has its own thread, because a load waits for its last answer.
+    Function<Duration, CompletableFuture<RoundResult>> begin =
+        time -> CompletableFuture.supplyAsync(() -> pace.run(noting, time, ticker), OWN_THREAD);
+    var lead = begin.apply(periods.lead());
+    Eventually.sleep(periods.lead(), ticker);
+    var onset = begin.apply(periods.onset());
+    Duration whole = periods.steadyFrom().plus(periods.window());
     var crowded =
         CompletableFuture.supplyAsync(
-            () -> callers.run(new Pausing(crowd), ONSET.plus(window), ticker), OWN_THREAD);
-    Eventually.sleep(ONSET, ticker);
-    RoundResult measured = pace.run(noting, window, ticker);
+            () -> callers.run(new Pausing(crowd), whole, ticker), OWN_THREAD);
+    Eventually.sleep(periods.onset(), ticker);
+    Duration gap = periods.steadyFrom().minus(periods.onset());
+    var between = gap.isPositive() ? begin.apply(gap) : onset;
+    Eventually.sleep(gap, ticker);
+    RoundResult measured = pace.run(noting, periods.window(), ticker);
+    CompletableFuture.allOf(lead, between).join();
     return new CrowdRound(crowded.join(), onset.join(), measured, List.copyOf(failures));
   }
 

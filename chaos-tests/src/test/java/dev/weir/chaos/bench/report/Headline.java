@@ -12,12 +12,26 @@ record Headline(String id, String label, boolean higherIsBetter) {
   static final List<Headline> BYSTANDER =
       List.of(
           cost("cursors_endpoint_p99", "The crowd reads different pages: bystander's p99"),
+          cost("cursors_endpoint_onset_p99", "The same, in the crowd's first 3 s"),
+          cost("tier_tier_p99_direct", "The same, through three proxies, from the tenth second"),
+          cost("tier_tier_p99_endpoint", "The same three proxies, against one node"),
+          cost("tombstones_endpoint_p99", "The crowd reads across tombstones: bystander's p99"),
+          cost("tombstones_endpoint_onset_p99", "The same, in the crowd's first 3 s"),
+          cost(
+              "busy_neighbour_endpoint_p99_direct",
+              "The same crowd: p99 of one busy partition, from the tenth second"),
+          cost(
+              "zipf_neighbours_endpoint_p99_direct",
+              "The same crowd: p99 of partitions with Zipf popularity, from the tenth second"),
           cost(
               "writers_endpoint_apart_p99",
               "The crowd inserts, and the database has its own CPU: bystander's p99"),
           cost(
               "writers_endpoint_p99",
               "The crowd inserts: bystander's p99, against no crowd at all"),
+          cost(
+              "tier_writers_tier_p99_endpoint",
+              "The crowd inserts through three proxies: bystander's p99, against one node"),
           rate("writers_throughput_direct", "The crowd inserts: its own throughput"));
 
   static final List<Headline> CQL =

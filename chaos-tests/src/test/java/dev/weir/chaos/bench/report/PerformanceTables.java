@@ -90,18 +90,34 @@ final class PerformanceTables {
 
   private String bystander() {
     return table(
-        List.of("1,000 CQL callers on one partition", "Bystander's p99, direct", "Through Weir"),
         List.of(
-            bystanderRow("Read one page", "page"),
-            bystanderRow("Read different pages", "cursors"),
-            bystanderRow("Write small rows", "writers")));
+            "1,000 CQL callers on one partition",
+            "Bystander's p99 in the first 3 s: direct → Weir",
+            "Later: direct → Weir"),
+        List.of(
+            bystanderRow("Read one page", "page", "endpoint"),
+            bystanderRow("Read different pages", "cursors", "endpoint"),
+            bystanderRow("The same, through three proxies", "tier", "tier"),
+            bystanderRow("Read across 20,000 tombstones", "tombstones", "endpoint"),
+            bystanderRow("The same, beside one busy partition", "busy_neighbour", "endpoint"),
+            bystanderRow("Write small rows", "writers", "endpoint")));
   }
 
-  private List<String> bystanderRow(String label, String load) {
+  private List<String> bystanderRow(String label, String load, String side) {
+    JsonNode direct = find(rows("bystander", "bystander"), load, "direct").orElseThrow();
+    JsonNode weir = find(rows("bystander", "bystander"), load, side).orElseThrow();
     List<String> row = new ArrayList<>(List.of(label));
-    for (String side : List.of("direct", "endpoint")) {
-      JsonNode figures = find(rows("bystander", "bystander"), load, side).orElseThrow();
-      row.add(twoDigits(figures.required("p99_millis").asDouble()) + " ms");
+    for (String field : List.of("onset_p99_millis", "p99_millis")) {
+      row.add(
+          "%s → %s ms"
+              .formatted(
+                  twoDigits(direct.required(field).asDouble()),
+                  twoDigits(weir.required(field).asDouble())));
+    }
+    // A refused read is quick, so a p99 alone would hide it.
+    long failures = weir.required("bystander_failures").asLong();
+    if (failures > 0) {
+      row.set(0, "%s (Weir fails %d of the bystander's reads)".formatted(label, failures));
     }
     return row;
   }
