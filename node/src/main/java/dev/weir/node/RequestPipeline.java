@@ -209,8 +209,7 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
         metrics::routed,
         budget,
         () -> stage(InFlightLimitHandler.class).isExceeded(),
-        new HotKeys(
-            (key, writes) -> stage(AdmissionControl.class).isThrottled(key, writes), ticker));
+        new HotKeys(HotKeys.Throttling.by(() -> stage(AdmissionControl.class)), ticker));
   }
 
   private RequestHandler multiRegionWrites(RequestHandler next) {

@@ -150,6 +150,18 @@ public final class AdmissionControl implements RequestHandler, SharedStage {
     return (writes ? throttledWrites : throttledReads).contains(key);
   }
 
+  /**
+   * Learns from a request that its partition's owner has answered. It belongs to the partition's
+   * usual rate here, and a partition that is throttled there explains a delay of its shard here.
+   */
+  public void onAnsweredByOwner(Work<?> work, boolean throttled) {
+    long now = ticker.nanos();
+    node.rates.add(work, now);
+    if (throttled) {
+      node.hotShards.onThrottled(work.gate().shard(), work.key(), now);
+    }
+  }
+
   @Override
   public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
     var work = new NativeWork<>(request, call, placement);

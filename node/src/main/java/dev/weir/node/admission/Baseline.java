@@ -15,6 +15,11 @@ final class Baseline {
   /** How long admission control keeps what it has learned. */
   static final Duration MEMORY = Duration.ofMinutes(10);
 
+  /** A round of a {@link SlowStart} that has met no queue. */
+  private record Harmless(int concurrency, long latencyNanos, long seenNanos) {
+    static final Harmless NEVER = new Harmless(0, 0, 0);
+  }
+
   private final long[] samples = new long[Round.SAMPLES];
   private final AtomicInteger count = new AtomicInteger();
   private volatile long lowestNanos;
@@ -24,6 +29,32 @@ final class Baseline {
 
   private volatile long sinceNanos;
   private volatile long medianNanos;
+  private volatile Harmless harmless = Harmless.NEVER;
+
+  /** Notes that these requests have met no queue at this concurrency. */
+  void onHarmless(int concurrency, long latencyNanos, long nowNanos) {
+    if (concurrency >= harmlessConcurrency(latencyNanos, nowNanos)) {
+      harmless = new Harmless(concurrency, latencyNanos, nowNanos);
+    }
+  }
+
+  /** Notes that these requests have queued in the database. */
+  void onLimited() {
+    if (harmless.concurrency > 0) {
+      harmless = Harmless.NEVER;
+    }
+  }
+
+  /**
+   * Returns the concurrency at which these requests have lately met no queue. It is 0 if there is
+   * none, or if they are now far slower, as on a partition full of tombstones.
+   */
+  int harmlessConcurrency(long latencyNanos, long nowNanos) {
+    Harmless known = harmless;
+    return nowNanos - known.seenNanos < MEMORY.toNanos() && latencyNanos < 2 * known.latencyNanos
+        ? known.concurrency
+        : 0;
+  }
 
   /** Returns 0 before the first median. */
   long nanos() {

@@ -1,14 +1,16 @@
 package dev.weir.node.admission;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.SequencedMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,12 +26,27 @@ final class FairQueue {
   /** A flow keeps its turn this long, so that the answers for one connection share system calls. */
   private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
+  /** A request whose caller is gone leaves the queue within this time. */
+  static final long RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
   private record Flow(Object group, Object name, Queue<QueuedRequest<?>> requests) {}
+
+  /** A waiting request, and when to check next whether it has expired. */
+  private record Entry(QueuedRequest<?> request, Flow flow, long checkNanos, long number)
+      implements Comparable<Entry> {
+    @Override
+    public int compareTo(Entry other) {
+      return Long.signum(
+          checkNanos == other.checkNanos ? number - other.number : checkNanos - other.checkNanos);
+    }
+  }
 
   /** The next in turn comes first, on both levels. */
   private final SequencedMap<Object, SequencedMap<Object, Flow>> groups = new LinkedHashMap<>();
 
-  private final SequencedMap<QueuedRequest<?>, Flow> byAge = new LinkedHashMap<>();
+  private final SequencedMap<QueuedRequest<?>, Entry> byAge = new LinkedHashMap<>();
+  private final NavigableSet<Entry> byCheck = new TreeSet<>();
+  private long entries;
   private @Nullable Flow turn;
   private long turnNanos;
   private boolean oldestHasTurn;
@@ -42,11 +59,23 @@ final class FairQueue {
     return groups.containsKey(group) && flowsOf(group).containsKey(name);
   }
 
-  void add(QueuedRequest<?> request, Object group, Object name) {
+  void add(QueuedRequest<?> request, Object group, Object name, long nowNanos) {
     Flow flow =
         flowsOf(group).computeIfAbsent(name, _ -> new Flow(group, name, new ArrayDeque<>(1)));
     flow.requests.add(request);
-    byAge.put(request, flow);
+    schedule(request, flow, nowNanos);
+  }
+
+  private void schedule(QueuedRequest<?> request, Flow flow, long nowNanos) {
+    long delay = Math.clamp(request.untilExpiredNanos(nowNanos), 1, RECHECK_NANOS);
+    var entry = new Entry(request, flow, nowNanos + delay, entries++);
+    byAge.put(request, entry);
+    byCheck.add(entry);
+  }
+
+  /** The queue must have a request. */
+  QueuedRequest<?> oldest() {
+    return byAge.firstEntry().getKey();
   }
 
   private SequencedMap<Object, Flow> flowsOf(Object group) {
@@ -57,7 +86,7 @@ final class FairQueue {
   QueuedRequest<?> next(long nowNanos) {
     if (turn == null || turn.requests.isEmpty() || nowNanos - turnNanos >= TURN_NANOS) {
       oldestHasTurn = !oldestHasTurn;
-      turn = oldestHasTurn ? byAge.firstEntry().getValue() : rotate(rotate(groups));
+      turn = oldestHasTurn ? byAge.firstEntry().getValue().flow : rotate(rotate(groups));
       turnNanos = nowNanos;
     }
     return remove(turn.requests.element());
@@ -69,15 +98,37 @@ final class FairQueue {
     return first.getValue();
   }
 
-  /** Removes the matching requests, and returns them oldest first. */
-  List<QueuedRequest<?>> removeIf(Predicate<QueuedRequest<?>> test) {
-    List<QueuedRequest<?>> found = byAge.keySet().stream().filter(test).toList();
-    found.forEach(this::remove);
-    return found;
+  /**
+   * Removes the expired requests. It looks only at those whose check is due, because a gate ticks
+   * far more often than its thousands of requests expire.
+   */
+  List<QueuedRequest<?>> removeExpired(long nowNanos) {
+    List<QueuedRequest<?>> expired = new ArrayList<>(0);
+    while (!byCheck.isEmpty()) {
+      Entry first = byCheck.first();
+      if (first.request.isExpired(nowNanos, 0)) {
+        expired.add(remove(first.request));
+      } else if (nowNanos - first.checkNanos >= 0) {
+        byCheck.remove(first);
+        schedule(first.request, first.flow, nowNanos);
+      } else {
+        break;
+      }
+    }
+    return expired;
+  }
+
+  /** Removes all requests, and returns them oldest first. */
+  List<QueuedRequest<?>> clear() {
+    List<QueuedRequest<?>> all = List.copyOf(byAge.keySet());
+    all.forEach(this::remove);
+    return all;
   }
 
   private QueuedRequest<?> remove(QueuedRequest<?> request) {
-    Flow flow = Objects.requireNonNull(byAge.remove(request));
+    Entry entry = Objects.requireNonNull(byAge.remove(request));
+    byCheck.remove(entry);
+    Flow flow = entry.flow;
     flow.requests.remove(request);
     if (flow.requests.isEmpty()) {
       SequencedMap<Object, Flow> flows = flowsOf(flow.group);

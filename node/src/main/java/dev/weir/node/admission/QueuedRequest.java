@@ -45,8 +45,8 @@ final class QueuedRequest<T> {
   /** See {@link Sample#position}; 0 if no limit has counted it. */
   int position;
 
-  /** The stalls of its gate before it took its permit. */
-  int stalls;
+  /** How often its gate had revoked all {@link Permits} when it took its own. */
+  int revocations;
 
   QueuedRequest(
       Work<T> work,
@@ -72,6 +72,15 @@ final class QueuedRequest<T> {
     double neededNanos =
         MARGIN * timeoutNanos + Math.min(latencyNanos, (1 - 2 * MARGIN) * timeoutNanos);
     return work.leftNanos(nowNanos) <= Math.max(0, neededNanos);
+  }
+
+  boolean hasWaited(double fractionOfTimeout, long nowNanos) {
+    return nowNanos - arrivedNanos > fractionOfTimeout * timeoutNanos;
+  }
+
+  /** The time until it expires even on a database without any latency. */
+  long untilExpiredNanos(long nowNanos) {
+    return work.leftNanos(nowNanos) - (long) Math.max(0, MARGIN * timeoutNanos);
   }
 
   /**

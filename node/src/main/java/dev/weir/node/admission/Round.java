@@ -49,8 +49,8 @@ final class Round {
     return count;
   }
 
-  boolean isComplete(long nowNanos) {
-    return count >= SAMPLES || (count >= MIN_SAMPLES && nowNanos - firstNanos > MAX_NANOS);
+  boolean isComplete(int samples, long nowNanos) {
+    return count >= samples || (count >= MIN_SAMPLES && nowNanos - firstNanos > MAX_NANOS);
   }
 
   /**
@@ -64,12 +64,17 @@ final class Round {
 
   /** Whether the mean latency by Little's law is far above the median, as at an unfair lock. */
   boolean hidesWaiters(long lastedNanos) {
-    return concurrency() * lastedNanos / count > 2 * Window.FAST_STEP * highNanos();
+    return concurrency() * lastedNanos / count > 2 * Window.FAST_STEP * medianNanos();
   }
 
   /** Whether nearly every request was delayed, which tells a queue from varying latencies. */
   boolean isDelayed() {
     return count - delayed <= count / SAMPLES;
+  }
+
+  /** Whether most of its answers were clearly quicker than the other round's median. */
+  boolean isQuickerThan(Round other) {
+    return isMuchLower(upperQuartileNanos(), other.medianNanos());
   }
 
   boolean isFarSlowerThan(Round other) {

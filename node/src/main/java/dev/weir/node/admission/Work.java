@@ -93,6 +93,12 @@ public interface Work<T> {
    */
   default void onStarted(long nowNanos, long baselineNanos, boolean congested) {}
 
+  /**
+   * Called before its answer, if that was delayed while other requests of its partition were
+   * present. They may be this node's part of a crowd.
+   */
+  default void onCrowded() {}
+
   /** Whether it only counts as throttled, and neither waits nor is refused. */
   default boolean isDryRun() {
     return false;

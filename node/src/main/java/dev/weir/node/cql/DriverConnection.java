@@ -343,7 +343,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
             answered,
             denial.isPresent()
                 ? ErrorFrames.unauthenticated(request, denial.get())
-                : noteFallback(answer))
+                : answered.flagged(noteFallback(answer)))
         .ifPresent(
             frame -> codec.answer(answered.decoded(), frame, answered.hasAlterableColumns()));
     closeForLostWrite();

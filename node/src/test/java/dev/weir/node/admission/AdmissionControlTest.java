@@ -33,6 +33,8 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,6 +72,11 @@ class AdmissionControlTest {
   private final List<String> refusals = new ArrayList<>();
   private long nowNanos = -7;
   private boolean failsAtOnce;
+  private long channels = 100;
+
+  /** Each read has its own channel, so that no gate starts them slowly. */
+  private Supplier<Get> reads = () -> new Get(new ChannelId(++channels), ID);
+
   private AdmissionControl work = handler(new AdmissionLimits(4_096, true, 1, 65_536, 0));
 
   private AdmissionControl handler(AdmissionLimits limits) {
@@ -99,7 +106,7 @@ class AdmissionControlTest {
   }
 
   private CompletableFuture<?> ask(Call call) {
-    return work.handle(GET, call).toCompletableFuture();
+    return work.handle(reads.get(), call).toCompletableFuture();
   }
 
   /** Sends requests and returns how many start at once. */
@@ -154,11 +161,19 @@ class AdmissionControlTest {
     assertThat(work.handle(small, CALL).toCompletableFuture()).isNotDone();
   }
 
-  /** Sends a request 100 times, and fails 50 of them after this time. */
+  /**
+   * Sends a request 100 times, and fails 50 of them this long after the end of their slow start.
+   * Later reads go to the same channel.
+   */
   private void failHalf(Request<?> request, long millis, ErrorCode code) {
+    reads = () -> GET;
     for (int i = 0; i < 100; i++) {
       work.handle(request, CALL);
     }
+    nowNanos += 401 * MILLI;
+    work.tick();
+    // The first ones have been in the database for longer.
+    IntStream.range(0, 23).forEach(_ -> behind.add(behind.remove()));
     nowNanos += millis * MILLI;
     for (int i = 0; i < 50; i++) {
       behind.remove().completeExceptionally(new WeirException(code, "failed"));
@@ -237,7 +252,7 @@ class AdmissionControlTest {
           ask(CALL)
               .exceptionallyCompose(failure -> {
                 deepest[0] = Math.max(deepest[0], new Throwable().getStackTrace().length);
-                return work.handle(GET, CALL).thenApply(served -> null);
+                return work.handle(reads.get(), CALL).thenApply(served -> null);
               }));
     }
     failsAtOnce = true;
@@ -282,7 +297,7 @@ class AdmissionControlTest {
     RequestHandler node = new InFlightLimitHandler(work, 4_096);
     List<Call> greedy = Stream.generate(() -> CALL.with(new Named())).limit(8).toList();
     for (int i = 0; i < 1_024; i++) {
-      greedy.forEach(call -> node.handle(GET, call));
+      greedy.forEach(call -> node.handle(reads.get(), call));
     }
     assertThat(node.handle(GET, CALL.with(new Named())).toCompletableFuture()).isNotDone();
   }

@@ -11,10 +11,34 @@ record FakeWork(
     Priority priority,
     String caller,
     LongUnaryOperator left,
-    boolean isDryRun,
-    boolean isThrottledAtSender,
+    Flags flags,
     LongSupplier wasted)
     implements Work<Object> {
+
+  record Flags(boolean dryRun, boolean forwarded, boolean throttledAtSender, Runnable crowded) {
+    static final Flags NONE = new Flags(false, false, false, () -> {});
+  }
+
+  @Override
+  public boolean isDryRun() {
+    return flags.dryRun;
+  }
+
+  @Override
+  public boolean isForwarded() {
+    return flags.forwarded;
+  }
+
+  @Override
+  public boolean isThrottledAtSender() {
+    return flags.throttledAtSender;
+  }
+
+  @Override
+  public void onCrowded() {
+    flags.crowded.run();
+  }
+
   @Override
   public Name name() {
     return new Name("chat.messages", "(" + key + ")");

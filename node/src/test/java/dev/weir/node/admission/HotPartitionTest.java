@@ -2,29 +2,16 @@ package dev.weir.node.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.messages.Call;
-import dev.weir.messages.Deadline;
-import dev.weir.messages.Get;
-import dev.weir.messages.MessageId;
-import dev.weir.node.foundation.requests.DatabaseShard;
-import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,139 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A crowd and a bystander in virtual time, with real admission control. */
-class HotPartitionTest {
-
-  private static final long HOT = -1;
-  private static final Get GET = new Get(new ChannelId(1), MessageId.of(1, 0, 0, 0));
-  private static final Call CALL = Call.by(new Deadline(0));
-  private static final DatabaseShard SHARD = new DatabaseShard("10.0.1.7", 3);
-
-  private SimulatedDatabase database;
-  private AdmissionControl admission;
-  private Port port = Port.CQL;
-  private boolean dryRun;
-  private long coldKeys;
-
-  HotPartitionTest() {
-    database(2, 2);
-  }
-
-  private void database(int servers, double millis) {
-    database = new SimulatedDatabase(servers, millis * 1e6, new SplittableRandom(1));
-    admission =
-        AdmissionControl.withoutNativePort(
-            new AdmissionLimits(4_096, true, 32, 1, 0),
-            new AdmissionControl.Dependencies(database::nowNanos, new Random(1), (_, _) -> {}));
-    every(20, admission::tick);
-  }
-
-  private void every(double millis, Runnable task) {
-    database.after(
-        millis * 1e6,
-        () -> {
-          task.run();
-          every(millis, task);
-        });
-  }
-
-  /** The requests of one kind, and what became of them. */
-  private final class Load {
-    private final String connection;
-    private final LongSupplier keys;
-    private final List<Double> millis = new ArrayList<>();
-    private final List<Double> refusedMillis = new ArrayList<>();
-    private Supplier<CompletionStage<Object>> query =
-        () -> database.handle(GET, CALL).handle((_, _) -> "any answer");
-    private GateKey gate = new GateKey(SHARD, "app", false, false);
-    private Priority priority = Priority.HOME;
-    private int started;
-    private boolean stopped;
-    private boolean throttledAtSender;
-    private boolean gone;
-    private long wastedNanos;
-    private long timeoutNanos = 10_000_000_000L;
-
-    Load(String connection, LongSupplier keys) {
-      this.connection = connection;
-      this.keys = keys;
-    }
-
-    void ask(Consumer<Boolean> then) {
-      if (stopped) {
-        return;
-      }
-      long begun = database.nowNanos();
-      var work =
-          new FakeWork(
-              port,
-              keys.getAsLong(),
-              gate,
-              priority,
-              connection,
-              now -> gone ? 0 : begun + timeoutNanos - now,
-              dryRun,
-              throttledAtSender,
-              () -> wastedNanos);
-      admission.run(
-          work,
-          reply -> {
-            started++;
-            database.after(wastedNanos, () -> reply.completeFrom(query));
-          },
-          (_, failure) -> {
-            (failure == null ? millis : refusedMillis).add((database.nowNanos() - begun) / 1e6);
-            then.accept(failure == null);
-          });
-    }
-
-    Load closedLoop(int callers) {
-      for (int i = 0; i < callers; i++) {
-        ask(served -> database.after(served ? 0 : 1e9, () -> closedLoop(1)));
-      }
-      return this;
-    }
-
-    Load perSecond(int requests) {
-      every(1_000.0 / requests, () -> ask(_ -> {}));
-      return this;
-    }
-
-    /** Lets each statement take this long, without any work in the database. */
-    Load taking(DoubleSupplier time) {
-      query =
-          () -> {
-            var answer = new CompletableFuture<>();
-            database.after(time.getAsDouble() * 1e6, () -> answer.complete("any answer"));
-            return answer;
-          };
-      return this;
-    }
-
-    double percentile(int percent) {
-      return millis.stream().sorted().toList().get(millis.size() * percent / 100);
-    }
-  }
-
-  private Load hot() {
-    return new Load("shop", () -> HOT);
-  }
-
-  private Load cold() {
-    return new Load("shop", () -> ++coldKeys);
-  }
-
-  private Load bystander(int perSecond) {
-    Load load = cold().perSecond(perSecond);
-    database.pass(2);
-    return load;
-  }
-
-  /** Lets the first burst pass, forgets it, and then lets the loads run. */
-  private void settleAndRun(double seconds, Load... loads) {
-    database.pass(3);
-    Stream.of(loads).forEach(load -> load.millis.clear());
-    database.pass(seconds);
-  }
+class HotPartitionTest extends SimulatedGate {
 
   @ParameterizedTest
   @EnumSource
@@ -203,19 +58,6 @@ class HotPartitionTest {
     crowd.closedLoop(300);
 
     assertThat(medianInFlight(0.5)).isBetween(least, most);
-  }
-
-  private int medianInFlight(double seconds) {
-    List<Integer> counts = inFlight(seconds);
-    return counts.stream().sorted().toList().get(counts.size() / 2);
-  }
-
-  /** Lets time pass, and samples the number of requests in flight. */
-  private List<Integer> inFlight(double seconds) {
-    List<Integer> counts = new ArrayList<>();
-    every(10, () -> counts.add(admission.count()));
-    database.pass(seconds);
-    return List.copyOf(counts);
   }
 
   /**
@@ -264,40 +106,18 @@ class HotPartitionTest {
   }
 
   @Test
-  void returningCrowd_isThrottledFromItsFirstBurst_untilItIsForgotten() {
+  void throttledPartition_isListedForAMinute_butABriefSlowStartIsNot() {
     bystander(20);
-    Load first = hot().closedLoop(500);
+    assertThat(burst(new Load("shop", () -> HOT - 1).taking(() -> 2))).isEqualTo(FIRST_READS);
+    assertThat(admission.throttleReports()).isEmpty();
+
+    Load crowd = hot().closedLoop(500);
     database.pass(3);
-    first.stopped = true;
+    crowd.stopped = true;
     database.pass(30);
     assertThat(admission.throttleReports()).hasSize(1);
     database.pass(40);
     assertThat(admission.throttleReports()).isEmpty();
-
-    assertThat(burst(new Load("shop", () -> HOT - 1))).isEqualTo(500);
-    assertThat(burst(hot())).isLessThan(30);
-    database.pass(610);
-    assertThat(burst(hot())).isEqualTo(500);
-  }
-
-  /** A round of costly reads has only three answers. Each nth read of the return is quick. */
-  @ParameterizedTest
-  @CsvSource({"3, 1, 4, 9", "1, 0.5, 16, 60"})
-  void returningCrowd_getsALargeWindow_onlyIfAllItsReadsAreQuicker(
-      int nth, double seconds, int least, int most) {
-    bystander(20);
-    DoubleSupplier costly = () -> 100.0 * Math.max(CrowdLimit.MIN_PERMITS, admission.count());
-    Load first = hot().taking(costly).closedLoop(30);
-    database.pass(40);
-    first.stopped = true;
-    database.pass(20);
-    var reads = new AtomicLong();
-
-    Load returned =
-        hot().taking(() -> reads.incrementAndGet() % nth == 0 ? 100 : costly.getAsDouble());
-    assertThat(returned.closedLoop(50).started).isLessThan(8);
-
-    assertThat(Collections.max(inFlight(seconds))).isBetween(least, most);
   }
 
   /** The pause is too short to end the crowd's limit. */
@@ -314,16 +134,9 @@ class HotPartitionTest {
     database.pass(0.8 * Gate.CALM_NANOS / 1e9);
 
     hot().taking(costly).closedLoop(30);
+    int resumed = admission.count();
 
-    assertThat(Collections.max(inFlight(0.7))).isBetween(4, 8);
-  }
-
-  /** Returns how many of 500 requests start at once. */
-  private int burst(Load load) {
-    int started = load.closedLoop(500).started;
-    load.stopped = true;
-    database.pass(2);
-    return started;
+    assertThat(Collections.max(inFlight(0.2))).isLessThan(resumed + GateState.MIN_PERMITS);
   }
 
   /** Its baseline is itself a latency in the queue. */
@@ -334,7 +147,7 @@ class HotPartitionTest {
 
     database.pass(2);
 
-    assertThat(admission.isThrottled(HOT, false)).isTrue();
+    assertThat(admission.waiting()).isGreaterThan(800);
   }
 
   @Test
@@ -556,6 +369,7 @@ class HotPartitionTest {
     Load crowd = hot().closedLoop(100);
     database.pass(3);
     assertThat(admission.count()).isGreaterThanOrEqualTo(100);
+    assertThat(admission.throttleReports()).allMatch(ThrottleReport::dryRun);
     assertThat(admission.throttleReports().getFirst().throttled())
         .isGreaterThan(crowd.started * 9L / 10);
 

@@ -163,8 +163,7 @@ class OverloadTest {
               Priority.HOME,
               "web",
               now -> limited.deadline().atNanos() - now,
-              false,
-              false,
+              FakeWork.Flags.NONE,
               () -> 0);
       return Callback.future(reply ->
           work.run(

@@ -4,13 +4,13 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Exact sequences of answers. {@link HotPartitionTest} has whole loads. */
 class WindowTest {
 
-  private Window window = new CrowdLimit.Limiting(0).window();
+  private Window window = Limiting.atLeastPermits(0).window();
+  private long nowMillis;
+  private long baselineMillis = 1;
 
   /** A crowd's last read has the database to itself, and so is quick. */
   @Test
@@ -18,7 +18,7 @@ class WindowTest {
     answer(4, 0, 600);
     answer(600, 750);
 
-    window.resume(nanos(5_000));
+    window.restartStallTimer(nanos(5_000));
 
     assertThat(window.growIfStalled(nanos(6_100))).isFalse();
     assertThat(window.growIfStalled(nanos(6_300))).isTrue();
@@ -34,62 +34,80 @@ class WindowTest {
     assertThat(window.growIfStalled(nanos(6_300))).isTrue();
   }
 
-  @ParameterizedTest
-  @CsvSource({"5, 16", "4, 5"})
-  void returningCrowd_thatIsSomewhatQuicker_growsFastOnlyAfterManyAnswers(int answers, int size) {
-    answer(4, 30, 120);
-    window.resume(nanos(5_000));
-
-    answer(answers - 1, 5_000, 5_055);
-    answer(5_055, 5_110);
-
-    assertThat(window.size()).isEqualTo(size);
-  }
-
   /** A larger window would keep a best latency that most answers miss, and never grow far. */
   @Test
   void smallestWindow_stays_untilItsBestLatencyHasCaughtUp() {
     answer(32, 0, 16);
-    window.resume(nanos(5_000));
-
-    answer(16, 5_000, 5_030);
-    answer(16, 5_000, 5_040);
+    answer(32, 16, 96);
     assertThat(window.size()).isEqualTo(4);
 
-    answer(32, 5_040, 5_080);
-    assertThat(window.size()).isEqualTo(5);
-  }
+    answer(32, 96, 176);
+    assertThat(window.size()).isEqualTo(4);
 
-  /** The latency was 100 ms at twice the size. */
-  @ParameterizedTest
-  @CsvSource({"50, 50, 8", "50, 80, 8", "80, 80, 64"})
-  void newWindow_halves_unlessItIsClearlyNoQuicker(long quickMillis, long slowMillis, int size) {
-    window = Window.ofCrowds(16, nanos(100), 0);
-
-    answer(8, 200 - quickMillis, 200);
-    answer(8, 200 - slowMillis, 200);
-
-    assertThat(window.size()).isEqualTo(size);
-  }
-
-  @Test
-  void returningCrowd_isNotComparedWithAnOldTest() {
-    window = Window.ofCrowds(16, nanos(100), 0);
-    window.resume(nanos(5_000));
-
-    answer(4, 5_000, 5_200);
-
+    answer(32, 176, 256);
+    assertThat(window.size()).isEqualTo(4);
+    answer(32, 256, 336);
     assertThat(window.size()).isEqualTo(5);
   }
 
   @Test
-  void roundBehindStalledRequests_refutesNoTest() {
-    window = Window.ofCrowds(16, nanos(100), 0);
-    assertThat(window.growIfStalled(nanos(600))).isTrue();
-
-    answer(17, 600, 900);
+  void newWindow_halves_whileItsLatencyFalls() {
+    window = Window.ofCrowds(64, 0);
+    rounds(800, 400, 200);
 
     assertThat(window.size()).isEqualTo(8);
+  }
+
+  @Test
+  void lateRound_quartersTheWindow() {
+    window = Window.ofCrowds(64, 0);
+    rounds(3_000);
+
+    assertThat(window.size()).isEqualTo(16);
+  }
+
+  @Test
+  void smallestWindow_atTheBaseline_takesEverLargerSteps() {
+    baselineMillis = 120;
+    rounds(120, 120);
+
+    assertThat(window.size()).isEqualTo(4 * 4 * 8);
+  }
+
+  @Test
+  void windowAtItsBestLatency_doubles() {
+    window = Window.ofCrowds(64, 0);
+    rounds(120, 120);
+
+    assertThat(window.size()).isEqualTo(64);
+  }
+
+  @Test
+  void costlyCrowd_outdatesTheBestLatencyOfACheapOne() {
+    answer(32, 0, 2);
+    nowMillis = 2;
+    rounds(500, 500);
+
+    assertThat(window.size()).isEqualTo(16);
+  }
+
+  @Test
+  void halfEmptyWindow_staysAsItIs() {
+    window = Window.ofCrowds(64, 0);
+
+    for (int i = 0; i < 1_000; i++) {
+      window.onAnswer(new Sample(0, nanos(200), nanos(1), nanos(2_000), 31, false), 0);
+    }
+
+    assertThat(window.size()).isEqualTo(64);
+  }
+
+  /** Answers one full window after each of these latencies. */
+  private void rounds(long... millis) {
+    for (long latency : millis) {
+      answer(window.size(), nowMillis, nowMillis + latency);
+      nowMillis += latency;
+    }
   }
 
   private void answer(int count, long sentMillis, long endMillis) {
@@ -101,7 +119,12 @@ class WindowTest {
   private void answer(long sentMillis, long endMillis) {
     window.onAnswer(
         new Sample(
-            nanos(sentMillis), nanos(endMillis), nanos(1), nanos(2_000), window.size(), false),
+            nanos(sentMillis),
+            nanos(endMillis),
+            nanos(baselineMillis),
+            nanos(2_000),
+            window.size(),
+            false),
         Sample.JITTER_NANOS);
   }
 

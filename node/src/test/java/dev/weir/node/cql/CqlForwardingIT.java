@@ -166,14 +166,20 @@ class CqlForwardingIT {
   @Test
   void forwardedRead_isNotForwardedAgain() throws IOException {
     startLinked(Map.of());
+    giveTheOwnerATable();
+
+    assertThat(hops()).isTrue();
+    assertThat(owner.routes).containsExactly(RouteOutcome.FOREIGN);
+    assertThat(entry.throttledAtOwner).as("the owner's flag for a read").endsWith(true);
+  }
+
+  /** Only a node with a range table routes, and flags its answers. */
+  private void giveTheOwnerATable() {
     owner.peers.add(
         PeerPools.node(
             TestEndpoint.OWNER,
             "127.0.0.1",
             new InetSocketAddress(entry.address.host(), entry.address.port())));
-
-    assertThat(hops()).isTrue();
-    assertThat(owner.routes).containsExactly(RouteOutcome.FOREIGN);
   }
 
   @Test
@@ -181,15 +187,15 @@ class CqlForwardingIT {
     startLinked(Map.of("cql.in-flight", "8"));
     Execute write = driver.prepare("UPDATE hop.t SET v = 'x' WHERE k = ?", key(7));
     driver.call(write);
+    giveTheOwnerATable();
     entry.routes.clear();
+    entry.throttledAtOwner.clear();
     owner.relay.hold();
     for (int stream = 1; stream <= 20; stream++) {
       sendToOwner(stream, write);
     }
     sendToOwner(21, new Execute(write.queryId, RawDriver.options(1, 1, key(8))));
     eventually(() -> !RawDriver.rows(direct("SELECT v FROM hop.t WHERE k = 8")).isEmpty());
-    assertThat(owner.admission.throttleReports().getFirst().callers())
-        .containsOnlyKeys("127.0.0.1 (shop)");
 
     // Each step brings a heartbeat, which the owner answers.
     for (int step = 0; step < 5; step++) {
@@ -200,7 +206,14 @@ class CqlForwardingIT {
       });
     }
     owner.pass(Duration.ofMillis(1_990));
-    assertThat(driver.receive()).matches(ErrorFrames::isShed);
+    assertThat(driver.receive())
+        .matches(ErrorFrames::isShed)
+        .matches(refusal -> !ForwardFrames.isThrottled(refusal));
+    assertThat(entry.throttledAtOwner)
+        .as("a refusal keeps the writes forwarded")
+        .containsOnly(true);
+    assertThat(owner.admission.throttleReports().getFirst().callers())
+        .containsOnlyKeys("127.0.0.1 (shop)");
     owner.relay.release();
     driver.receive(20);
     assertThat(entry.routes).containsOnly(RouteOutcome.SENT_ON);

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import com.datastax.oss.protocol.internal.request.Execute;
 import com.datastax.oss.protocol.internal.request.Query;
-import dev.weir.node.admission.ThrottleReport;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.rules.Action;
 import dev.weir.node.cql.rules.Target;
@@ -157,16 +156,14 @@ class CqlProtectionIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"measure, 1", "off, 0"})
-  void withoutProtection_nothingWaits(String protect, int reported) throws IOException {
+  @CsvSource({"measure, " + (PERMITS + 1), "off, 0"})
+  void withoutProtection_nothingWaits(String protect, int counted) throws IOException {
     long before = likes();
     try (var weir = new TestEndpoint(Map.of("cql.protect", protect))) {
       crowd(weir, weir.connect(), CqlProtectionIT::write);
 
       eventually(() -> likes() == before + PERMITS + 100);
-      assertThat(weir.admission.throttleReports())
-          .hasSize(reported)
-          .allMatch(ThrottleReport::dryRun);
+      assertThat(weir.admission.count()).isEqualTo(counted);
     }
   }
 }

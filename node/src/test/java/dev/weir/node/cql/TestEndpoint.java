@@ -84,6 +84,9 @@ final class TestEndpoint implements AutoCloseable {
   final List<Database.Node> far = new CopyOnWriteArrayList<>();
   final List<OwnerRouting.RouteOutcome> routes = new CopyOnWriteArrayList<>();
 
+  /** The flag of each answer of an owner. */
+  final List<Boolean> throttledAtOwner = new CopyOnWriteArrayList<>();
+
   /** The keyspaces in the node's copy of the schema. */
   final List<String> keyspaces = new CopyOnWriteArrayList<>();
 
@@ -101,7 +104,7 @@ final class TestEndpoint implements AutoCloseable {
   volatile boolean away;
 
   /**
-   * Lets a gate start at its smallest limit, which admits {@link #PERMITS} statements of a
+   * Makes every partition surge, so that its gate admits {@link #PERMITS} statements of a
    * partition.
    */
   volatile boolean throttlesCrowds;
@@ -234,7 +237,19 @@ final class TestEndpoint implements AutoCloseable {
         routes::add,
         retries,
         () -> false,
-        new HotKeys((_, _) -> true, nanos::get));
+        new HotKeys(new AlwaysThrottling(), nanos::get));
+  }
+
+  private final class AlwaysThrottling implements HotKeys.Throttling {
+    @Override
+    public boolean test(long key, boolean writes) {
+      return true;
+    }
+
+    @Override
+    public void onAnsweredByOwner(Work<?> work, boolean throttled) {
+      throttledAtOwner.add(throttled);
+    }
   }
 
   /** Runs statements on the shared database, past any endpoint, and returns the last answer. */

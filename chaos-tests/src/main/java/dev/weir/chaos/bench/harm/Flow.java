@@ -48,6 +48,10 @@ record Flow(
     HOT,
     /** The 500 next partitions on the same shards. */
     SAME_SHARD,
+    /** The first of those. */
+    ONE_NEIGHBOUR,
+    /** Those 500, where the nth has about one nth of the first one's requests. */
+    ZIPF_NEIGHBOURS,
     /** Partitions without a replica on those nodes. */
     OTHER_NODES,
     /** One new partition for each burst. */

@@ -7,6 +7,7 @@ import dev.weir.chaos.bench.harm.Flow.Keys;
 import dev.weir.chaos.bench.harm.Flow.Poisson;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
@@ -21,6 +22,8 @@ import java.util.stream.LongStream;
 final class FlowRun {
 
   private static final int NEIGHBOURS = 500;
+  private static final Set<Keys> NEIGHBOURING =
+      Set.of(Keys.SAME_SHARD, Keys.ONE_NEIGHBOUR, Keys.ZIPF_NEIGHBOURS);
   private static final long CALLER_GAP_NANOS = Timeline.millisToNanos(0.2);
   private static final long RETRY_NANOS = Timeline.millisToNanos(100);
 
@@ -40,6 +43,7 @@ final class FlowRun {
   private final RandomGenerator random;
   private final long[] shardKeys;
   private final List<Long> timelyNanos = new ArrayList<>();
+  private long countedSinceNanos;
   private long endNanos;
   private int counted;
   private int lateWrites;
@@ -53,12 +57,13 @@ final class FlowRun {
     this.shardKeys =
         LongStream.iterate(1, key -> key + 1)
             .filter(key -> fleet.firstReplica(key) == 0 && fleet.shard(key) == 0)
-            .limit(flow.keys() == Keys.SAME_SHARD ? 1 + NEIGHBOURS : 1)
+            .limit(NEIGHBOURING.contains(flow.keys()) ? 1 + NEIGHBOURS : 1)
             .toArray();
   }
 
   /** Sends statements for the next {@code seconds}. The figures are final one timeout later. */
   FlowRun start(double seconds) {
+    countedSinceNanos = time.nanos();
     endNanos = time.nanos() + Timeline.millisToNanos(1_000 * seconds);
     long firstNanos = Timeline.millisToNanos(1_000 * flow.fromSeconds());
     switch (flow.arrivals()) {
@@ -113,6 +118,8 @@ final class FlowRun {
       case ANY, NEW_PER_BURST -> random.nextLong(Long.MAX_VALUE);
       case HOT -> shardKeys[0];
       case SAME_SHARD -> shardKeys[random.nextInt(1, shardKeys.length)];
+      case ONE_NEIGHBOUR -> shardKeys[1];
+      case ZIPF_NEIGHBOURS -> shardKeys[(int) Math.pow(shardKeys.length, random.nextDouble())];
       case OTHER_NODES -> {
         long key = random.nextLong(Long.MAX_VALUE);
         int first = fleet.firstReplica(key);
@@ -123,9 +130,16 @@ final class FlowRun {
     };
   }
 
+  /** Leaves out the statements that have been sent so far. */
+  void restartCounts() {
+    countedSinceNanos = time.nanos();
+    counted = 0;
+    timelyNanos.clear();
+  }
+
   private void record(boolean succeeded, long sentNanos) {
     long tookNanos = time.nanos() - sentNanos;
-    if (succeeded && tookNanos <= flow.timeoutNanos()) {
+    if (succeeded && sentNanos - countedSinceNanos >= 0 && tookNanos <= flow.timeoutNanos()) {
       timelyNanos.add(tookNanos);
     }
   }

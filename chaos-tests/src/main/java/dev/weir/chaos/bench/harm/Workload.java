@@ -59,7 +59,8 @@ public enum Workload {
   /** The readers saturate that shard through 500 partitions. */
   HOT_RANGE(8, elsewhere(300), crowd(1).on(Keys.SAME_SHARD)),
   /**
-   * The hot partition is full of tombstones. The neighbours start after the crowd's first burst.
+   * The hot partition is full of tombstones. The neighbours start after its first seconds, in which
+   * many Weir nodes each let a few reads through.
    */
   HOT_COSTLY(30, elsewhere(300), neighbours().from(10), crowd(30).on(Keys.HOT)),
   /** A statement that took 1 ms starts to read rows from disk, and takes 40 ms. */

@@ -5,25 +5,45 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admission.AdmissionControl;
 import dev.weir.node.admission.AdmissionLimits;
+import dev.weir.node.admission.Callback;
 import dev.weir.node.admission.GateKey;
 import dev.weir.node.admission.Port;
 import dev.weir.node.admission.Priority;
-import dev.weir.node.admission.Work;
 import dev.weir.node.foundation.requests.DatabaseShard;
+import dev.weir.node.foundation.requests.Outcome;
+import dev.weir.node.foundation.requests.OutcomeException;
+import dev.weir.node.ownership.route.HotKeys;
+import dev.weir.node.ownership.route.OwnerRouting;
+import dev.weir.node.ownership.route.RoutedWork;
+import dev.weir.topology.Epoch;
+import dev.weir.topology.Member;
+import dev.weir.topology.NodeAddress;
+import dev.weir.topology.NodeId;
+import dev.weir.topology.RangeTable;
+import dev.weir.topology.Region;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
 /**
- * A fleet in virtual time, behind the real admission control of some Weir nodes. The first node
- * owns the hot partition.
+ * A fleet in virtual time, behind the real owner routing and admission control of some Weir nodes.
+ * Callers use those nodes at random.
  */
 final class VirtualFleet implements Timeline, FlowRun.Path {
 
   private static final int CONNECTIONS = 18;
+  private static final long HOP_NANOS = Timeline.millisToNanos(0.1);
+  private static final WeirException REDIRECT =
+      new OutcomeException(
+          ErrorCode.OVERLOADED, "redirected", Outcome.notRun(Outcome.Cause.REDIRECTED, "it moves"));
   private static final WeirException TIMED_OUT =
       new WeirException(ErrorCode.DEADLINE_EXCEEDED, "timed out");
 
@@ -34,7 +54,7 @@ final class VirtualFleet implements Timeline, FlowRun.Path {
       new EventQueue(failure -> {
         throw new AssertionError(failure);
       });
-  private final List<AdmissionControl> weirs;
+  private final List<WeirNode> weirs;
   private final RandomGenerator random = new SplittableRandom(Long.getLong("weir.test.seed", 1));
   private final RandomGenerator seeds = new SplittableRandom(random.nextLong());
   private final int[] busy;
@@ -44,18 +64,37 @@ final class VirtualFleet implements Timeline, FlowRun.Path {
   VirtualFleet(int nodes, int shards, int weirNodes) {
     model = new FleetModel(nodes, shards, this);
     busy = new int[nodes];
-    var dependencies = new AdmissionControl.Dependencies(this::nanos, new Random(1), (_, _) -> {});
-    weirs =
-        Stream.generate(() ->
-                AdmissionControl.withoutNativePort(
-                    new AdmissionLimits(4_096, true, 32, 1, 0), dependencies))
-            .limit(weirNodes)
+    List<Member> members =
+        IntStream.range(0, weirNodes)
+            .mapToObj(i -> new Member(new NodeId("n" + i), new NodeAddress("127.0.0.1", 1 + i)))
             .toList();
+    weirs = members.stream().map(member -> start(member.node(), members)).toList();
     tick();
   }
 
+  private record WeirNode(NodeId id, OwnerRouting routing, AdmissionControl admission) {}
+
+  private WeirNode start(NodeId id, List<Member> members) {
+    var admission =
+        AdmissionControl.withoutNativePort(
+            new AdmissionLimits(4_096, true, 32, 1, 0),
+            new AdmissionControl.Dependencies(this::nanos, new Random(1), (_, _) -> {}));
+    int[] owners = IntStream.range(0, 64).map(range -> range % members.size()).toArray();
+    int[] noStandbys = Arrays.stream(owners).map(_ -> -1).toArray();
+    var epoch = new Epoch(1, members.getFirst().node());
+    var table = Optional.of(RangeTable.of(new Region("eu"), epoch, members, owners, noStandbys));
+    var hotKeys = new HotKeys(HotKeys.Throttling.by(() -> admission), this::nanos);
+    // The missing parts serve only the native port.
+    var routing =
+        new OwnerRouting(id, null, null, null, () -> table, _ -> {}, null, () -> false, hotKeys);
+    return new WeirNode(id, routing, admission);
+  }
+
   private void tick() {
-    weirs.forEach(AdmissionControl::tick);
+    for (WeirNode weir : weirs) {
+      weir.admission.tick();
+      weir.routing.tick();
+    }
     after(Timeline.millisToNanos(20), this::tick);
   }
 
@@ -77,10 +116,18 @@ final class VirtualFleet implements Timeline, FlowRun.Path {
   }
 
   List<FlowRun> run(List<Flow> flows, int seconds) {
+    return run(flows, 0, seconds);
+  }
+
+  /** The first flow counts only the statements that it sends from {@code fromSecond} on. */
+  List<FlowRun> run(List<Flow> flows, int fromSecond, int seconds) {
     List<FlowRun> runs =
         flows.stream()
             .map(flow -> new FlowRun(flow, model, this, this, seeds.nextLong()).start(seconds))
             .toList();
+    if (fromSecond > 0) {
+      after(Timeline.millisToNanos(1_000.0 * fromSecond), runs.getFirst()::restartCounts);
+    }
     events.runUntil(nanos() + Timeline.millisToNanos(1_000.0 * seconds) + ASSUMED_TIMEOUT_NANOS);
     return runs;
   }
@@ -92,24 +139,10 @@ final class VirtualFleet implements Timeline, FlowRun.Path {
       query(run, key, sentNanos, ended);
       return;
     }
-    Flow flow = run.flow;
-    DatabaseShard shard =
-        flow.kind().hasPartition()
-            ? new DatabaseShard("db-" + model.firstReplica(key), model.shard(key))
-            : DatabaseShard.UNKNOWN;
-    var gate = new GateKey(shard, "app", flow.kind().isWrite(), flow.spansRegions());
-    weirs
-        .get(flow.keys() == Flow.Keys.HOT ? 0 : random.nextInt(weirs.size()))
-        .run(
-            new Statement(flow, key, gate, random.nextInt(CONNECTIONS), sentNanos),
-            reply ->
-                query(
-                    run,
-                    key,
-                    sentNanos,
-                    succeeded ->
-                        reply.accept(succeeded ? flow : null, succeeded ? null : TIMED_OUT)),
-            (_, failure) -> ended.accept(failure == null));
+    int entry = random.nextInt(weirs.size());
+    Object connection = entry * CONNECTIONS + random.nextInt(CONNECTIONS);
+    new Statement(run, key, connection, sentNanos)
+        .runAt(weirs.get(entry), (answer, _) -> ended.accept(run.flow.equals(answer)));
   }
 
   /** The less busy of two replicas coordinates, as with a driver. */
@@ -132,8 +165,131 @@ final class VirtualFleet implements Timeline, FlowRun.Path {
         });
   }
 
-  private record Statement(Flow flow, long key, GateKey gate, Object caller, long sentNanos)
-      implements Work<Object> {
+  /** Behaves like a CQL statement, without frames and connections. */
+  private final class Statement implements RoutedWork<Object> {
+    private final FlowRun run;
+    private final Flow flow;
+    private final long key;
+    private final Object caller;
+    private final long sentNanos;
+    private final GateKey gate;
+    private LongPredicate moves = _ -> false;
+    private boolean queued;
+    private boolean crowded;
+    private boolean forwarded;
+    private boolean throttledAtSender;
+    private boolean throttledAtOwner;
+
+    Statement(FlowRun run, long key, Object caller, long sentNanos) {
+      this.run = run;
+      this.flow = run.flow;
+      this.key = key;
+      this.caller = caller;
+      this.sentNanos = sentNanos;
+      DatabaseShard shard =
+          hasPartition()
+              ? new DatabaseShard("db-" + model.firstReplica(key), model.shard(key))
+              : DatabaseShard.UNKNOWN;
+      this.gate = new GateKey(shard, "app", isWrite(), flow.spansRegions());
+    }
+
+    void runAt(WeirNode weir, Callback<Object> reply) {
+      weir.routing.run(this, routed -> weir.admission.run(this, this::send, routed), reply);
+    }
+
+    private void send(Callback<Object> reply) {
+      if (queued && moves.test(key)) {
+        reply.accept(null, REDIRECT);
+      } else {
+        query(run, key, sentNanos, ok -> reply.accept(ok ? flow : null, ok ? null : TIMED_OUT));
+      }
+    }
+
+    /** The owner's error is an answer too, and has the owner's flag. */
+    @Override
+    public CompletionStage<Object> sendTo(NodeId peer, boolean throttled) {
+      var sent = new Statement(run, key, caller, sentNanos);
+      sent.forwarded = true;
+      sent.throttledAtSender = throttled;
+      var answer = new CompletableFuture<Object>();
+      WeirNode owner = weirs.stream().filter(weir -> weir.id.equals(peer)).findAny().orElseThrow();
+      Callback<Object> back =
+          (_, failure) ->
+              after(
+                  HOP_NANOS,
+                  () -> {
+                    throttledAtOwner = sent.throttledAtOwner;
+                    answer.complete(failure == null ? flow : failure);
+                  });
+      after(HOP_NANOS, () -> sent.runAt(owner, back));
+      return answer;
+    }
+
+    @Override
+    public void moveWhenDequeued(NodeId owner, LongPredicate hot) {
+      moves = hot;
+    }
+
+    @Override
+    public boolean mayForward() {
+      return hasPartition();
+    }
+
+    @Override
+    public boolean isRepeatable() {
+      return !isWrite();
+    }
+
+    @Override
+    public int requests() {
+      return 1;
+    }
+
+    @Override
+    public boolean isForwarded() {
+      return forwarded;
+    }
+
+    @Override
+    public boolean isThrottledAtSender() {
+      return throttledAtSender;
+    }
+
+    @Override
+    public void markThrottledAtOwner() {
+      throttledAtOwner = true;
+    }
+
+    @Override
+    public boolean isThrottledAtOwner() {
+      return throttledAtOwner;
+    }
+
+    @Override
+    public void onCrowded() {
+      crowded = true;
+    }
+
+    @Override
+    public boolean isCrowded() {
+      return crowded;
+    }
+
+    @Override
+    public long key() {
+      return key;
+    }
+
+    @Override
+    public GateKey gate() {
+      return gate;
+    }
+
+    @Override
+    public Object caller() {
+      return caller;
+    }
+
     @Override
     public Port port() {
       return Port.CQL;
@@ -180,6 +336,8 @@ final class VirtualFleet implements Timeline, FlowRun.Path {
     }
 
     @Override
-    public void onQueued() {}
+    public void onQueued() {
+      queued = true;
+    }
   }
 }

@@ -6,6 +6,7 @@ import dev.weir.messages.TraceContext;
 import dev.weir.messages.WeirException;
 import dev.weir.node.cql.config.CqlConfig;
 import dev.weir.node.cql.protocol.DecodedRequest;
+import dev.weir.node.cql.protocol.ForwardFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.rules.MatchedRules;
@@ -53,6 +54,7 @@ public final class DriverRequest extends StatementProgress implements AnsweredRe
 
   private boolean redirected;
   private volatile boolean withdrawn;
+  private volatile boolean throttledAtOwner;
 
   /** Whether admission control has queued the request, and so reports its start. */
   private boolean queued;
@@ -118,8 +120,17 @@ public final class DriverRequest extends StatementProgress implements AnsweredRe
     unreadNanos = nanos;
   }
 
-  public boolean isTimedByPeer() {
-    return leftAtPeer.isPresent();
+  /** Records that this node throttles the partition of a forwarded request. Any thread may call. */
+  public void onThrottledAtOwner() {
+    throttledAtOwner = true;
+  }
+
+  /**
+   * Adds the flag for the peer that has forwarded it. A coalesced read shares its answer with
+   * drivers, so only the connection may add the flag.
+   */
+  public Frame flagged(Frame answer) {
+    return throttledAtOwner && leftAtPeer.isPresent() ? ForwardFrames.throttled(answer) : answer;
   }
 
   @Override

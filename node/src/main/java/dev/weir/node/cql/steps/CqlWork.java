@@ -96,6 +96,7 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
 
   private volatile boolean reachedAdmission;
   private volatile boolean throttledAtOwner;
+  private volatile boolean crowded;
 
   private State state = State.NEW;
 
@@ -225,10 +226,7 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
     try {
       Frame frame =
           failure == null ? Objects.requireNonNull(answer) : frameOf(WeirException.of(failure));
-      respond.accept(
-          forwarded && throttledAtOwner && failure == null
-              ? ForwardFrames.throttled(frame)
-              : frame);
+      respond.accept(frame);
     } catch (RuntimeException e) {
       log.error("cannot answer a CQL request", e);
     }
@@ -274,12 +272,22 @@ public sealed class CqlWork implements RoutedWork<Frame> permits RegionalStateme
 
   @Override
   public void markThrottledAtOwner() {
-    throttledAtOwner = isWrite() && DriverRequest.of(request).isTimedByPeer();
+    DriverRequest.of(request).onThrottledAtOwner();
   }
 
   @Override
   public boolean isThrottledAtOwner() {
     return throttledAtOwner;
+  }
+
+  @Override
+  public void onCrowded() {
+    crowded = true;
+  }
+
+  @Override
+  public boolean isCrowded() {
+    return crowded;
   }
 
   @Override

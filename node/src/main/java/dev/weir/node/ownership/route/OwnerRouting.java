@@ -136,10 +136,13 @@ public final class OwnerRouting implements RequestHandler, SharedStage {
     int range = now.rangeOf(new ChannelId(work.key()));
     if (routed.isForwarded()) {
       outcomes.accept(roleIn(now, range));
-      if (hotKeys.isThrottledHere(work.key(), work.isWrite())) {
-        routed.markThrottledAtOwner();
-      }
-      rest.accept(reply);
+      rest.accept((answer, failure) -> {
+        // A refusal tells the sender too, because a large crowd gets few other answers.
+        if (hotKeys.isThrottledHere(work.key(), work.isWrite())) {
+          routed.markThrottledAtOwner();
+        }
+        reply.accept(answer, failure);
+      });
       return;
     }
     if (owns(now, range) || work.isDryRun() || !routed.mayForward()) {
@@ -153,6 +156,9 @@ public final class OwnerRouting implements RequestHandler, SharedStage {
             hotKeys.end(work.key(), requests);
           } else if (routed.isThrottledAtOwner()) {
             hotKeys.onThrottled(work.key());
+          }
+          if (routed.isCrowded()) {
+            hotKeys.onCrowded(work.key(), work.isWrite());
           }
           reply.accept(answer, failure);
         };
@@ -177,7 +183,12 @@ public final class OwnerRouting implements RequestHandler, SharedStage {
     return new Trip<>(
         work.isWrite(),
         work.isRepeatable(),
-        peer -> work.sendTo(peer, hotKeys.isThrottledHere(work.key(), work.isWrite())),
+        peer ->
+            work.sendTo(peer, hotKeys.isThrottledHere(work.key(), work.isWrite()))
+                .thenApply(answer -> {
+                  hotKeys.onAnsweredByOwner(work);
+                  return answer;
+                }),
         () -> Callback.future(rest));
   }
 

@@ -37,6 +37,9 @@ public interface RoutedWork<T> extends Work<T> {
   /** Whether the owner's answer has the flag of {@link #markThrottledAtOwner}. */
   boolean isThrottledAtOwner();
 
+  /** Whether admission control has called {@link #onCrowded}. */
+  boolean isCrowded();
+
   /**
    * Allows the request to move to the owner after waiting in a local queue. If its key is hot and
    * the owner accepts forwarded requests when its turn comes, it does not run here, and the later

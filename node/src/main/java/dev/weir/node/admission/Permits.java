@@ -1,0 +1,45 @@
+package dev.weir.node.admission;
+
+import java.util.Arrays;
+
+/** Counts the requests in flight that have taken a permit of a {@link Gate}, under its lock. */
+final class Permits {
+
+  private final int[] byPriority = new int[Priority.values().length];
+  private int ofCrowds;
+  private int revocations;
+
+  int of(Priority priority) {
+    return byPriority[priority.ordinal()];
+  }
+
+  int ofCrowds() {
+    return ofCrowds;
+  }
+
+  void take(QueuedRequest<?> request) {
+    request.revocations = revocations;
+    count(request, 1);
+  }
+
+  /** Returns whether the request still had its permit. */
+  boolean giveBack(QueuedRequest<?> request) {
+    boolean held = request.position > 0 && request.revocations == revocations;
+    if (held) {
+      count(request, -1);
+    }
+    return held;
+  }
+
+  private void count(QueuedRequest<?> request, int change) {
+    byPriority[request.priority.ordinal()] += change;
+    ofCrowds += request.crowd == null ? 0 : change;
+  }
+
+  /** Frees all permits, although their requests are still in flight. */
+  void revoke() {
+    revocations++;
+    ofCrowds = 0;
+    Arrays.fill(byPriority, 0);
+  }
+}

@@ -1,0 +1,191 @@
+package dev.weir.node.admission;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.weir.node.foundation.requests.DatabaseShard;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Exact sequences of rounds. {@link NewCrowdTest} has whole loads. */
+class SlowStartTest {
+
+  private static final int LARGE = 1_000;
+  private static final int SMALL = 100;
+
+  private final Baseline statement = new Baseline();
+  private long nowMillis;
+  private int rounds;
+  private final QueuedRequest<?> first = request(false, false);
+  private GateState state = SlowStart.of(first, 0);
+
+  @ParameterizedTest
+  @CsvSource({
+    // Writes, spans regions, baseline in ms; the first permits.
+    "false, false, 20, 4",
+    "true, false, 0, 4",
+    "true, false, 20, 80",
+    "false, true, 20, 80",
+    "false, true, 70, 2147483647",
+    "false, true, 0, 2147483647"
+  })
+  void firstPermits_coverALatencyThatIsNoWork(
+      boolean writes, boolean far, long baselineMillis, int permits) {
+    for (int i = 0; i < Round.SAMPLES && baselineMillis > 0; i++) {
+      statement.add(nanos(baselineMillis), 0);
+    }
+
+    assertThat(SlowStart.of(request(writes, far), 0).permits()).isEqualTo(permits);
+  }
+
+  /** Each case has the rounds' latencies in milliseconds, and the permits after each round. */
+  @ParameterizedTest
+  @CsvSource({
+    "quick reads grow fast, 1 2, 80 640",
+    "a queue is confirmed, 10 20 10, 20 10 limit",
+    "chance is no queue, 10 20 20, 20 10 36",
+    "a queue grows in small steps, 12 15 19 24 31, 20 40 80 160 limit",
+    "a delay rises by itself, 30 70 80, 4 20 40",
+    "costly reads try fewer first, 200 110 200, 4 10 limit",
+    "slow but harmless reads hurry, 100 100 100 100, 4 20 40 160",
+    "quick reads need no hurry, 20 20 20, 20 40 80",
+    "the queue of other nodes drains, 1000 400, 4 limit",
+    "callers time out, 3000, limit"
+  })
+  void permits_followTheRounds(String name, String latencies, String expected) {
+    List<String> permits = new ArrayList<>();
+    for (long millis : parse(latencies)) {
+      round(millis);
+      permits.add(state instanceof Limiting ? "limit" : Integer.toString(state.permits()));
+    }
+
+    assertThat(String.join(" ", permits)).as(name).isEqualTo(expected);
+  }
+
+  @Test
+  void firstRound_isNotRefilled() {
+    answer(10, 11);
+
+    assertThat(state.permits()).isEqualTo(3);
+  }
+
+  /** The crowd's callers are still arriving, or requests of an earlier round answer. */
+  @ParameterizedTest
+  @CsvSource({"1, 60", "100, 9"})
+  void requestsThatMetAnotherConcurrency_endNoRound(long firstMillis, int position) {
+    round(firstMillis);
+    int permits = state.permits();
+
+    for (int i = 0; i < 100; i++) {
+      state = state.onAnswer(sample(nowMillis, nowMillis + 1, position), 0, 0);
+    }
+
+    assertThat(state.permits()).isEqualTo(permits);
+  }
+
+  @Test
+  void overtakingRequests_showAQueue_althoughTheyAreQuick() {
+    round(1);
+
+    for (int i = 0; i < 20; i++) {
+      answer(1, 80);
+      nowMillis++;
+    }
+
+    assertThat(state).isInstanceOf(Limiting.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"100, 0, 280", "300, 0, 4", "100, 700, 4"})
+  void statementThatWasHarmless_skipsRounds_unlessThisPartitionIsCostlier(
+      long millis, long laterSeconds, int permits) {
+    Stream.of(100, 100, 100, 100, 100).forEach(this::round);
+    nowMillis += 1_000 * laterSeconds;
+    state = SlowStart.of(first, nanos(nowMillis));
+    rounds = 0;
+
+    round(millis);
+
+    assertThat(state.permits()).isEqualTo(permits);
+  }
+
+  /** The callers' timeout is 2 s. */
+  @ParameterizedTest
+  @CsvSource({
+    // The rounds' latencies, the waiting requests, the time; whether the crowd passes.
+    "'', " + SMALL + ", 390, false",
+    "'', " + SMALL + ", 410, true",
+    "'', " + LARGE + ", 1700, false",
+    "350 350 480, " + SMALL + ", 1190, true",
+    "500 500, " + LARGE + ", 1010, true",
+    "300 300, " + LARGE + ", 900, false",
+    "300 300, " + LARGE + ", 1200, false",
+    "900 900, " + LARGE + ", 1810, false",
+    "900 900 900, " + LARGE + ", 2710, true",
+    "500 380, " + LARGE + ", 1100, true",
+    "300 300 300 430, " + LARGE + ", 1340, false",
+    "600 600 380, " + LARGE + ", 1590, false"
+  })
+  void crowdThatMayBeHarmless_passesBeforeItIsRefused(
+      String latencies, int waiting, long millis, boolean passes) {
+    state = state.onWaiting(first, waiting, 0);
+    parse(latencies).forEach(this::round);
+
+    assertThat(state.onWaiting(first, SMALL, nanos(millis)) instanceof Open).isEqualTo(passes);
+  }
+
+  @Test
+  void largeCrowdWithoutAnswers_getsOtherPermits() {
+    assertThat(state.onWaiting(first, LARGE, nanos(1_010)).permits()).isEqualTo(8);
+  }
+
+  private static List<Long> parse(String numbers) {
+    return numbers.isEmpty()
+        ? List.of()
+        : Stream.of(numbers.split(" ")).map(Long::valueOf).toList();
+  }
+
+  /** Answers one round. The first round has met six requests before the crowd. */
+  private void round(long millis) {
+    int permits = state.permits();
+    int last = rounds == 0 ? Round.MIN_SAMPLES : permits + Math.max(0, 3 - permits / 4);
+    for (int i = 1; i <= last && state.permits() <= permits && state instanceof SlowStart; i++) {
+      int position = rounds == 0 ? 10 : Math.min(i, permits);
+      state = state.onAnswer(sample(nowMillis, nowMillis + millis, position), permits - 1, 0);
+    }
+    nowMillis += millis;
+    rounds++;
+  }
+
+  private void answer(long millis, int position) {
+    state = state.onAnswer(sample(nowMillis, nowMillis + millis, position), position, 0);
+  }
+
+  private static Sample sample(long sentMillis, long endMillis, int position) {
+    return new Sample(nanos(sentMillis), nanos(endMillis), nanos(1), nanos(2_000), position, false);
+  }
+
+  private QueuedRequest<?> request(boolean writes, boolean far) {
+    var key = new GateKey(DatabaseShard.UNKNOWN, "app", writes, far);
+    var work =
+        new FakeWork(
+            Port.CQL,
+            1,
+            key,
+            Priority.HOME,
+            "shop",
+            now -> nanos(2_000) - now,
+            FakeWork.Flags.NONE,
+            () -> 0);
+    var node = new NodeTotals(new AdmissionLimits(4_096, true, 32, 1, 0), (_, _) -> {}, 0);
+    return new QueuedRequest<>(work, _ -> {}, (_, _) -> {}, new Gate(1, key, node), statement, 0);
+  }
+
+  private static long nanos(long millis) {
+    return MILLISECONDS.toNanos(millis);
+  }
+}
