@@ -99,20 +99,20 @@ final class FairQueue {
   }
 
   /**
-   * Removes the expired requests. It looks only at those whose check is due, because a gate ticks
+   * Removes the expired requests. It looks only at the oldest and those whose check is due, because a gate ticks
    * far more often than its thousands of requests expire.
    */
   List<QueuedRequest<?>> removeExpired(long nowNanos) {
     List<QueuedRequest<?>> expired = new ArrayList<>(0);
-    while (!byCheck.isEmpty()) {
-      Entry first = byCheck.first();
-      if (first.request.isExpired(nowNanos, 0)) {
-        expired.add(remove(first.request));
-      } else if (nowNanos - first.checkNanos >= 0) {
-        byCheck.remove(first);
-        schedule(first.request, first.flow, nowNanos);
+    while (!isEmpty() && oldest().isExpired(nowNanos, 0)) {
+      expired.add(remove(oldest()));
+    }
+    while (!isEmpty() && nowNanos - byCheck.first().checkNanos >= 0) {
+      Entry due = byCheck.removeFirst();
+      if (due.request.isExpired(nowNanos, 0)) {
+        expired.add(remove(due.request));
       } else {
-        break;
+        schedule(due.request, due.flow, nowNanos);
       }
     }
     return expired;

@@ -38,7 +38,7 @@ sealed interface GateState permits Open, SlowStart, Testing, Limiting, GateState
     return this;
   }
 
-  /** Called instead of {@link #onAnswer} while {@link HotShards} explains the crowds' delay. */
+  /** Called before {@link #onAnswer} while {@link HotShards} explains the crowds' delay. */
   default GateState onOtherCause() {
     return this;
   }

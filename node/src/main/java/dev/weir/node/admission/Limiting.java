@@ -61,13 +61,13 @@ record Limiting(Window window, Optional<Probation> probation) implements GateSta
   @Override
   public GateState onAnswer(Sample sample, int running, long toleratedNanos) {
     window.onAnswer(sample, toleratedNanos);
-    probation.ifPresent(open -> open.answers++);
+    probation.ifPresent(each -> each.answers++);
     return this;
   }
 
   @Override
   public GateState onWaiting(QueuedRequest<?> oldest, int waiting, long nowNanos) {
-    Probation due = probation.filter(open -> open.isDue(oldest, nowNanos)).orElse(null);
+    Probation due = probation.filter(each -> each.isDue(oldest, nowNanos)).orElse(null);
     if (due == null) {
       return this;
     }
@@ -78,6 +78,6 @@ record Limiting(Window window, Optional<Probation> probation) implements GateSta
 
   @Override
   public GateState onOtherCause() {
-    return probation.<GateState>map(open -> open.before).orElse(this);
+    return probation.<GateState>map(each -> each.before).orElse(this);
   }
 }

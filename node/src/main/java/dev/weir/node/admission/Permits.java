@@ -22,13 +22,10 @@ final class Permits {
     count(request, 1);
   }
 
-  /** Returns whether the request still had its permit. */
-  boolean giveBack(QueuedRequest<?> request) {
-    boolean held = request.position > 0 && request.revocations == revocations;
-    if (held) {
+  void giveBack(QueuedRequest<?> request) {
+    if (request.position > 0 && request.revocations == revocations) {
       count(request, -1);
     }
-    return held;
   }
 
   private void count(QueuedRequest<?> request, int change) {

@@ -33,7 +33,7 @@ final class QueuedRequest<T> {
   /** Set on the native port. */
   @Nullable PendingResults client;
 
-  /** Null while few requests of its partition are present. */
+  /** Null if its partition has few requests, or is another crowd's neighbour. */
   Crowds.@Nullable Crowd crowd;
 
   /** Set once it is to be refused. */

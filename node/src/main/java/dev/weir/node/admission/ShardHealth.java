@@ -23,23 +23,23 @@ final class ShardHealth {
     return congested;
   }
 
-  /** Whether requests outside crowds are long delayed. */
+  /** Whether the requests that no limit holds back are long delayed. */
   boolean isSlow(long nowNanos) {
     return slow && nowNanos - slowNanos < SLOW_NANOS;
   }
 
   /**
-   * Notes an answer's delay. A crowd's delay may be its own work, and so leaves the shard quick.
+   * Notes an answer's delay. A limited crowd's delay may be its own work, and so leaves the shard quick.
    */
-  void onAnswer(Sample sample, boolean ofCrowd) {
+  void onAnswer(Sample sample, boolean limited) {
     boolean delayed = sample.isLongDelayed();
     if (congested != delayed) {
       congested = delayed;
     }
-    if (!ofCrowd && slow != delayed) {
+    if (!limited && slow != delayed) {
       slow = delayed;
     }
-    if (!ofCrowd && delayed) {
+    if (!limited && delayed) {
       slowNanos = sample.endNanos();
     }
   }

@@ -75,17 +75,17 @@ final class SlowStart implements GateState {
     this.progressNanos = nowNanos;
   }
 
-  /** Returns the state for a crowd that surges. */
-  static GateState of(QueuedRequest<?> request, long nowNanos) {
+  /** Returns the state for a crowd that surges; empty if the crowd must not start slowly. */
+  static Optional<GateState> of(QueuedRequest<?> request, long nowNanos) {
     GateKey gate = request.gate.key;
     // A local read's latency can be all work. Other requests mostly wait for replicas.
     long idleNanos = gate.spansRegions() || gate.writes() ? request.baseline.nanos() : 0;
     if (idleNanos > RISKED_NANOS || (gate.spansRegions() && idleNanos == 0)) {
       // Far away, each round takes a good part of the timeout, and the first would be large anyway.
-      return new Open();
+      return Optional.empty();
     }
     int permits = (int) Math.max(MIN_PERMITS, idleNanos / NANOS_PER_PERMIT);
-    return new SlowStart(request.baseline, permits, idleNanos, nowNanos);
+    return Optional.of(new SlowStart(request.baseline, permits, idleNanos, nowNanos));
   }
 
   @Override
@@ -128,7 +128,7 @@ final class SlowStart implements GateState {
 
   /** Only a request that has met about the present number of others says something about it. */
   private boolean belongsToRound(Sample sample) {
-    return 4 * sample.position() > 3 * permits
+    return 4 * sample.position() > 3 * permits()
         && (previous == null
             || (sample.sentNanos() - previous.endNanos >= 0
                 && sample.position() <= permits + Crowds.SIZE / 2));

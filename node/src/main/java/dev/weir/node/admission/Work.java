@@ -75,8 +75,8 @@ public interface Work<T> {
   }
 
   /**
-   * Whether the node that has forwarded it throttles its partition, and so is about to send a whole
-   * queue.
+   * Whether its partition surges or is throttled at the node that has forwarded it, so that many more
+   * requests are about to come.
    */
   default boolean isThrottledAtSender() {
     return false;

@@ -1,6 +1,7 @@
 package dev.weir.node.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.util.Collections;
 import java.util.SplittableRandom;
@@ -49,13 +50,14 @@ class NewCrowdTest extends SimulatedGate {
     assertThat(burst(new Load("shop", () -> HOT - 3))).isEqualTo(FIRST_READS);
   }
 
-  @Test
-  void crowd_doesNotInheritThePermitsOfAnother() {
+  @ParameterizedTest
+  @ValueSource(longs = {NEIGHBOUR, HOT})
+  void crowd_doesNotInheritThePermitsOfAnEarlierOne(long key) {
     bystander(20);
-    Load fanOut = new Load("shop", () -> NEIGHBOUR).taking(() -> 1).closedLoop(500);
-    database.pass(0.1);
+    Load fanOut = new Load("shop", () -> key).taking(() -> 1).closedLoop(500);
+    database.pass(0.005);
     fanOut.stopped = true;
-    database.pass(0.1);
+    database.pass(0.02);
 
     assertThat(burst(hot())).isEqualTo(FIRST_READS);
   }
@@ -67,6 +69,17 @@ class NewCrowdTest extends SimulatedGate {
 
     assertThat(burst(hot())).isLessThan(40);
     assertThat(steady.refusedMillis).isEmpty();
+  }
+
+  @Test
+  void refusedCrowd_thatSoonReturns_startsSlowlyAgain() {
+    Load crowd = hot().timingOutAfter(2);
+    crowd.taking(() -> 20.0 * crowd.inDatabase).perSecond(1_000);
+    database.pass(6);
+    crowd.stopped = true;
+    database.pass(3.5);
+
+    assertThat(burst(hot())).isEqualTo(FIRST_READS);
   }
 
   @Test
@@ -95,6 +108,38 @@ class NewCrowdTest extends SimulatedGate {
 
     assertThat(neighbour.waited).isZero();
     assertThat(admission.isThrottled(HOT, false)).isTrue();
+  }
+
+  @Test
+  void neighbourThatWaitsForTheLockDuringASurge_staysOutside() throws InterruptedException {
+    Load neighbour = neighbour().taking(() -> 20).perSecond(1_000);
+    database.pass(5);
+    int started = neighbour.started;
+    Thread other = new Thread(() -> neighbour.ask(_ -> {}));
+
+    synchronized (admission.gates.get(neighbour.gate)) {
+      other.start();
+      await().until(() -> other.getState() == Thread.State.BLOCKED);
+      hot().closedLoop(100);
+    }
+    other.join();
+
+    assertThat(neighbour.started).isEqualTo(started + 1);
+  }
+
+  /** Neither partition surges, and each has its own gate. */
+  @Test
+  void secondThrottledPartitionOfAShard_leavesTheFirstOnesLimit() {
+    bystander(20);
+    Load crowd = hot().taking(() -> 1).closedLoop(100);
+    database.pass(3);
+    crowd.taking(() -> 0.5 * crowd.inDatabase);
+    database.pass(2);
+
+    Load elsewhere = neighbour().writing();
+    every(5, () -> admission.onAnsweredByOwner(elsewhere.work(), true));
+
+    assertThat(Collections.max(inFlight(5))).isLessThan(30);
   }
 
   @Test

@@ -21,7 +21,7 @@ class SlowStartTest {
   private long nowMillis;
   private int rounds;
   private final QueuedRequest<?> first = request(false, false);
-  private GateState state = SlowStart.of(first, 0);
+  private GateState state = SlowStart.of(first, 0).orElseThrow();
 
   @ParameterizedTest
   @CsvSource({
@@ -39,7 +39,7 @@ class SlowStartTest {
       statement.add(nanos(baselineMillis), 0);
     }
 
-    assertThat(SlowStart.of(request(writes, far), 0).permits()).isEqualTo(permits);
+    assertThat(SlowStart.of(request(writes, far), 0).orElseGet(Open::new).permits()).isEqualTo(permits);
   }
 
   /** Each case has the rounds' latencies in milliseconds, and the permits after each round. */
@@ -71,6 +71,16 @@ class SlowStartTest {
     answer(10, 11);
 
     assertThat(state.permits()).isEqualTo(3);
+  }
+
+  /** Some of the first requests have failed, and those before the crowd have ended. */
+  @Test
+  void firstRound_ends_althoughItsLaterRequestsMeetFewOthers() {
+    answer(10, 11);
+    answer(10, 3);
+    answer(10, 2);
+
+    assertThat(state.permits()).isEqualTo(10);
   }
 
   /** The crowd's callers are still arriving, or requests of an earlier round answer. */
@@ -105,7 +115,7 @@ class SlowStartTest {
       long millis, long laterSeconds, int permits) {
     Stream.of(100, 100, 100, 100, 100).forEach(this::round);
     nowMillis += 1_000 * laterSeconds;
-    state = SlowStart.of(first, nanos(nowMillis));
+    state = SlowStart.of(first, nanos(nowMillis)).orElseThrow();
     rounds = 0;
 
     round(millis);

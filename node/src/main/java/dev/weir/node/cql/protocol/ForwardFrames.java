@@ -48,7 +48,8 @@ public final class ForwardFrames {
    * @param name {@code ADDRESS} or {@code ADDRESS (APPLICATION)}
    * @param login the user that the database has accepted; may be empty. No frame carries it,
    *     because a forwarding connection has its driver's login
-   * @param throttled whether it is at another node that throttles the request's partition
+   * @param throttled whether it is at another node where the request's partition surges or is
+   *     throttled
    * @param regional whether it is in another region, so that its statements stay in this one
    */
   public record Caller(
@@ -86,7 +87,7 @@ public final class ForwardFrames {
     ByteBuffer rest = ByteBuffer.wrap(request.body());
     int entries = request.hasPayload() ? rest.getChar() : 0;
     byte[] name = caller.name().getBytes(UTF_8);
-    int valueBytes = 2 * Integer.BYTES + Short.BYTES + name.length + 3 * Byte.BYTES;
+    int valueBytes = 2 * Integer.BYTES + Short.BYTES + name.length + 4 * Byte.BYTES;
     ByteBuffer body =
         ByteBuffer.allocate(
             2 * Short.BYTES + CALLER.length() + Integer.BYTES + valueBytes + rest.remaining());
@@ -97,7 +98,8 @@ public final class ForwardFrames {
     // An older owner limits a partition only if the next byte is set.
     body.put((byte) 1).put((byte) (caller.regional() ? 1 : 0));
     body.putInt(Math.clamp(left.toMillis(), 0, Integer.MAX_VALUE));
-    body.put((byte) (caller.throttled() ? 1 : 0));
+    // With the first of these bytes, an older owner would limit a mere surge without any test.
+    body.put((byte) 0).put((byte) (caller.throttled() ? 1 : 0));
     return request.with(request.flags() | Frame.CUSTOM_PAYLOAD, body.put(rest).array());
   }
 
@@ -122,6 +124,7 @@ public final class ForwardFrames {
     Optional<Duration> left =
         value.hasMore() ? Optional.of(Duration.ofMillis(value.readInt())) : Optional.empty();
     boolean throttled = value.hasMore() && value.readByte() != 0;
+    throttled |= value.hasMore() && value.readByte() != 0;
     var caller =
         new Caller(
             connection,
@@ -163,7 +166,7 @@ public final class ForwardFrames {
   }
 
   /**
-   * Tells the entry node to keep forwarding. An older one, which sends no {@link Unwrapped#left},
+   * Tells the entry node that the owner throttles. An older one, which sends no {@link Unwrapped#left},
    * must not get this flag, because it would pass the flag on to its driver.
    */
   public static Frame throttled(Frame answer) {

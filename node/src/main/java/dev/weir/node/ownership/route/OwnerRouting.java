@@ -159,6 +159,8 @@ public final class OwnerRouting implements RequestHandler, SharedStage {
           }
           if (routed.isCrowded()) {
             hotKeys.onCrowded(work.key(), work.isWrite());
+          } else {
+            hotKeys.onUncrowded(work.key());
           }
           reply.accept(answer, failure);
         };

@@ -52,4 +52,18 @@ class ForwardFramesTest {
     assertThat(ForwardFrames.unwrap(request, LINK).caller())
         .isEqualTo(new ForwardFrames.Caller(7, "a", "app", false, false));
   }
+
+  /** An owner of 4450b9e4 reads only the first of the two bytes, and then limits without a test. */
+  @Test
+  void surge_isNotSentInTheOlderByte_whichIsStillUnderstood() {
+    var caller = new ForwardFrames.Caller(7, "a", "app", true, false);
+    Frame sent = ForwardFrames.wrap(new Frame(4, 0, 0, 7, new byte[0]), caller, Duration.ZERO);
+    byte[] older =
+        HexFormat.of()
+            .parseHex("0001000b776569722d63616c6c6572" + "0000000e" + "0000000700016101000000000001");
+
+    assertThat(sent.body()).endsWith(0, 1);
+    assertThat(List.of(sent, new Frame(4, Frame.CUSTOM_PAYLOAD, 0, 7, older)))
+        .allMatch(request -> ForwardFrames.unwrap(request, LINK).caller().equals(caller));
+  }
 }

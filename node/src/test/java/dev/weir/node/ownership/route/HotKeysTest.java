@@ -81,6 +81,9 @@ class HotKeysTest {
     keys.onCrowded(1, writes);
     pass(3);
     keys.onCrowded(1, writes);
+    keys.onUncrowded(1);
+    pass(1);
+    keys.onCrowded(1, writes);
     assertThat(forwarded.getAsBoolean()).isFalse();
 
     pass(1);
