@@ -34,6 +34,15 @@ import org.jspecify.annotations.Nullable;
  * traces report. Event loop only.
  */
 public final class DriverRequest extends StatementProgress implements AnsweredRequest {
+
+  private enum Ending {
+    USUAL,
+    /** The driver is told to use another node. */
+    REDIRECTED,
+    /** The peer that has forwarded it is told that this node throttles its partition. */
+    THROTTLED_AT_OWNER
+  }
+
   private final DecodedRequest decoded;
   private final CallerIdentity caller;
   private final DriverSession session;
@@ -52,9 +61,8 @@ public final class DriverRequest extends StatementProgress implements AnsweredRe
   private long startedNanos;
   private CqlOperation operation = CqlOperation.OTHER;
 
-  private boolean redirected;
+  private volatile Ending ending = Ending.USUAL;
   private volatile boolean withdrawn;
-  private volatile boolean throttledAtOwner;
 
   /** Whether admission control has queued the request, and so reports its start. */
   private boolean queued;
@@ -122,7 +130,7 @@ public final class DriverRequest extends StatementProgress implements AnsweredRe
 
   /** Records that this node throttles the partition of a forwarded request. Any thread may call. */
   public void onThrottledAtOwner() {
-    throttledAtOwner = true;
+    ending = Ending.THROTTLED_AT_OWNER;
   }
 
   /**
@@ -130,7 +138,7 @@ public final class DriverRequest extends StatementProgress implements AnsweredRe
    * drivers, so only the connection may add the flag.
    */
   public Frame flagged(Frame answer) {
-    return throttledAtOwner && leftAtPeer.isPresent() ? ForwardFrames.throttled(answer) : answer;
+    return ending == Ending.THROTTLED_AT_OWNER && leftAtPeer.isPresent() ? ForwardFrames.throttled(answer) : answer;
   }
 
   @Override
@@ -154,7 +162,7 @@ public final class DriverRequest extends StatementProgress implements AnsweredRe
 
   /** Whether the list of statements counts it at this node. */
   private boolean isCall() {
-    return operation != CqlOperation.OTHER && !redirected && !fromNode();
+    return operation != CqlOperation.OTHER && ending != Ending.REDIRECTED && !fromNode();
   }
 
   Optional<StatementStatistics.Running> asRunning() {
@@ -227,7 +235,7 @@ public final class DriverRequest extends StatementProgress implements AnsweredRe
 
   /** Leaves the request uncounted, because the driver sends it again as a matter of routine. */
   public void redirect() {
-    redirected = true;
+    ending = Ending.REDIRECTED;
   }
 
   /** Tells the observers, if the request counts. A peer's request counts at that peer. */
@@ -239,7 +247,7 @@ public final class DriverRequest extends StatementProgress implements AnsweredRe
     }
     onEnded(nowNanos);
     RequestSpan span = span();
-    if (!redirected && !fromNode() && (isFromApplication() || isConnectionFailure())) {
+    if (ending != Ending.REDIRECTED && !fromNode() && (isFromApplication() || isConnectionFailure())) {
       observers.answered(this);
     } else if (span != null) {
       span.endRequest(this);
