@@ -57,7 +57,7 @@ final class BystanderScenario {
   private static final RoundPlan PLAN = new RoundPlan(5, Duration.ofSeconds(1), 10);
 
   /** A crowd adds little code to that which the bystander's warm-up has compiled. */
-  private static final int CROWD_WARM_UP = 3;
+  private static final int CROWD_WARM_UP = 6;
 
   private static final double BYSTANDER_RATE = 200;
   private static final Duration DRAIN_LIMIT = Duration.ofSeconds(15);

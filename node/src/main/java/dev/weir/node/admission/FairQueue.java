@@ -99,8 +99,8 @@ final class FairQueue {
   }
 
   /**
-   * Removes the expired requests. It looks only at the oldest and those whose check is due, because a gate ticks
-   * far more often than its thousands of requests expire.
+   * Removes the expired requests. It looks only at the oldest and those whose check is due, because
+   * a gate ticks far more often than its thousands of requests expire.
    */
   List<QueuedRequest<?>> removeExpired(long nowNanos) {
     List<QueuedRequest<?>> expired = new ArrayList<>(0);

@@ -6,9 +6,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Names the throttled partitions of each shard, whichever gate or node throttles them. A
- * crowd of writers delays the readers' gate too, and a crowd at its owner delays every other node.
- * Those gates would otherwise suspect their own busiest partition. Thread-safe.
+ * Names the throttled partitions of each shard, whichever gate or node throttles them. A crowd of
+ * writers delays the readers' gate too, and a crowd at its owner delays every other node. Those
+ * gates would otherwise suspect their own busiest partition. Thread-safe.
  */
 final class HotShards {
 

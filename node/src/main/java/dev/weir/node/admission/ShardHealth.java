@@ -29,7 +29,8 @@ final class ShardHealth {
   }
 
   /**
-   * Notes an answer's delay. A limited crowd's delay may be its own work, and so leaves the shard quick.
+   * Notes an answer's delay. A limited crowd's delay may be its own work, and so leaves the shard
+   * quick.
    */
   void onAnswer(Sample sample, boolean limited) {
     boolean delayed = sample.isLongDelayed();

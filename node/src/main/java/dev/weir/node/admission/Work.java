@@ -75,8 +75,8 @@ public interface Work<T> {
   }
 
   /**
-   * Whether its partition surges or is throttled at the node that has forwarded it, so that many more
-   * requests are about to come.
+   * Whether its partition surges or is throttled at the node that has forwarded it, so that many
+   * more requests are about to come.
    */
   default boolean isThrottledAtSender() {
     return false;

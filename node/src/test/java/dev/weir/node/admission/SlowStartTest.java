@@ -39,7 +39,8 @@ class SlowStartTest {
       statement.add(nanos(baselineMillis), 0);
     }
 
-    assertThat(SlowStart.of(request(writes, far), 0).orElseGet(Open::new).permits()).isEqualTo(permits);
+    assertThat(SlowStart.of(request(writes, far), 0).orElseGet(Open::new).permits())
+        .isEqualTo(permits);
   }
 
   /** Each case has the rounds' latencies in milliseconds, and the permits after each round. */

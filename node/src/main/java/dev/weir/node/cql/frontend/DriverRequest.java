@@ -138,7 +138,9 @@ public final class DriverRequest extends StatementProgress implements AnsweredRe
    * drivers, so only the connection may add the flag.
    */
   public Frame flagged(Frame answer) {
-    return ending == Ending.THROTTLED_AT_OWNER && leftAtPeer.isPresent() ? ForwardFrames.throttled(answer) : answer;
+    return ending == Ending.THROTTLED_AT_OWNER && leftAtPeer.isPresent()
+        ? ForwardFrames.throttled(answer)
+        : answer;
   }
 
   @Override
@@ -247,7 +249,9 @@ public final class DriverRequest extends StatementProgress implements AnsweredRe
     }
     onEnded(nowNanos);
     RequestSpan span = span();
-    if (ending != Ending.REDIRECTED && !fromNode() && (isFromApplication() || isConnectionFailure())) {
+    if (ending != Ending.REDIRECTED
+        && !fromNode()
+        && (isFromApplication() || isConnectionFailure())) {
       observers.answered(this);
     } else if (span != null) {
       span.endRequest(this);

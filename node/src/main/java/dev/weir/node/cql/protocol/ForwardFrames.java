@@ -166,8 +166,8 @@ public final class ForwardFrames {
   }
 
   /**
-   * Tells the entry node that the owner throttles. An older one, which sends no {@link Unwrapped#left},
-   * must not get this flag, because it would pass the flag on to its driver.
+   * Tells the entry node that the owner throttles. An older one, which sends no {@link
+   * Unwrapped#left}, must not get this flag, because it would pass the flag on to its driver.
    */
   public static Frame throttled(Frame answer) {
     return answer.with(answer.flags() | THROTTLED, answer.body());

@@ -60,7 +60,8 @@ class ForwardFramesTest {
     Frame sent = ForwardFrames.wrap(new Frame(4, 0, 0, 7, new byte[0]), caller, Duration.ZERO);
     byte[] older =
         HexFormat.of()
-            .parseHex("0001000b776569722d63616c6c6572" + "0000000e" + "0000000700016101000000000001");
+            .parseHex(
+                "0001000b776569722d63616c6c6572" + "0000000e" + "0000000700016101000000000001");
 
     assertThat(sent.body()).endsWith(0, 1);
     assertThat(List.of(sent, new Frame(4, Frame.CUSTOM_PAYLOAD, 0, 7, older)))
