@@ -19,6 +19,9 @@ final class SlowStart implements GateState {
   /** The queue that one step of growth may risk. */
   private static final long RISKED_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
+  /** Quicker rounds reach a thousand permits in time by doubling. */
+  private static final long SLOW_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(75);
+
   private static final int MAX_STEP = 8;
 
   /** Chance seldom makes a round this many times as slow as another. */
@@ -188,7 +191,7 @@ final class SlowStart implements GateState {
     // shows no queue at first, so the larger step waits until doubling has done no harm.
     boolean hurries =
         finding == Finding.NO_QUEUE_AGAIN
-            && workNanos(latest) >= Round.MAX_NANOS
+            && workNanos(latest) > SLOW_ROUND_NANOS
             && fewer.concurrency > Crowds.SIZE;
     int step = step(latest, hurries ? Window.FAST_STEP : 2);
     return nextRound(latest, step * Math.max(permits, more.concurrency));

@@ -1,5 +1,6 @@
 package dev.weir.node.admission;
 
+import dev.weir.node.foundation.requests.DatabaseShard;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 
@@ -17,6 +18,24 @@ record FakeWork(
 
   record Flags(boolean dryRun, boolean forwarded, boolean throttledAtSender, Runnable crowded) {
     static final Flags NONE = new Flags(false, false, false, () -> {});
+  }
+
+  /** Returns a request that has arrived at time 0, at a gate of its own. */
+  static QueuedRequest<?> queued(
+      boolean writes, boolean far, long timeoutNanos, Baseline baseline) {
+    var key = new GateKey(DatabaseShard.UNKNOWN, "app", writes, far);
+    var work =
+        new FakeWork(
+            Port.CQL,
+            1,
+            key,
+            Priority.HOME,
+            "shop",
+            now -> timeoutNanos - now,
+            Flags.NONE,
+            () -> 0);
+    var node = new NodeTotals(new AdmissionLimits(4_096, true, 32, 1, 0), (_, _) -> {}, 0);
+    return new QueuedRequest<>(work, _ -> {}, (_, _) -> {}, new Gate(1, key, node), baseline, 0);
   }
 
   @Override

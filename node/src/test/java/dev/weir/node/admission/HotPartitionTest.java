@@ -60,6 +60,64 @@ class HotPartitionTest extends SimulatedGate {
     assertThat(medianInFlight(0.5)).isBetween(least, most);
   }
 
+  /** Its sender may serve the bystanders. */
+  @Test
+  void forwardedCrowd_isNeverAlone() {
+    database(2, 0.1);
+    Load crowd = hot();
+    crowd.forwarded = true;
+    crowd.throttledAtSender = true;
+    database.pass(3);
+
+    crowd.closedLoop(900);
+
+    assertThat(medianInFlight(0.5)).isLessThan(30);
+  }
+
+  /** Its callers have given up, so that for seconds none waits. */
+  @Test
+  void limit_stays_whileTheCrowdsFirstRequestsAreInTheDatabase() {
+    Load crowd = hot();
+    crowd.forwarded = true;
+    var position = new AtomicLong();
+    crowd.taking(() -> 20.0 * position.incrementAndGet());
+    for (int i = 0; i < 200; i++) {
+      crowd.ask(_ -> {});
+    }
+
+    database.pass(3);
+
+    assertThat(burst(hot())).isZero();
+  }
+
+  @Test
+  void smallCrowdAmongTimeouts_isLimitedBeforeAnyOtherRequest() {
+    Load others = cold().timingOutAfter(1).perSecond(400);
+    Load crowd = hot().taking(() -> 1).closedLoop(20);
+    database.pass(3);
+
+    crowd.taking(() -> 5_000);
+    others.taking(() -> 1_100);
+    database.pass(2);
+
+    assertThat(others.waited).isZero();
+  }
+
+  @Test
+  void crowdThatOutlastsAnOverload_isLimitedAlone() {
+    bystander(20).stopped = true;
+    Load overload = cold().timingOutAfter(1).perSecond(3_000);
+    database.pass(5);
+    hot().closedLoop(1_000);
+    overload.stopped = true;
+    database.pass(3);
+
+    Load others = cold().perSecond(100);
+    database.pass(1);
+
+    assertThat(others.waited).isZero();
+  }
+
   /**
    * A distant database serves 50 at once. After a while it serves only 10, each five times as fast.
    */
@@ -136,6 +194,7 @@ class HotPartitionTest extends SimulatedGate {
     hot().taking(costly).closedLoop(30);
     int resumed = admission.count();
 
+    assertThat(resumed).isLessThan(20);
     assertThat(Collections.max(inFlight(0.2))).isLessThan(resumed + GateState.MIN_PERMITS);
   }
 

@@ -83,6 +83,78 @@ class NewCrowdTest extends SimulatedGate {
   }
 
   @Test
+  void crowdThatIsDelayedWithoutALimit_showsASlowShard() {
+    bystander(50).stopped = true;
+    hot().taking(() -> 1_000).timingOutAfter(2).perSecond(20);
+    database.pass(5);
+
+    assertThat(burst(neighbour())).isEqualTo(500);
+  }
+
+  @Test
+  void crowdThatHasPassed_getsNoSecondSlowStart() {
+    Load stream = hot().taking(() -> 1_500).perSecond(100);
+    stream.forwarded = true;
+    stream.throttledAtSender = true;
+    database.pass(0.6);
+    int waited = stream.waited;
+
+    database.pass(0.8);
+
+    assertThat(stream.waited).isEqualTo(waited);
+  }
+
+  @Test
+  void crowdThatHasPassed_hidesNoLaterCause() {
+    bystander(20);
+    Load later = neighbour().taking(() -> 1).perSecond(500);
+    hot().taking(() -> 3).closedLoop(20);
+    database.pass(3);
+
+    later.taking(() -> 4.0 * later.inDatabase);
+    database.pass(3);
+
+    assertThat(admission.isThrottled(NEIGHBOUR, false)).isTrue();
+  }
+
+  @Test
+  void surge_isLimited_alsoBesideAThrottledPartitionOfAnotherNode() {
+    Load elsewhere = neighbour();
+    every(100, () -> admission.onAnsweredByOwner(elsewhere.work(), true));
+    database.pass(1);
+
+    hot().taking(() -> 5.0 * admission.count()).closedLoop(100);
+
+    assertThat(Collections.max(inFlight(2))).isLessThan(25);
+  }
+
+  @Test
+  void neighboursAnswers_sayNothingAboutANewCrowd() {
+    neighbour().taking(() -> 20).perSecond(1_000);
+    database.pass(5);
+    Load crowd = hot().taking(() -> 300);
+    database.pass(0.0005);
+
+    crowd.closedLoop(1_000);
+    database.pass(0.2);
+
+    assertThat(crowd.started).isEqualTo(FIRST_READS);
+  }
+
+  /** Other partitions share the counts of the forwarded one. */
+  @Test
+  void busyOwner_believesASender() {
+    Load others = cold().taking(() -> 1).perSecond(250_000);
+    database.pass(0.3);
+    others.stopped = true;
+    Load forwarded = hot();
+    forwarded.forwarded = true;
+    forwarded.throttledAtSender = true;
+
+    assertThat(forwarded.closedLoop(500).started).isEqualTo(FIRST_READS);
+  }
+
+  @Test
   void dryRun_countsNoSlowStart() {
     dryRun = true;
 
@@ -103,7 +175,7 @@ class NewCrowdTest extends SimulatedGate {
     database.pass(5);
     neighbour.waited = 0;
 
-    crowd.closedLoop(callers);
+    assertThat(crowd.closedLoop(callers).started).isEqualTo(FIRST_READS);
     database.pass(10);
 
     assertThat(neighbour.waited).isZero();

@@ -3,7 +3,6 @@ package dev.weir.node.admission;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.node.foundation.requests.DatabaseShard;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -124,6 +123,43 @@ class SlowStartTest {
     assertThat(state.permits()).isEqualTo(permits);
   }
 
+  @ParameterizedTest
+  @CsvSource({"100 100 100 60, false, 36", "100 100 100, true, 4"})
+  void statement_isRememberedAsHarmless_onlyUpToItsLastClearRound_andUntilItIsLimited(
+      String latencies, boolean limited, int permits) {
+    parse(latencies).forEach(this::round);
+    if (limited) {
+      statement.onLimited();
+    }
+    state = SlowStart.of(first, nanos(nowMillis)).orElseThrow();
+    rounds = 0;
+
+    round(100);
+
+    assertThat(state.permits()).isEqualTo(permits);
+  }
+
+  @ParameterizedTest
+  @CsvSource({SMALL + ", true", LARGE + ", false"})
+  void limit_isOnProbation_onlyForASmallCrowd(int waiting, boolean probation) {
+    state = state.onWaiting(first, waiting, 0);
+
+    parse("10 40").forEach(this::round);
+
+    assertThat(((Limiting) state).probation().isPresent()).isEqualTo(probation);
+  }
+
+  @Test
+  void requestsOfTheRoundBefore_endNoRound() {
+    parse("10 20").forEach(this::round);
+
+    for (int i = 0; i < 100; i++) {
+      state = state.onAnswer(sample(nowMillis - 20, nowMillis, 10), 10, 0);
+    }
+
+    assertThat(state.permits()).isEqualTo(10);
+  }
+
   /** The callers' timeout is 2 s. */
   @ParameterizedTest
   @CsvSource({
@@ -181,19 +217,7 @@ class SlowStartTest {
   }
 
   private QueuedRequest<?> request(boolean writes, boolean far) {
-    var key = new GateKey(DatabaseShard.UNKNOWN, "app", writes, far);
-    var work =
-        new FakeWork(
-            Port.CQL,
-            1,
-            key,
-            Priority.HOME,
-            "shop",
-            now -> nanos(2_000) - now,
-            FakeWork.Flags.NONE,
-            () -> 0);
-    var node = new NodeTotals(new AdmissionLimits(4_096, true, 32, 1, 0), (_, _) -> {}, 0);
-    return new QueuedRequest<>(work, _ -> {}, (_, _) -> {}, new Gate(1, key, node), statement, 0);
+    return FakeWork.queued(writes, far, nanos(2_000), statement);
   }
 
   private static long nanos(long millis) {

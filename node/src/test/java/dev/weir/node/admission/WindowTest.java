@@ -59,6 +59,25 @@ class WindowTest {
   }
 
   @Test
+  void lateOrGrowingWindow_waitsForOnlyHalfARound() {
+    window = Window.ofCrowds(64, 0);
+
+    answer(32, 0, 3_000);
+
+    assertThat(window.size()).isEqualTo(16);
+  }
+
+  /** A slow window that does not grow is halved in every fourth round. */
+  @Test
+  void growth_isNotUndoneByAProbe() {
+    window = Window.ofCrowds(64, 0);
+
+    rounds(120, 120, 120, 120, 120, 120);
+
+    assertThat(window.size()).isEqualTo(1_024);
+  }
+
+  @Test
   void lateRound_quartersTheWindow() {
     window = Window.ofCrowds(64, 0);
     rounds(3_000);

@@ -90,6 +90,10 @@ final class VirtualFleet implements Timeline, FlowRun.Path {
     return new WeirNode(id, routing, admission);
   }
 
+  int weirNodes() {
+    return weirs.size();
+  }
+
   private void tick() {
     for (WeirNode weir : weirs) {
       weir.admission.tick();
