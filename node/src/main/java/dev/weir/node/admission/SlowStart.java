@@ -158,7 +158,7 @@ final class SlowStart implements GateState {
         && latest.latencyNanos > CLIMBED * quickest.latencyNanos;
   }
 
-  /** A queue this short harms nobody, and jitter alone can double such a latency. */
+  /** A queue this short hardly delays other partitions, and jitter alone can double it. */
   private static boolean isTolerated(Result result, long toleratedNanos) {
     return result.latencyNanos <= Math.max(Sample.JITTER_NANOS, toleratedNanos);
   }
