@@ -92,12 +92,8 @@ final class ImportRun {
         sorted.warnings());
   }
 
-  /** Assigns ids to the completed entries again, because later ids depend on them. */
   private void skipCompleted(WindowReader reader) {
-    long left = done.lines();
-    while (left > 0 && reader.hasNext()) {
-      left -= reader.next(Math.min(left, options.windowLines())).lines();
-    }
+    reader.skip(done.lines());
     if (done.lines() > 0) {
       listener.resumed(done.lines());
     }

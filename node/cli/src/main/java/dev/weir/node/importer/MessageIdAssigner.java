@@ -51,7 +51,7 @@ final class MessageIdAssigner {
   private int position;
 
   Result next(SourceMessage entry) {
-    if (entry.channel().value() != channel || entry.millis() != millis) {
+    if (!isInCurrentMillisecond(entry)) {
       channel = entry.channel().value();
       millis = entry.millis();
       position = 0;
@@ -89,6 +89,15 @@ final class MessageIdAssigner {
     }
     return new Numbered(
         id, positional.filter(other -> entry.isBasic() && !byId.containsKey(other)));
+  }
+
+  /** Whether the entry belongs to the previous entry's millisecond, and a position is left. */
+  boolean continuesPositions(SourceMessage entry) {
+    return isInCurrentMillisecond(entry) && position <= MessageId.MAX_SEQUENCE;
+  }
+
+  private boolean isInCurrentMillisecond(SourceMessage entry) {
+    return entry.channel().value() == channel && entry.millis() == millis;
   }
 
   private Optional<MessageId> nextPositional() {

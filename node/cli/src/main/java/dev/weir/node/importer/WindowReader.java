@@ -19,6 +19,9 @@ final class WindowReader {
 
   private static final long MAX_BYTES = 4L * 1024 * 1024;
 
+  /** A window of this size ends even within a millisecond. */
+  private static final long MAX_COMPLETED_BYTES = 2 * MAX_BYTES;
+
   /** A window ends early once it averages this many messages per channel. */
   private static final int ENOUGH_PER_CHANNEL = 64;
 
@@ -29,6 +32,7 @@ final class WindowReader {
   private final Iterator<byte[]> entries;
   private final MessageIdAssigner assigner = new MessageIdAssigner();
   private @Nullable ChannelImportState channel;
+  private byte @Nullable [] peeked;
   private long channels;
   private long read;
   private long unmoved;
@@ -39,24 +43,25 @@ final class WindowReader {
   }
 
   boolean hasNext() {
-    return entries.hasNext();
+    return peeked != null || entries.hasNext();
   }
 
-  /** The next entries, up to a number and a size. */
+  /** The next entries, up to a number and a size, and then the rest of their last millisecond. */
   ImportWindow next(long maxEntries) {
     ImportWindow window = new ImportWindow();
-    while (!isFull(window, maxEntries) && entries.hasNext()) {
-      byte[] encoded = entries.next();
-      if (unmoved == read && SourceMessageCodec.ordinal(encoded) == read) {
-        unmoved++;
-      }
-      read++;
-      window.count(encoded.length);
-      add(window, SourceMessageCodec.decode(encoded));
+    while (hasNext() && (!isFull(window, maxEntries) || mustComplete(window))) {
+      readInto(window);
     }
     // A kept id may differ a little from the time that its entry is sorted by.
     window.batches().forEach(batch -> batch.messages().sort(PendingMessage.BY_ID));
     return window;
+  }
+
+  /** Passes over entries. They still get their ids, because later ids depend on them. */
+  void skip(long count) {
+    for (long i = 0; i < count && hasNext(); i++) {
+      readInto(new ImportWindow());
+    }
   }
 
   /** The channels seen so far. */
@@ -70,6 +75,30 @@ final class WindowReader {
    */
   long unmoved() {
     return unmoved;
+  }
+
+  /** {@link WindowImport} notices shifted positions only if it sees a millisecond as a whole. */
+  private boolean mustComplete(ImportWindow window) {
+    return window.bytes() < MAX_COMPLETED_BYTES
+        && assigner.continuesPositions(SourceMessageCodec.decode(peek()));
+  }
+
+  private byte[] peek() {
+    if (peeked == null) {
+      peeked = entries.next();
+    }
+    return peeked;
+  }
+
+  private void readInto(ImportWindow window) {
+    byte[] encoded = peek();
+    peeked = null;
+    if (unmoved == read && SourceMessageCodec.ordinal(encoded) == read) {
+      unmoved++;
+    }
+    read++;
+    window.count(encoded.length);
+    add(window, SourceMessageCodec.decode(encoded));
   }
 
   private void add(ImportWindow window, SourceMessage entry) {

@@ -2,6 +2,7 @@ package dev.weir.node.importer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 
 import dev.weir.messages.AppendAll;
 import dev.weir.messages.AppendBatches;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ImportResumeTest {
 
   private static final int LINES = 300;
-  private static final int WINDOW = 6;
+  private static final int WINDOW = 5;
 
   @TempDir private Path folder;
   private Path file;
@@ -82,6 +84,27 @@ class ImportResumeTest {
     assertThat(stored(fixture.node)).isEqualTo(whole);
     assertThat(state).doesNotExist();
     return true;
+  }
+
+  @Test
+  void millisecondThatExceedsAWindow_continuesAtItsNextPosition() throws IOException {
+    String[] lines = new String[160];
+    Arrays.setAll(lines, i -> ImportFixture.line("a", 1_600_000_000_000L, i + "x".repeat(60_000)));
+    Files.write(file, ImportFixture.bytes(lines));
+    ImportFixture fixture = fixture();
+    fixture.node.failWhen(request ->
+        request instanceof AppendAll all && all.messages().getLast().content().startsWith("159")
+            ? ImportFixture.failure(ErrorCode.NOT_CONNECTED)
+            : Optional.empty());
+    assertThatThrownBy(() -> fixture.run(ImportSource.of(file), checkpoints("eu")))
+        .isInstanceOf(WeirException.class);
+    fixture.node.failWhen(_ -> Optional.empty());
+
+    ImportSummary summary = fixture.run(ImportSource.of(file), checkpoints("eu"));
+
+    assertThat(summary.resumedAtLine()).isBetween(1L, 159L);
+    assertThat(summary.rejected()).isZero();
+    assertThat(stored(fixture.node).values()).singleElement(LIST).hasSize(160);
   }
 
   @Test

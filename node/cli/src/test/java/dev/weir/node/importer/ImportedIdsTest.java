@@ -185,8 +185,10 @@ class ImportedIdsTest {
     assertThat(node.messages(CHANNEL)).map(Message::content).containsExactly("a", "b");
   }
 
-  @Test
-  void shiftedMillisecond_doublesNothing() {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 100})
+  void shiftedMillisecond_doublesNothing(int windowLines) {
+    fixture.options = fixture.options.withWindowLines(windowLines);
     fixture.run(line("'content':'b'"));
 
     assertThat(fixture.run(line("'content':'a'"), line("'content':'b'")).rejected()).isEqualTo(2);
