@@ -93,9 +93,23 @@ final class StatementRoutes {
       case ANY_REPLICA, ANY_COORDINATOR -> anywhere(work, false);
       case LOCAL_REPLICA -> withFallbacks(ofOneReplica(work, modeLease), work, modeLease);
       case ROUTING_MODE ->
-          withFallbacks(ofRoutingMode(work, modeLease.routingMode()), work, modeLease);
+          withFallbacks(ofRoutingMode(work, modeFor(work, modeLease)), work, modeLease);
       case LWT -> ofLwt(work, modeLease);
     };
+  }
+
+  /**
+   * Returns the mode that routes a statement. After a table's grace period, a read in both regions
+   * could bring deleted rows back. If that read has no fallback, the failover region serves it.
+   */
+  private RoutingMode modeFor(RegionalWork<?> work, ModeLease modeLease) {
+    boolean staysAway =
+        modeLease.routingMode() == RoutingMode.BOTH
+            && modeLease.needsRepair()
+            && !work.isWrite()
+            && !allowsFallbacks(work)
+            && work.keyspaces().stream().anyMatch(decision::isKnownExpired);
+    return staysAway ? RoutingMode.AWAY : modeLease.routingMode();
   }
 
   private List<Route> ofRoutingMode(RegionalWork<?> work, RoutingMode routingMode) {

@@ -319,6 +319,11 @@ final class FailoverFixture implements FailoverEvents, RegionDecision {
   }
 
   @Override
+  public boolean isKnownExpired(String keyspace) {
+    return expired;
+  }
+
+  @Override
   public boolean isDeclaredLost() {
     return lost;
   }

@@ -146,9 +146,18 @@ class StatementFallbackTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"READ, us", "INSERT, eu each-quorum"})
-  void tableWhoseTombstonesMayBeGone_isNotReadFromBothRegions(Kind kind, String route) {
+  @CsvSource({
+    "READ, true, true, us",
+    "READ, true, false, us",
+    "READ, false, true, us",
+    "INSERT, true, true, eu each-quorum",
+    "INSERT, false, true, eu each-quorum"
+  })
+  void tableWhoseTombstonesMayBeGone_isNotReadFromBothRegions(
+      Kind kind, boolean auto, boolean marksFit, String route) {
     begin(RoutingMode.BOTH);
+    node.auto = auto;
+    node.marksFit = marksFit;
     node.expired = true;
 
     assertThat(start(kind).routes).containsExactly(route);

@@ -266,6 +266,7 @@ class CatchUpTest extends VirtualRegion {
     schema = name -> table(name.equals(ORDERS) ? ofDays(10) : ofSeconds(5), MANY);
     begin(this, 1, Stream.concat(orders(4_000).stream(), Stream.of(CARD)).toList());
     assertThat(first().lock().mayHaveExpired("shop")).as("before the schema is known").isTrue();
+    assertThat(first().lock().isKnownExpired("shop")).isFalse();
     stancesAfter(3);
     assertThat(advice().cause()).contains("bank.cards (its gc_grace_seconds", "rebuild instead");
     assertThat(advice().command()).as("while other tables are left").isEqualTo("weir status");
@@ -278,6 +279,7 @@ class CatchUpTest extends VirtualRegion {
     assertThat(stancesAfter(100)).containsOnly(BOTH);
     assertThat(repaired).extracting(Read::table).containsOnly(ORDERS);
     assertThat(first().lock().mayHaveExpired("bank")).isTrue();
+    assertThat(first().lock().isKnownExpired("bank")).isTrue();
     assertThat(advice().command()).contains("--repaired");
   }
 

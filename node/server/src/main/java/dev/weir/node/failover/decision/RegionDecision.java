@@ -42,6 +42,11 @@ public interface RegionDecision {
     return false;
   }
 
+  /** Like {@link #mayHaveExpired}, but false until the catch-up has listed the outage's tables. */
+  default boolean isKnownExpired(String keyspace) {
+    return false;
+  }
+
   /** Whether a tick every 250 ms is enough. */
   boolean isIdle();
 

@@ -163,6 +163,11 @@ public final class RegionLock implements RegionDecision {
     return expiredKeyspaces.map(known -> known.contains(keyspace)).orElse(true);
   }
 
+  @Override
+  public boolean isKnownExpired(String keyspace) {
+    return expiredKeyspaces.filter(known -> known.contains(keyspace)).isPresent();
+  }
+
   /** Takes the catch-up's answer to {@link #mayHaveExpired}; empty while it has none. */
   public void setExpiredKeyspaces(Optional<Set<String>> expired) {
     expiredKeyspaces = expired;
