@@ -9,7 +9,7 @@ import java.time.Duration;
  *
  * @param concurrency requests in flight, 1 to {@value #MAX_CONCURRENCY}
  * @param windowLines the lines per checkpoint, at least 1; an {@link ImportWindow} of few channels
- *     ends at a tenth of it, and a window completes its last millisecond
+ *     ends at a tenth of it, and a window completes its last millisecond if that fits
  * @param sortBytes the size of the in-memory sort buffer, at least 1
  * @param tempDirectory holds the messages that exceed {@code sortBytes}
  * @param patience the retries of a request after a transient failure

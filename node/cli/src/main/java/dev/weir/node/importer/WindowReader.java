@@ -46,7 +46,10 @@ final class WindowReader {
     return peeked != null || entries.hasNext();
   }
 
-  /** The next entries, up to a number and a size, and then the rest of their last millisecond. */
+  /**
+   * The next entries, up to a number and a size. The rest of their last millisecond follows, up to
+   * {@link #MAX_COMPLETED_BYTES}.
+   */
   ImportWindow next(long maxEntries) {
     ImportWindow window = new ImportWindow();
     while (hasNext() && (!isFull(window, maxEntries) || mustComplete(window))) {

@@ -262,11 +262,23 @@ class CatchUpTest extends VirtualRegion {
   }
 
   @Test
+  void tableWithoutADescription_isNotKnownToHaveExpired() {
+    schema =
+        _ -> {
+          throw new IllegalStateException("no schema");
+        };
+    begin(this, 1, orders(100));
+
+    assertThat(stancesAfter(10)).containsOnly(BOTH);
+    assertThat(first().lock().mayHaveExpired("shop")).isTrue();
+    assertThat(first().lock().isKnownExpired("shop")).isFalse();
+  }
+
+  @Test
   void expiredTable_isNeverRead_evenAfterItsGraceIsRaisedAndTheNodeRestarts() {
     schema = name -> table(name.equals(ORDERS) ? ofDays(10) : ofSeconds(5), MANY);
     begin(this, 1, Stream.concat(orders(4_000).stream(), Stream.of(CARD)).toList());
     assertThat(first().lock().mayHaveExpired("shop")).as("before the schema is known").isTrue();
-    assertThat(first().lock().isKnownExpired("shop")).isFalse();
     stancesAfter(3);
     assertThat(advice().cause()).contains("bank.cards (its gc_grace_seconds", "rebuild instead");
     assertThat(advice().command()).as("while other tables are left").isEqualTo("weir status");

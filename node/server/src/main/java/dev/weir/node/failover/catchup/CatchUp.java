@@ -96,6 +96,9 @@ public final class CatchUp {
     if (!due) {
       // Without journals, only the operator knows the outage's length.
       lock.setExpiredKeyspaces(manual ? Optional.of(Set.of()) : Optional.empty());
+      if (claims.outage().isEmpty()) {
+        lock.setKnownExpired(Set.of());
+      }
       return;
     }
     if (scan == null) {
@@ -106,6 +109,7 @@ public final class CatchUp {
     }
     scan.tick(shares);
     lock.setExpiredKeyspaces(scan.expiredKeyspaces());
+    lock.setKnownExpired(scan.knownExpiredKeyspaces());
     CatchUpProgress now = scan.progress();
     if (now.hasEnded() && progress.filter(CatchUpProgress::hasEnded).isEmpty()) {
       log.info("the catch-up has ended: {}", now.describe());

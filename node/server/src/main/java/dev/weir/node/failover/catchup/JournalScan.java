@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -216,11 +217,18 @@ final class JournalScan {
   Optional<Set<String>> expiredKeyspaces() {
     return Optional.of(survey)
         .filter(Survey::isComplete)
-        .map(complete ->
-            complete.tables().stream()
-                .filter(JournaledTable::mayHaveExpired)
-                .map(JournaledTable::keyspace)
-                .collect(Collectors.toUnmodifiableSet()));
+        .map(_ -> keyspacesOf(JournaledTable::mayHaveExpired));
+  }
+
+  Set<String> knownExpiredKeyspaces() {
+    return keyspacesOf(table -> table.state() instanceof JournaledTable.Expired);
+  }
+
+  private Set<String> keyspacesOf(Predicate<JournaledTable> wanted) {
+    return survey.tables().stream()
+        .filter(wanted)
+        .map(JournaledTable::keyspace)
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   /** Takes the other nodes to have come as far as this one in their open segments. */

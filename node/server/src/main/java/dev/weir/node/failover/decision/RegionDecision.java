@@ -42,7 +42,7 @@ public interface RegionDecision {
     return false;
   }
 
-  /** Like {@link #mayHaveExpired}, but false until the catch-up has listed the outage's tables. */
+  /** Like {@link #mayHaveExpired}, but only if this node has seen the grace period end. */
   default boolean isKnownExpired(String keyspace) {
     return false;
   }

@@ -75,6 +75,7 @@ public final class RegionLock implements RegionDecision {
   private Optional<Tables> tables = Optional.empty();
   private volatile Orders orders = Orders.NONE;
   private volatile Optional<Set<String>> expiredKeyspaces = Optional.empty();
+  private volatile Set<String> knownExpired = Set.of();
   private boolean healthy;
   private boolean stopped;
 
@@ -165,7 +166,12 @@ public final class RegionLock implements RegionDecision {
 
   @Override
   public boolean isKnownExpired(String keyspace) {
-    return expiredKeyspaces.filter(known -> known.contains(keyspace)).isPresent();
+    return knownExpired.contains(keyspace);
+  }
+
+  /** Takes the catch-up's answer to {@link #isKnownExpired}. */
+  public void setKnownExpired(Set<String> keyspaces) {
+    knownExpired = keyspaces;
   }
 
   /** Takes the catch-up's answer to {@link #mayHaveExpired}; empty while it has none. */
