@@ -67,7 +67,7 @@ class TelemetryExchangeIT {
     until(() -> eu2.detailed().equals(List.of("eu-2")));
     TestNode again = new TestNode("eu-1").join().sample();
     until(() -> again.detailed().equals(List.of("eu-1", "eu-2")));
-    until(() -> again.events().contains("the database of eu is down"));
+    until(() -> again.events().contains("the database is down or too slow"));
     assertThat(again.events()).filteredOn("eu-1 started"::equals).hasSize(2);
     assertThat(again.snapshot().slow()).extracting(slow -> slow.node()).containsExactly("eu-1");
   }
@@ -85,6 +85,7 @@ class TelemetryExchangeIT {
     eu1.sample();
     TestNode eu2 = new TestNode("eu-2").join().sample();
     until(() -> us1.detailed().equals(List.of("us-1", "eu-1", "eu-2")));
+    eu2.local.hasRemoteRegion = true;
     eu2.local.storeProblem = Optional.of("gone");
     until(() -> us1.region("eu").database().condition() == Condition.DOWN);
     until(() -> us1.events().contains("the database of eu is down"));
