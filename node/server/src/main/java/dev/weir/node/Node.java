@@ -2,6 +2,7 @@ package dev.weir.node;
 
 import dev.weir.client.Ground;
 import dev.weir.messages.Deadline;
+import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.AdminServer;
 import dev.weir.node.admin.CqlView;
@@ -268,14 +269,24 @@ public final class Node implements AutoCloseable {
   }
 
   private AdminServer startAdmin() {
-    AdminServer admin =
-        started.add(
-            AdminServer.start(
-                config.adminListen(), config.security().tls(), registry, ground.wall()));
+    AdminServer admin = started.add(listenForOperators(config.adminListen()));
     config.adminHosts().forEach(admin::allowHost);
     config.advertise().map(NodeAddress::host).ifPresent(admin::allowHost);
     adminAddress = new NodeAddress(config.adminListen().host(), admin.port());
     return admin;
+  }
+
+  /** A trial may run beside a node or another trial, so it can do without the default port. */
+  private AdminServer listenForOperators(NodeAddress address) {
+    try {
+      return AdminServer.start(address, config.security().tls(), registry, ground.wall());
+    } catch (WeirException e) {
+      boolean isTrial = slowdown.isPresent();
+      if (isTrial && e.code() == ErrorCode.PORT_TAKEN && address.equals(NodeConfig.DEFAULT_ADMIN)) {
+        return listenForOperators(new NodeAddress(address.host(), 0));
+      }
+      throw e;
+    }
   }
 
   /** Adds the admin routes that look at all regions. */

@@ -127,8 +127,9 @@ public record NodeConfig(
   static final ConfigKey<Optional<NodeAddress>> ADVERTISE =
       KEYS.optionalAddress("advertise")
           .help("The address that clients and other nodes connect to, if it differs from listen.");
+  public static final NodeAddress DEFAULT_ADMIN = new NodeAddress("127.0.0.1", 7480);
   static final ConfigKey<NodeAddress> ADMIN_LISTEN =
-      KEYS.parsed("admin.listen", "127.0.0.1:7480", "HOST:PORT", NodeAddress::parse)
+      KEYS.parsed("admin.listen", DEFAULT_ADMIN.toString(), "HOST:PORT", NodeAddress::parse)
           .help(
               "The address of the admin port, with the console, /readyz and /metrics. It uses"
                   + " and needs the same TLS and authentication as listen.");

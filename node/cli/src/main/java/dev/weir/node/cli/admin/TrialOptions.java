@@ -8,9 +8,6 @@ import dev.weir.node.cli.command.DatabaseOptions;
 import dev.weir.node.cli.command.KeyOptions;
 import dev.weir.node.config.NodeConfig;
 import dev.weir.node.wiring.CqlTrial;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -22,9 +19,6 @@ import picocli.CommandLine.Parameters;
 /** Mixin that turns the arguments of {@code weir cql try} into a node's settings. */
 final class TrialOptions {
   private static final KeyOptions OPTIONS = new KeyOptions(Map.of("cql.share", "--share"));
-
-  /** The port that the other commands use by default. */
-  private static final int ADMIN_PORT = 7480;
 
   private static final Pattern SETTABLE =
       Pattern.compile("(cql|auth|server\\.tls|database\\.tls)\\..+|insecure|admin\\.listen");
@@ -101,16 +95,9 @@ final class TrialOptions {
     flags.putIfAbsent("cql.protect", CqlView.MEASURE);
     // This port stays closed, so its default must not collide with --listen.
     flags.put("listen", "127.0.0.1:0");
-    flags.putIfAbsent("admin.listen", "127.0.0.1:" + (isAdminPortFree() ? ADMIN_PORT : 0));
+    boolean collides = listen.endsWith(":" + NodeConfig.DEFAULT_ADMIN.port());
+    flags.putIfAbsent(
+        "admin.listen", collides ? "127.0.0.1:0" : NodeConfig.DEFAULT_ADMIN.toString());
     return flags;
-  }
-
-  /** A trial may run beside a node or another trial. */
-  private boolean isAdminPortFree() {
-    try (var _ = new ServerSocket(ADMIN_PORT, 1, InetAddress.getLoopbackAddress())) {
-      return !listen.endsWith(":" + ADMIN_PORT);
-    } catch (IOException _) {
-      return false;
-    }
   }
 }

@@ -21,8 +21,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.Executors;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -42,6 +46,7 @@ class CqlTryIT {
   private static final String DATACENTER = "harbour";
   private static final Duration SOON = Duration.ofMinutes(1);
   private static final int READS = 1_000;
+  private static final int TRIALS = 8;
 
   @TempDir private static Path directory;
   private static EmbeddedCassandra database;
@@ -150,6 +155,24 @@ class CqlTryIT {
         "--set database.tls.verify-hosts=false",
         arguments("reader", "reader", "--tls-ca=" + authorities));
     assertFails("--listen", arguments("reader", "reader", "--listen", HOST + ":9042"));
+  }
+
+  /** Each takes its admin port before it finds that the database refuses. */
+  @Test
+  void trials_thatStartTogether_eachGetAnAdminPort() throws Exception {
+    var together = new CyclicBarrier(TRIALS);
+    Callable<String> trial =
+        () -> {
+          var command = new CommandFixture();
+          together.await();
+          command.run("cql", "try", HOST + ":9043");
+          return command.err();
+        };
+    try (var threads = Executors.newFixedThreadPool(TRIALS)) {
+      for (var error : threads.invokeAll(Collections.nCopies(TRIALS, trial))) {
+        assertThat(error.get()).contains("refused");
+      }
+    }
   }
 
   private void assertFails(String words, String... arguments) {

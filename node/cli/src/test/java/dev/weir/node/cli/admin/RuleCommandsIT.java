@@ -84,7 +84,9 @@ class RuleCommandsIT {
 
   @Test
   void trial_appliesItsRules_andReportsThem() {
-    assertThat(weir.run("cql", "try", database(), "--set", "cql.rules=--table a.b --block"))
+    String rule = "--set=cql.rules=--table a.b --block";
+    assertThat(weir.run("cql", "try", database(), "--listen=127.0.0.1:0", rule))
+        .as(weir.err())
         .isEqualTo(2);
     assertThat(weir.err()).contains("no table a.b");
 
