@@ -8,6 +8,7 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
+import dev.weir.messages.Slice;
 import dev.weir.messages.Token;
 import dev.weir.messages.Tokens;
 import dev.weir.node.coalesce.Flight.JoinContext;
@@ -111,12 +112,21 @@ final class ChannelFlights {
         || batchBehindTailReads(waiter, request, call, context)) {
       return JoinResult.Joined.joined();
     }
-    if (permits(context.here()).hasFree()) {
-      return new JoinResult.Leads<>(lead(waiter, request, call, context));
+    boolean hasPermit = permits(context.here()).hasFree();
+    if (!hasPermit && awaitPermit(waiter, request, call, context)) {
+      return JoinResult.Joined.joined();
     }
-    return awaitPermit(waiter, request, call, context)
-        ? JoinResult.Joined.joined()
+    return hasPermit || isNewestPage(request)
+        ? new JoinResult.Leads<>(lead(waiter, request, call, context))
         : new JoinResult.Alone<>(observed.claims(call, context.crossRegion()));
+  }
+
+  /**
+   * A crowd reads this page, so it gets a flight however many other reads run. Such requests differ
+   * only in their limit, which bounds the extra flights.
+   */
+  private static boolean isNewestPage(Request<?> request) {
+    return request instanceof History history && history.slice() instanceof Slice.Newest;
   }
 
   /** Queues a read for a permit, unless it would add too many distinct requests. */

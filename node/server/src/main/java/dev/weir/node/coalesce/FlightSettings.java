@@ -45,7 +45,8 @@ public record FlightSettings(
       KEYS.number("flights.per-channel", 256, 1, 10_000, "flights")
           .help(
               "The most concurrent flights of one channel. A further read waits for the"
-                  + " next flight. If too many different reads wait, it runs its own query.");
+                  + " next flight. If too many different reads wait, it runs its own query, but"
+                  + " reads of the newest page still coalesce.");
   private static final ConfigKey<Integer> CHANNELS =
       KEYS.number("flights.channels", 16_384, 64, 10_000_000, "channels")
           .help(

@@ -83,6 +83,19 @@ class FlightLimitsTest {
     assertThat(fixture.coalescer.flights()).isEqualTo(2);
   }
 
+  @Test
+  void crowdOnTheNewestPage_coalescesBesideManyDifferentReads() {
+    for (int i = 0; i < 3; i++) {
+      fixture.send(new Get(CoalescerFixture.CHANNEL, CoalescerFixture.id(i)));
+    }
+    var first = fixture.send(CoalescerFixture.LATEST);
+    var second = fixture.send(CoalescerFixture.LATEST);
+
+    assertThat(reads(fixture)).hasSize(1);
+    fixture.complete(reads(fixture).getFirst(), Page.EMPTY);
+    assertThat(List.of(first, second)).allMatch(CompletableFuture::isDone);
+  }
+
   /**
    * Each write seals the running flight, so the next read needs a new one. With a slow database
    * they pile up.
