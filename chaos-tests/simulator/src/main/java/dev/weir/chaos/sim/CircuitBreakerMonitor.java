@@ -1,11 +1,13 @@
 package dev.weir.chaos.sim;
 
 import dev.weir.chaos.checker.evidence.InvariantBreach;
+import dev.weir.chaos.checker.evidence.Period;
 import dev.weir.chaos.sim.cluster.SimCluster;
 import dev.weir.chaos.sim.cluster.SimNode;
 import dev.weir.node.failover.BreakerState;
 import dev.weir.node.wiring.NodeCore;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -26,6 +28,10 @@ final class CircuitBreakerMonitor {
   /** Since when each node has run undisturbed with its database down. */
   private final Map<SimNode, Long> databaseDownSince = new IdentityHashMap<>();
 
+  /** Since when each node's breaker has not been closed. */
+  private final Map<SimNode, Long> failedOverSince = new IdentityHashMap<>();
+
+  private final List<Period> endedFailovers = new ArrayList<>();
   private final Set<String> reported = new HashSet<>();
 
   CircuitBreakerMonitor(SimCluster cluster, List<InvariantBreach> breaches) {
@@ -37,6 +43,7 @@ final class CircuitBreakerMonitor {
   void sample() {
     long now = cluster.events().nanos();
     for (SimNode node : cluster.nodes()) {
+      sampleFailover(node, now);
       if (isDatabaseDown(node)) {
         long since = databaseDownSince.computeIfAbsent(node, _ -> now);
         if (now - since >= OPENS_WITHIN_NANOS
@@ -52,6 +59,19 @@ final class CircuitBreakerMonitor {
     }
   }
 
+  private void sampleFailover(SimNode node, long nowNanos) {
+    if (!isClosed(node)) {
+      failedOverSince.putIfAbsent(node, nowNanos);
+    } else if (failedOverSince.containsKey(node)) {
+      endedFailovers.add(new Period(failedOverSince.remove(node), nowNanos));
+    }
+  }
+
+  /** The periods from the opening of a breaker until it closed. One that stays open has none. */
+  List<Period> failedOver() {
+    return List.copyOf(endedFailovers);
+  }
+
   private boolean isDatabaseDown(SimNode node) {
     return node.core().isPresent()
         && node.host().isUndisturbed()
@@ -61,8 +81,11 @@ final class CircuitBreakerMonitor {
 
   /** Whether every running node's breaker for the local region is closed. */
   boolean areClosed() {
-    return cluster.nodes().stream()
-        .allMatch(node -> node.core().isEmpty() || state(node) == BreakerState.CLOSED);
+    return cluster.nodes().stream().allMatch(CircuitBreakerMonitor::isClosed);
+  }
+
+  private static boolean isClosed(SimNode node) {
+    return node.core().isEmpty() || state(node) == BreakerState.CLOSED;
   }
 
   private static boolean isOpen(BreakerState state) {

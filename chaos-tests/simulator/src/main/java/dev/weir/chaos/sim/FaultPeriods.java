@@ -49,6 +49,7 @@ final class FaultPeriods {
 
   private final Map<PlannedFault, SimFault> simFaults;
   private final List<Period> unsettled;
+  private final List<Period> failedOver;
   private final long begunNanos;
   private final long healedNanos;
   private final long untilNanos;
@@ -57,6 +58,7 @@ final class FaultPeriods {
    * Creates the periods of a finished run.
    *
    * @param unsettled periods in which replicas lacked writes
+   * @param failedOver periods in which a node's circuit breaker was not closed
    * @param begunNanos the start of the load, and time 0 of the plan
    * @param healedNanos when all faults had ended
    * @param untilNanos the end of the load
@@ -64,10 +66,12 @@ final class FaultPeriods {
   FaultPeriods(
       Map<PlannedFault, SimFault> simFaults,
       List<Period> unsettled,
+      List<Period> failedOver,
       long begunNanos,
       long healedNanos,
       long untilNanos) {
     this.unsettled = List.copyOf(unsettled);
+    this.failedOver = List.copyOf(failedOver);
     this.simFaults = simFaults;
     this.begunNanos = begunNanos;
     this.healedNanos = healedNanos;
@@ -163,17 +167,30 @@ final class FaultPeriods {
         .toList();
   }
 
-  /** The parts of {@link #periods} in which a new request ends before another fault begins. */
+  /**
+   * The parts of {@link #periods} in which a new request meets no other fault. It ends before the
+   * next one begins, and no earlier one still keeps a node failed over.
+   */
   List<Period> startsOfRequests(PlannedFault planned) {
     List<Period> left = periods(planned);
     for (PlannedFault other : simFaults.keySet()) {
       if (!other.equals(planned)) {
-        long begins = whole(other, Duration.ZERO).fromNanos();
-        Period before = new Period(begins - LONGEST_REQUEST.toNanos(), begins);
-        left = left.stream().flatMap(each -> without(each, before).stream()).toList();
+        Period active = whole(other, Duration.ZERO);
+        Period met =
+            new Period(
+                active.fromNanos() - LONGEST_REQUEST.toNanos(), returnedAfter(active.toNanos()));
+        left = left.stream().flatMap(each -> without(each, met).stream()).toList();
       }
     }
     return left;
+  }
+
+  /** When the nodes that were failed over at this time had returned. Relapses prolong that. */
+  private long returnedAfter(long nanos) {
+    return failedOver.stream()
+        .filter(period -> period.fromNanos() <= nanos)
+        .mapToLong(Period::toNanos)
+        .reduce(nanos, Math::max);
   }
 
   /** Removes the times in which the matching faults had effects. */

@@ -217,7 +217,8 @@ public final class Simulation {
     sampler.finish();
     checkBuffers();
     FaultPeriods faultPeriods =
-        new FaultPeriods(simFaults, sampler.unsettled(), begun, healed, ended);
+        new FaultPeriods(
+            simFaults, sampler.unsettled(), breakers.failedOver(), begun, healed, ended);
     reportStorms(faultPeriods);
     if (isWithinPromise()) {
       probes.report(observations);

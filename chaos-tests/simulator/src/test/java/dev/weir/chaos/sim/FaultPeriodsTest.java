@@ -44,17 +44,36 @@ class FaultPeriodsTest {
         .containsExactly(seconds(110, 125), seconds(145, 170));
   }
 
+  @Test
+  void failoverThatOutlastsAnEarlierFault_countsAsThatFault() {
+    List<Period> failedOver = List.of(seconds(102, 130));
+    assertThat(run(failedOver, KILLED, planned(Fault.PAUSES, 0, 5)).startsOfRequests(KILLED))
+        .containsExactly(seconds(130, 170));
+  }
+
+  @Test
+  void failoverThatTheFaultItselfCauses_excusesNothing() {
+    List<Period> failedOver = List.of(seconds(112, 130));
+    assertThat(run(failedOver, KILLED, planned(Fault.PAUSES, 0, 5)).startsOfRequests(KILLED))
+        .containsExactly(seconds(115, 170));
+  }
+
   private static List<Period> periods(PlannedFault one, PlannedFault... others) {
     return run(one, others).periods(one);
   }
 
   private static FaultPeriods run(PlannedFault one, PlannedFault... others) {
+    return run(List.of(), one, others);
+  }
+
+  private static FaultPeriods run(
+      List<Period> failedOver, PlannedFault one, PlannedFault... others) {
     Map<PlannedFault, SimFault> simFaults = new LinkedHashMap<>();
     simFaults.put(one, null);
     for (PlannedFault other : others) {
       simFaults.put(other, null);
     }
-    return new FaultPeriods(simFaults, List.of(), nanos(100), nanos(200), nanos(230));
+    return new FaultPeriods(simFaults, List.of(), failedOver, nanos(100), nanos(200), nanos(230));
   }
 
   private static PlannedFault planned(Fault fault, long begins, long lasts) {
