@@ -84,6 +84,16 @@ final class ObservedClock {
     return seen > 0 && seen % MICROS_PER_MILLI == 0 ? seen + 1 : seen;
   }
 
+  /**
+   * Converts ticker time to node time. A follower that believed a node far ahead would take recent
+   * ids for settled, and miss the messages that arrive late.
+   */
+  long nodesMillis(long ticksNanos) {
+    long agoMicros = TimeUnit.NANOSECONDS.toMicros(ticker.nanos() - ticksNanos);
+    long trustedMillis = TimeUnit.MICROSECONDS.toMillis(clock.latestMicros() - agoMicros);
+    return Math.min(wall.nodesMillis(ticksNanos), trustedMillis);
+  }
+
   /** The highest observed id, or {@code Long.MIN_VALUE}. */
   long readId() {
     return readId.get();

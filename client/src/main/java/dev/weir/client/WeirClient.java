@@ -101,7 +101,7 @@ public final class WeirClient implements Room, AutoCloseable {
             (node, frame) -> seen.observe(frame));
     dispatcher.setReadSharing(true);
     this.historyReader =
-        new CursorReader(dispatcher::submit, dispatcher::submitInternal, ticker, wall::nodesMillis);
+        new CursorReader(dispatcher::submit, dispatcher::submitInternal, ticker, seen::nodesMillis);
     this.lease = new ClientLease(holder, idGenerator, seen, dispatcher, ticker, random);
     this.listeners = new RequestListeners(ticker);
     RequestDispatcher.Sender naming = listeners.observing(dispatcher::submit);

@@ -59,6 +59,15 @@ class OneWrongClockTest {
   }
 
   @Test
+  void nodeThatIsAhead_doesNotMoveAFollowersRescans() {
+    hear(Duration.ZERO, new Reply.Pong());
+    long sentNanos = nowNanos;
+    nowNanos += Duration.ofSeconds(30).toNanos();
+    hear(AHEAD, new Reply.Pong());
+    assertThat(seen.nodesMillis(sentNanos)).isEqualTo(START);
+  }
+
+  @Test
   void idFromANodeThatIsAhead_isNotFollowed() {
     hear(Duration.ZERO, new Reply.Pong());
     hear(AHEAD, new Reply.Named(MessageId.of(START + AHEAD.toMillis(), 0, 1, 1)));
