@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -107,7 +108,7 @@ final class FaultPeriods {
                 observations.add(
                     new HotChannelStorm(hot, baseline.orElse(nothing(period)), period)));
       }
-      for (Period period : startsOfRequests(planned)) {
+      for (Period period : periodsAfterReturn(planned)) {
         if (KILLS.contains(planned.fault()) && othersTakeOver) {
           observations.add(
               new SingleFaultPeriod(planned.fault().number() + " alone", period, everywhere)
@@ -160,26 +161,37 @@ final class FaultPeriods {
     return left;
   }
 
-  /** Periods of at least 5 s in which only this fault had effects. */
+  /**
+   * Periods in which only this fault had effects, and in which a new request ends before another
+   * fault begins.
+   */
   List<Period> periods(PlannedFault planned) {
-    return withoutFaults(whole(planned, Duration.ZERO), other -> !other.equals(planned)).stream()
-        .filter(each -> each.length().compareTo(SHORTEST) >= 0)
-        .toList();
+    List<Period> alone =
+        withoutFaults(whole(planned, Duration.ZERO), other -> !other.equals(planned)).stream()
+            .filter(each -> each.length().compareTo(SHORTEST) >= 0)
+            .toList();
+    return withoutOthers(
+        alone,
+        planned,
+        other -> new Period(other.fromNanos() - LONGEST_REQUEST.toNanos(), other.fromNanos()));
   }
 
-  /**
-   * The parts of {@link #periods} in which a new request meets no other fault. It ends before the
-   * next one begins, and no earlier one still keeps a node failed over.
-   */
-  List<Period> startsOfRequests(PlannedFault planned) {
-    List<Period> left = periods(planned);
+  /** The parts of {@link #periods} in which no earlier fault still keeps a node failed over. */
+  List<Period> periodsAfterReturn(PlannedFault planned) {
+    return withoutOthers(
+        periods(planned),
+        planned,
+        other -> new Period(other.fromNanos(), returnedAfter(other.toNanos())));
+  }
+
+  /** Removes one period for each other fault, which follows from the time of that fault. */
+  private List<Period> withoutOthers(
+      List<Period> periods, PlannedFault planned, UnaryOperator<Period> removed) {
+    List<Period> left = periods;
     for (PlannedFault other : simFaults.keySet()) {
       if (!other.equals(planned)) {
-        Period active = whole(other, Duration.ZERO);
-        Period met =
-            new Period(
-                active.fromNanos() - LONGEST_REQUEST.toNanos(), returnedAfter(active.toNanos()));
-        left = left.stream().flatMap(each -> without(each, met).stream()).toList();
+        Period gap = removed.apply(whole(other, Duration.ZERO));
+        left = left.stream().flatMap(each -> without(each, gap).stream()).toList();
       }
     }
     return left;

@@ -25,7 +25,7 @@ class FaultPeriodsTest {
   @Test
   void otherFaults_countForTenSecondsAfterHealing() {
     assertThat(periods(KILLED, planned(Fault.PAUSES, 30, 5), planned(Fault.LOSS, 0, 5)))
-        .containsExactly(seconds(115, 130), seconds(145, 170));
+        .containsExactly(seconds(115, 125), seconds(145, 170));
   }
 
   @Test
@@ -40,30 +40,26 @@ class FaultPeriodsTest {
 
   @Test
   void requestsThatTheNextFaultMayHit_areNotChecked() {
-    assertThat(run(KILLED, planned(Fault.PAUSES, 30, 5)).startsOfRequests(KILLED))
+    assertThat(periods(KILLED, planned(Fault.PAUSES, 30, 5)))
         .containsExactly(seconds(110, 125), seconds(145, 170));
   }
 
   @Test
   void failoverThatOutlastsAnEarlierFault_countsAsThatFault() {
     List<Period> failedOver = List.of(seconds(102, 130));
-    assertThat(run(failedOver, KILLED, planned(Fault.PAUSES, 0, 5)).startsOfRequests(KILLED))
+    assertThat(run(failedOver, KILLED, planned(Fault.PAUSES, 0, 5)).periodsAfterReturn(KILLED))
         .containsExactly(seconds(130, 170));
   }
 
   @Test
   void failoverThatTheFaultItselfCauses_excusesNothing() {
     List<Period> failedOver = List.of(seconds(112, 130));
-    assertThat(run(failedOver, KILLED, planned(Fault.PAUSES, 0, 5)).startsOfRequests(KILLED))
+    assertThat(run(failedOver, KILLED, planned(Fault.PAUSES, 0, 5)).periodsAfterReturn(KILLED))
         .containsExactly(seconds(115, 170));
   }
 
   private static List<Period> periods(PlannedFault one, PlannedFault... others) {
-    return run(one, others).periods(one);
-  }
-
-  private static FaultPeriods run(PlannedFault one, PlannedFault... others) {
-    return run(List.of(), one, others);
+    return run(List.of(), one, others).periods(one);
   }
 
   private static FaultPeriods run(
