@@ -13,12 +13,10 @@ import dev.weir.node.failover.catchup.CatchUpProgress;
 import dev.weir.node.failover.catchup.ReadRepair;
 import dev.weir.node.failover.catchup.ReadRepair.Read;
 import dev.weir.node.failover.decision.JournalEntry;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -128,7 +126,7 @@ class CatchUpTest extends VirtualRegion {
     begin(this, 1, written).timeToReturn();
 
     var ranges = new TreeMap<Long, Long>();
-    repaired.forEach(read -> ranges.put(read.first(), read.last()));
+    repaired.forEach(read -> ranges.put(tokensOf(read).first(), tokensOf(read).last()));
     assertThat(written)
         .allMatch(each -> ranges.floorEntry(each.token()).getValue() >= each.token());
     assertThat(ranges.size()).isLessThan(MANY / 30);
@@ -145,11 +143,11 @@ class CatchUpTest extends VirtualRegion {
             key.isEmpty() ? JournalEntry.wholeTable(ORDERS) : new JournalEntry(ORDERS, key, 8)));
 
     assertThat(timeToReturn()).isLessThan(ofSeconds(5));
-    repaired.sort(Comparator.comparingLong(Read::first));
+    repaired.sort(Comparator.comparingLong(read -> tokensOf(read).first()));
     long next = Long.MIN_VALUE;
     for (Read read : repaired) {
-      assertThat(read.first()).isEqualTo(next);
-      next = read.last() + 1;
+      assertThat(tokensOf(read).first()).isEqualTo(next);
+      next = tokensOf(read).last() + 1;
     }
     assertThat(next).isEqualTo(Long.MIN_VALUE);
     assertThat(repaired).hasSize(256);
@@ -159,7 +157,7 @@ class CatchUpTest extends VirtualRegion {
   void deadReplica_holdsBackOnlyItsOwnPartitions() {
     database =
         read -> {
-          if (read.first() % 8 == 0) {
+          if (tokensOf(read).first() % 8 == 0) {
             throw new IllegalStateException("2 of 3 replicas");
           }
           return REPAIRED;
@@ -189,27 +187,12 @@ class CatchUpTest extends VirtualRegion {
   }
 
   @Test
-  void pages_shrinkAfterATimeout_andGrowWhileTheyAreSmall() {
-    database =
-        read ->
-            read.after().isEmpty() && read.rows() > 10
-                ? new ReadRepair.TimedOut("too large")
-                : new ReadRepair.Repaired(
-                    read.rows(),
-                    read.rows() * 10_000,
-                    Optional.of(ByteBuffer.allocate(1)).filter(_ -> repaired.size() < 5));
-    begin(this, 1, List.of(ORDER)).timeToReturn();
-
-    assertThat(repaired).extracting(Read::rows).containsExactly(6, 12, 24, 48, 48, 48);
-  }
-
-  @Test
   void rowThatIsTooLarge_namesItsTable_andSparesItsNeighbours() {
     schema = _ -> table(ofDays(10), 100);
     database =
         read ->
-            read.table().equals(CARD.table()) && read.first() <= 5 && read.last() >= 5
-                ? new ReadRepair.TimedOut("too large")
+            read.table().equals(CARD.table()) && read.range().hasToken(5)
+                ? new ReadRepair.Failed<>("too large")
                 : REPAIRED;
     var cards =
         IntStream.range(0, 10).mapToObj(token -> new JournalEntry(CARD.table(), KEY, token));
@@ -217,7 +200,7 @@ class CatchUpTest extends VirtualRegion {
 
     assertThat(stancesAfter(10)).containsOnly(BOTH);
     assertThat(repaired).hasSize(10);
-    assertThat(advice().cause()).contains("bank.cards (a read of one row keeps timing out)");
+    assertThat(advice().cause()).contains("bank.cards (too large, even for one row)");
   }
 
   @Test
@@ -243,7 +226,7 @@ class CatchUpTest extends VirtualRegion {
   @ValueSource(booleans = {true, false})
   void unreadableTable_isNamed_untilItIsReadableOrRepaired(boolean granted) {
     database =
-        read -> read.table().equals(ORDERS) ? REPAIRED : new ReadRepair.Impossible("no SELECT");
+        read -> read.table().equals(ORDERS) ? REPAIRED : new ReadRepair.Impossible<>("no SELECT");
     begin(this, 2, List.of(ORDER, CARD));
     assertThat(stancesAfter(40)).containsOnly(BOTH);
     assertThat(advice().cause()).contains("bank.cards (no SELECT)").doesNotContain(ORDERS);
@@ -347,7 +330,7 @@ class CatchUpTest extends VirtualRegion {
     schema = _ -> table(ofMinutes(10), 1_000_000_000);
     database =
         read -> {
-          if (read.first() % 8 != 0) {
+          if (tokensOf(read).first() % 8 != 0) {
             throw new IllegalStateException("2 of 3 replicas");
           }
           return REPAIRED;
@@ -379,7 +362,7 @@ class CatchUpTest extends VirtualRegion {
     begin(this, 1, orders(MANY)).stancesAfter(15);
 
     assertThat(advice().cause())
-        .contains("the database's own repair perhaps 16 min", "repair shop.orders,");
+        .contains("the database's own repair perhaps 30 min", "repair shop.orders,");
     assertThat(advice().command()).contains("--repaired");
   }
 }

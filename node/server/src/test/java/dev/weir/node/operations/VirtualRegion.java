@@ -4,7 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.node.failover.Clocks;
 import dev.weir.node.failover.catchup.CatchUp;
+import dev.weir.node.failover.catchup.Listing;
 import dev.weir.node.failover.catchup.ReadRepair;
+import dev.weir.node.failover.catchup.ReadRepair.Answered;
+import dev.weir.node.failover.catchup.ReadRepair.Read;
+import dev.weir.node.failover.catchup.ReadRepair.Repaired;
+import dev.weir.node.failover.catchup.ReadRepair.Result;
+import dev.weir.node.failover.catchup.RowRange.TokenRange;
 import dev.weir.node.failover.decision.InMemoryClaimTable;
 import dev.weir.node.failover.decision.InMemoryJournalTable;
 import dev.weir.node.failover.decision.JournalEntry;
@@ -21,7 +27,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
 import java.util.TreeMap;
@@ -38,7 +43,7 @@ class VirtualRegion {
 
   static final String KEY = "id bigint";
   static final int CONCURRENCY = 32;
-  static final ReadRepair.Result REPAIRED = new ReadRepair.Repaired(1, 0, Optional.empty());
+  static final Result<Repaired> REPAIRED = new Answered<>(new Repaired(1, 0));
 
   private static final Duration STEP = Duration.ofMillis(80);
   private static final int STEPS_PER_TICK = 6;
@@ -55,12 +60,12 @@ class VirtualRegion {
       };
 
   /** The reads that have repaired their rows. */
-  final List<ReadRepair.Read> repaired = new ArrayList<>();
+  final List<Read> repaired = new ArrayList<>();
 
   /** What the database says. An exception fails the call. */
   Function<String, ReadRepair.Description> schema = _ -> table(Duration.ofDays(10), 1_000_000_000);
 
-  Function<ReadRepair.Read, ReadRepair.Result> database = _ -> REPAIRED;
+  Function<Read, Result<Repaired>> database = _ -> REPAIRED;
   Orders orders = Orders.NONE;
   boolean down;
   boolean delayed;
@@ -73,7 +78,7 @@ class VirtualRegion {
   private long nanos;
 
   static ReadRepair.Description table(Duration grace, long rows) {
-    return new ReadRepair.Repairable(KEY, grace, rows, rows);
+    return new ReadRepair.Repairable(KEY, grace, rows, rows, 3);
   }
 
   private <T> CompletionStage<T> later(Supplier<T> call) {
@@ -111,10 +116,15 @@ class VirtualRegion {
     }
 
     @Override
-    public CompletionStage<Result> read(Read read) {
+    public CompletionStage<Result<Listing>> list(Read read) {
+      return later(() -> new Answered<>(new Listing(List.of(), List.of())));
+    }
+
+    @Override
+    public CompletionStage<Result<Repaired>> repair(Read read) {
       return later(() -> {
-        Result result = database.apply(read);
-        if (result instanceof Repaired) {
+        Result<Repaired> result = database.apply(read);
+        if (result instanceof Answered) {
           repaired.add(read);
         }
         return result;
@@ -182,6 +192,10 @@ class VirtualRegion {
 
   /** The first token of each read, in order. */
   List<Long> repairedTokens() {
-    return repaired.stream().map(ReadRepair.Read::first).sorted().toList();
+    return repaired.stream().map(read -> tokensOf(read).first()).sorted().toList();
+  }
+
+  static TokenRange tokensOf(Read read) {
+    return (TokenRange) read.range();
   }
 }

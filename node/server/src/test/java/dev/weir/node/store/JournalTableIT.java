@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 class JournalTableIT {
 
   private static CqlSessions sessions;
-  private static JournalTable table;
+  private static CqlJournalTable table;
 
   @BeforeAll
   static void open() {
@@ -107,6 +107,22 @@ class JournalTableIT {
 
     assertThat(await(table.notes(2))).isEmpty();
     assertThat(await(table.tableAfter(2, ""))).contains("shop.b");
+  }
+
+  @Test
+  void repairNoteWithoutACheck_isSkipped() {
+    await(
+        table
+            .database()
+            .query(
+                ("INSERT INTO \"%s\".outage_journal (region, holder, bucket, table_name,"
+                        + " partition_token) VALUES ('%s', 3, 16, 'repaired\t7\tshop.a\t', 256)")
+                    .formatted(table.keyspace(), table.region()),
+                List.of()));
+    var checked = new JournalNote.Repaired("shop.b", 7, 0, 256);
+    await(table.note(3, 5, checked));
+
+    assertThat(await(table.notes(3))).containsExactly(checked);
   }
 
   private static void add(long holder, long version, String name, long token) {

@@ -5,6 +5,7 @@ import dev.weir.chaos.sim.kernel.SeededRandom;
 import dev.weir.messages.Ticker;
 import dev.weir.node.failover.Clocks;
 import dev.weir.node.failover.catchup.CatchUp;
+import dev.weir.node.failover.catchup.Listing;
 import dev.weir.node.failover.catchup.ReadRepair;
 import dev.weir.node.failover.decision.JournalEntry;
 import dev.weir.node.failover.decision.JournalTable;
@@ -166,8 +167,13 @@ final class DecidingNode {
       }
 
       @Override
-      public CompletionStage<Result> read(Read read) {
-        return world.journal().call(() -> data.table.read(read), () -> hasDatabase, thread);
+      public CompletionStage<Result<Listing>> list(Read read) {
+        return world.journal().call(() -> data.table.list(read), () -> hasDatabase, thread);
+      }
+
+      @Override
+      public CompletionStage<Result<Repaired>> repair(Read read) {
+        return world.journal().call(() -> data.table.repair(read), () -> hasDatabase, thread);
       }
 
       @Override

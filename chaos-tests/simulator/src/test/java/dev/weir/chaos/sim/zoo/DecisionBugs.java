@@ -7,7 +7,6 @@ import static dev.weir.chaos.mutation.BytecodeChange.returns;
 import dev.weir.chaos.checker.Invariant;
 import dev.weir.chaos.mutation.ReplacementValue;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -17,6 +16,7 @@ final class DecisionBugs {
   private static final String DECISION = "dev.weir.node.failover.decision.";
   private static final String CATCH_UP = "dev.weir.node.failover.catchup.";
   private static final String SCAN = CATCH_UP + "JournalScan";
+  private static final String RANGE = CATCH_UP + "RangeRepair";
   private static final String CLAIMS = DECISION + "Claims";
   private static final String LOCK = DECISION + "RegionLock";
   private static final String STALE = Invariant.CQL_STALE.number();
@@ -46,13 +46,14 @@ final class DecisionBugs {
                 DECISION + "JournalTable$Page",
                 "last",
                 returns(ReplacementValue.of(Long.MAX_VALUE))),
-        PlantedBug.of("range-page-skipped", "A range's first page passes for all.", STALE)
-            .in(
-                CATCH_UP + "ReadRepair$Repaired",
-                "next",
-                returns(ReplacementValue.made(Optional.class, "empty"))),
+        PlantedBug.of("cut-range-skipped", "A range that needs a cut is dropped.", STALE)
+            .in(RANGE, "cut", returns(ReplacementValue.none())),
+        PlantedBug.of("wide-token-skipped", "A token's partitions are dropped.", STALE)
+            .in(RANGE, "onPartitionsListed", returns(ReplacementValue.none())),
+        PlantedBug.of("repair-not-checked", "A read at ALL counts without a comparison.", STALE)
+            .in(RANGE, "onRepaired", callGives("Set.isEmpty", ReplacementValue.of(true))),
         PlantedBug.of("timeout-counts-as-repair", "A read that times out is dropped.", STALE)
-            .in(CATCH_UP + "SegmentRepair", "onTimedOut", returns(ReplacementValue.none())),
+            .in(RANGE, "onFailed", returns(ReplacementValue.none())),
         PlantedBug.of("failed-read-forgotten", "A read that fails is never repeated.", "I12")
             .in(CATCH_UP + "CallQueue", "setAside", returns(ReplacementValue.none())),
         PlantedBug.of("old-key-trusted", "A recreated table's old tokens are read.", STALE)

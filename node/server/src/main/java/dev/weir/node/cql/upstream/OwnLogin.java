@@ -1,6 +1,7 @@
 package dev.weir.node.cql.upstream;
 
 import com.datastax.oss.protocol.internal.Message;
+import com.datastax.oss.protocol.internal.ProtocolConstants;
 import com.datastax.oss.protocol.internal.ProtocolConstants.BatchType;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ResultKind;
@@ -40,10 +41,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs Weir's own statements in other regions, with its own login, at LOCAL_QUORUM. A statement has
- * to name its keyspace. It fails with NOT_CONNECTED if it surely has not run, and else with
- * CONNECTION_LOST or UNAVAILABLE. Thread-safe.
+ * to name its keyspace. It fails with NOT_CONNECTED if it surely has not run, with
+ * DEADLINE_EXCEEDED if a replica has not finished a read, and else with CONNECTION_LOST or
+ * UNAVAILABLE. Thread-safe.
  */
 final class OwnLogin {
+
+  private static final Set<Integer> UNFINISHED_READS =
+      Set.of(ProtocolConstants.ErrorCode.READ_TIMEOUT, ProtocolConstants.ErrorCode.READ_FAILURE);
 
   private final Supplier<Optional<ByteBuffer>> token;
   private final DatabasePools local;
@@ -195,7 +200,11 @@ final class OwnLogin {
             .received()
             .orElseThrow(() -> WeirException.of(Objects.requireNonNull(failure)));
     if (answer.errorCode() != Frame.NONE) {
-      throw new WeirException(ErrorCode.UNAVAILABLE, answer.errorText());
+      throw new WeirException(
+          UNFINISHED_READS.contains(answer.errorCode())
+              ? ErrorCode.DEADLINE_EXCEEDED
+              : ErrorCode.UNAVAILABLE,
+          answer.errorText());
     }
     return answer;
   }

@@ -29,6 +29,13 @@ final class CallQueue {
   /** The limit rises by this part of its maximum with each tick, and never falls below it. */
   private static final int STEPS = 8;
 
+  /**
+   * A call that keeps no database thread waiting for another region. As many of these may run as of
+   * the other calls, and beside them.
+   */
+  @FunctionalInterface
+  interface LightCall<T> extends Supplier<CompletionStage<T>> {}
+
   /** The calls of one piece of work. */
   final class Group {
     private int active;
@@ -72,7 +79,12 @@ final class CallQueue {
     }
   }
 
-  private record Call<T>(Group group, Supplier<CompletionStage<T>> start, Consumer<T> then) {}
+  private record Call<T>(Group group, Supplier<CompletionStage<T>> start, Consumer<T> then) {
+
+    boolean isLight() {
+      return start instanceof LightCall;
+    }
+  }
 
   private final int maxRunning;
   private final Executor thread;
@@ -81,11 +93,15 @@ final class CallQueue {
   private final Deque<Call<?>> aside = new ArrayDeque<>();
   private int limit;
   private int running;
+  private int runningLight;
 
   /** How many of the calls aside may run again now. */
   private int retries;
 
-  /** The failures since the latest success or tick. A dead database gets few calls in each tick. */
+  /**
+   * The failures since the latest tick, or success of a call that is not light. A dead database
+   * gets few calls in each tick.
+   */
   private int failures;
 
   private String problem = "";
@@ -113,7 +129,19 @@ final class CallQueue {
 
   /** Whether a further call would start at once. */
   boolean hasRoom() {
-    return ready.isEmpty() && running < limit && takesNewCalls();
+    return ready.isEmpty() && runningLight < limit && takesNewCalls();
+  }
+
+  private boolean hasPermitFor(Call<?> call) {
+    return (call.isLight() ? runningLight : running) < limit;
+  }
+
+  private void countRunning(Call<?> call, int change) {
+    if (call.isLight()) {
+      runningLight += change;
+    } else {
+      running += change;
+    }
   }
 
   private boolean takesNewCalls() {
@@ -122,13 +150,16 @@ final class CallQueue {
 
   /** Starts calls up to the limit. */
   void advance() {
-    while (running < limit) {
+    while (true) {
       if (retries > 0 && !aside.isEmpty()) {
+        if (!hasPermitFor(aside.getFirst())) {
+          return;
+        }
         retries--;
         repeating++;
         aside.getFirst().group.active++;
         start(aside.removeFirst(), true);
-      } else if (ready.isEmpty() || !takesNewCalls()) {
+      } else if (ready.isEmpty() || !takesNewCalls() || !hasPermitFor(ready.getFirst())) {
         return;
       } else if (ready.getFirst().group.cancelled) {
         ready.removeFirst();
@@ -139,13 +170,13 @@ final class CallQueue {
   }
 
   private <T> void start(Call<T> call, boolean repeated) {
-    running++;
+    countRunning(call, 1);
     var _ =
         CompletableFuture.completedFuture(call.start)
             .thenCompose(Supplier::get)
             .handleAsync(
                 (answer, failure) -> {
-                  running--;
+                  countRunning(call, -1);
                   repeating -= repeated ? 1 : 0;
                   if (!call.group.cancelled) {
                     end(call, repeated, answer, failure);
@@ -168,7 +199,7 @@ final class CallQueue {
       setAside(call, String.valueOf(cause.getMessage()));
       return;
     }
-    failures = 0;
+    failures = call.isLight() ? failures : 0;
     retries += repeated ? 2 : 0;
     call.group.active--;
     call.then.accept(answer);

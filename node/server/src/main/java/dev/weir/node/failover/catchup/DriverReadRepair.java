@@ -4,6 +4,9 @@ import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlIdentifier;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DriverTimeoutException;
+import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
+import com.datastax.oss.driver.api.core.config.DriverExecutionProfile;
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.metadata.schema.TableMetadata;
 import com.datastax.oss.driver.api.core.servererrors.QueryValidationException;
@@ -12,31 +15,33 @@ import com.datastax.oss.driver.api.core.servererrors.ReadTimeoutException;
 import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.failover.catchup.RangeStatements.Select;
 import dev.weir.node.failover.decision.RemoteDatabase;
 import dev.weir.node.store.driver.DatabaseTopology;
 import dev.weir.node.store.driver.KeyColumns;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Repairs partitions by reading them at {@code ALL}, with Weir's own login. Cassandra and ScyllaDB
  * repair the replicas before they answer.
  *
  * <p>{@code EACH_QUORUM} would not do, because Cassandra may count a repair in the wrong data
- * centre. The read names all columns, because Cassandra repairs only the selected ones, and a
- * coordinator with an older schema would expand {@code *} to fewer.
- *
- * @param local empty until the node has reached its database
+ * centre.
  */
-public record DriverReadRepair(
-    Supplier<Optional<DatabaseTopology>> local, RemoteDatabase remote, BooleanSupplier isScylla)
-    implements ReadRepair {
+public final class DriverReadRepair implements ReadRepair {
 
   /** Above the databases' own timeout for a range of tokens. */
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
@@ -47,7 +52,26 @@ public record DriverReadRepair(
   /** The assumed size of a table whose sample fails, as it can among many tombstones. */
   private static final long LARGE = 1_000_000_000;
 
+  /** How a read of the failover region ends if it is too large. */
+  private static final Set<ErrorCode> UNFINISHED =
+      Set.of(ErrorCode.DEADLINE_EXCEEDED, ErrorCode.CONNECTION_LOST);
+
   private static final CqlIdentifier READ_REPAIR = CqlIdentifier.fromInternal("read_repair");
+
+  private final Supplier<Optional<DatabaseTopology>> local;
+  private final RemoteDatabase remote;
+  private final BooleanSupplier isScylla;
+
+  /** Only a profile can turn paging off, because a statement's own 0 means the default size. */
+  private volatile @Nullable DriverExecutionProfile unpaged;
+
+  /** {@code local} is empty until the node has reached its database. */
+  public DriverReadRepair(
+      Supplier<Optional<DatabaseTopology>> local, RemoteDatabase remote, BooleanSupplier isScylla) {
+    this.local = local;
+    this.remote = remote;
+    this.isScylla = isScylla;
+  }
 
   @Override
   public CompletionStage<Description> describe(String name) {
@@ -74,6 +98,10 @@ public record DriverReadRepair(
     if (!theirs.isSameAs(table)) {
       throw unavailable("this node does not know the latest schema of %s yet".formatted(name));
     }
+    int replicas = localReplicasOf(table);
+    if (replicas == 0) {
+      return CompletableFuture.completedFuture(new Dropped());
+    }
     if ("NONE".equals(table.getOptions().get(READ_REPAIR))) {
       return CompletableFuture.completedFuture(
           new Unrepairable("its read_repair is NONE", theirs.grace()));
@@ -86,62 +114,86 @@ public record DriverReadRepair(
     }
     String key = KeyColumns.describe(table.getPartitionKey());
     return remote
-        .query(
-            "SELECT %s FROM %s LIMIT %d".formatted(token(table), from(table), SAMPLE_ROWS),
-            List.of())
+        .query(new RangeStatements(table).sample(SAMPLE_ROWS), List.of())
         .handle((rows, failure) -> {
           if (failure != null) {
-            return new Repairable(key, theirs.grace(), LARGE, LARGE);
+            return new Repairable(key, theirs.grace(), LARGE, LARGE, replicas);
           }
           List<Long> tokens =
               rows.stream().map(row -> row.getFirst().duplicate().getLong()).toList();
           double part = tokens.size() < SAMPLE_ROWS ? 1 : Segment.partUpTo(tokens.getLast());
           long partitions = tokens.stream().distinct().count();
           return new Repairable(
-              key, theirs.grace(), (long) (tokens.size() / part), (long) (partitions / part));
+              key,
+              theirs.grace(),
+              (long) (tokens.size() / part),
+              (long) (partitions / part),
+              replicas);
         });
   }
 
+  /** The local error counts first, because it says more. */
   @Override
-  public CompletionStage<Result> read(Read read) {
-    TableMetadata table = tableOf(read.table());
-    String columns =
-        table.getColumns().keySet().stream()
-            .map(column -> column.asCql(false))
-            .collect(Collectors.joining(", "));
-    String scan = "SELECT %s FROM %s WHERE %s".formatted(columns, from(table), token(table));
-    SimpleStatement select =
-        read.first() == read.last()
-            ? SimpleStatement.newInstance(scan + " = ?", read.first())
-            : SimpleStatement.newInstance(
-                "%s >= ? AND %s <= ?".formatted(scan, token(table)), read.first(), read.last());
-    return session()
-        .executeAsync(
-            select
-                .setConsistencyLevel(ConsistencyLevel.ALL)
-                .setPageSize(read.rows())
-                .setPagingState(read.after().orElse(null))
-                .setTimeout(TIMEOUT))
-        .<Result>thenApply(page ->
-            new Repaired(
-                page.remaining(),
-                page.getExecutionInfo().getResponseSizeInBytes(),
-                Optional.ofNullable(page.getExecutionInfo().getPagingState())))
+  public CompletionStage<Result<Listing>> list(Read read) {
+    Select select = statementsOf(read.table()).list(read.range()).limit(read.limit());
+    CompletionStage<AsyncResultSet> here = execute(select, ConsistencyLevel.LOCAL_QUORUM);
+    CompletionStage<List<List<ByteBuffer>>> there = remote.query(select.cql(), select.values());
+    return resultOf(
+        here.thenCompose(ours ->
+            there.thenApply(theirs ->
+                new Listing(
+                    cellsOf(ours).map(select::rowOf).toList(),
+                    theirs.stream().map(select::rowOf).toList()))));
+  }
+
+  private static Stream<List<ByteBuffer>> cellsOf(AsyncResultSet answer) {
+    return StreamSupport.stream(answer.currentPage().spliterator(), false)
+        .map(row -> IntStream.range(0, row.size()).mapToObj(row::getBytesUnsafe).toList());
+  }
+
+  @Override
+  public CompletionStage<Result<Repaired>> repair(Read read) {
+    Select select = statementsOf(read.table()).repair(read.range());
+    // If one replica fills a LIMIT with deleted rows, ScyllaDB asks again for each further row.
+    return resultOf(
+        execute(isScylla.getAsBoolean() ? select : select.limit(read.limit()), ConsistencyLevel.ALL)
+            .thenApply(answer ->
+                new Repaired(
+                    answer.remaining(), answer.getExecutionInfo().getResponseSizeInBytes())));
+  }
+
+  private CompletionStage<AsyncResultSet> execute(Select select, ConsistencyLevel level) {
+    CqlSession session = session();
+    if (unpaged == null) {
+      DriverExecutionProfile usual = session.getContext().getConfig().getDefaultProfile();
+      unpaged = usual.withInt(DefaultDriverOption.REQUEST_PAGE_SIZE, 0);
+    }
+    return session.executeAsync(
+        SimpleStatement.newInstance(select.cql(), select.values().toArray())
+            .setExecutionProfile(unpaged)
+            .setConsistencyLevel(level)
+            .setTimeout(TIMEOUT));
+  }
+
+  private static <T> CompletionStage<Result<T>> resultOf(CompletionStage<T> read) {
+    return read.<Result<T>>thenApply(Answered::new)
         .exceptionallyCompose(failure ->
-            resultOf(failure)
+            DriverReadRepair.<T>resultOf(failure)
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> CompletableFuture.failedFuture(failure)));
   }
 
-  private static Optional<Result> resultOf(Throwable failure) {
+  /** Empty if the same read may succeed later. */
+  private static <T> Optional<Result<T>> resultOf(Throwable failure) {
     return switch (failure.getCause()) {
-      case UnauthorizedException _ -> Optional.of(new Impossible("Weir's login lacks SELECT"));
+      case UnauthorizedException _ -> Optional.of(new Impossible<>("Weir's login lacks SELECT"));
       case QueryValidationException rejected ->
-          Optional.of(new Impossible("the database says: " + rejected.getMessage()));
-      case ReadFailureException _ ->
-          Optional.of(new Impossible("a replica fails to read a partition"));
+          Optional.of(new Impossible<>("the database says: " + rejected.getMessage()));
+      case ReadFailureException _ -> Optional.of(new Failed<>("a replica fails to read"));
       case ReadTimeoutException _, DriverTimeoutException _ ->
-          Optional.of(new TimedOut("a replica is slow, or a page is too large"));
+          Optional.of(new Failed<>("a read times out"));
+      case WeirException there when UNFINISHED.contains(there.code()) ->
+          Optional.of(new Failed<>("a read in the failover region does not finish"));
       case null, default -> Optional.empty();
     };
   }
@@ -171,14 +223,18 @@ public record DriverReadRepair(
         .orElseThrow(() -> unavailable("this node does not know %s yet".formatted(name)));
   }
 
-  private static String from(TableMetadata table) {
-    return table.getKeyspace().asCql(false) + "." + table.getName().asCql(false);
+  private RangeStatements statementsOf(String name) {
+    return new RangeStatements(tableOf(name));
   }
 
-  private static String token(TableMetadata table) {
-    return table.getPartitionKey().stream()
-        .map(column -> column.getName().asCql(false))
-        .collect(Collectors.joining(", ", "token(", ")"));
+  /** Cassandra writes {@code 3/1} for three replicas, of which one is transient. */
+  private int localReplicasOf(TableMetadata table) {
+    String datacenter = local.get().orElseThrow().connection().localDatacenter();
+    Map<String, String> replication =
+        session().getMetadata().getKeyspace(table.getKeyspace()).orElseThrow().getReplication();
+    String replicas =
+        replication.getOrDefault(datacenter, replication.getOrDefault("replication_factor", "0"));
+    return Integer.parseInt(replicas.replaceFirst("/.*", ""));
   }
 
   private static WeirException unavailable(String reason) {

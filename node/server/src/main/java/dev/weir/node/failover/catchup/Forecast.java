@@ -47,7 +47,7 @@ record Forecast(Survey survey, double inOpenSegments, Duration elapsed) {
             .filter(_ -> listed && !ended && rate > 0)
             .map(_ -> Duration.ofSeconds((long) Math.ceil(left / rate)));
 
-    double rows = sum(table -> !table.isRepaired(), JournaledTable::rows);
+    double rows = sum(table -> !table.isRepaired(), JournaledTable::storedRows);
     Duration ownRepair =
         REPAIR_OVERHEAD.plusSeconds(
             (long) (rows / REPAIR_ROWS_PER_SECOND / Math.max(1, databaseNodes)));

@@ -167,8 +167,9 @@ final class JournaledTable {
     return first.isEmpty() ? repairedPartitions() : partitions() * slicesAtFirst / Segment.SLICES;
   }
 
-  long rows() {
-    return first.map(Repairable::rows).orElse(0L);
+  /** Estimates the rows on all local replicas together. */
+  long storedRows() {
+    return first.map(description -> description.rows() * description.replicas()).orElse(0L);
   }
 
   /** Returns the segments that are left, each with about {@code size} partitions or more. */

@@ -1,8 +1,6 @@
 package dev.weir.node.failover.catchup;
 
-import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -14,7 +12,7 @@ public interface ReadRepair {
   /** What the failover region knows about a table. */
   sealed interface Description {}
 
-  /** The table is gone, and its writes with it. */
+  /** The table is gone, and its writes with it, or has no replica in the local data centre. */
   record Dropped() implements Description {}
 
   /**
@@ -23,40 +21,40 @@ public interface ReadRepair {
    * @param key its partition key, such as {@code id bigint}
    * @param grace how long the database keeps its tombstones
    * @param rows an estimate, as are {@code partitions}
+   * @param replicas how many the local data centre has of each row
    */
-  record Repairable(String key, Duration grace, long rows, long partitions)
+  record Repairable(String key, Duration grace, long rows, long partitions, int replicas)
       implements Description {}
 
   /** A table whose schema keeps reads from repairing it. */
   record Unrepairable(String reason, Duration grace) implements Description {}
 
-  /**
-   * One page of the rows between two tokens, which are included.
-   *
-   * @param after the paging state of the previous page
-   */
-  record Read(String table, long first, long last, int rows, Optional<ByteBuffer> after) {}
+  /** Reads at most {@code limit} rows of a range, without pages. */
+  record Read(String table, RowRange range, int limit) {}
 
-  /** What a {@link Read} has shown. */
-  sealed interface Result {}
+  /** How a read has ended. */
+  sealed interface Result<T> {}
 
-  /**
-   * All replicas have the page's data.
-   *
-   * @param next the paging state; empty after the last page
-   */
-  record Repaired(int rows, int bytes, Optional<ByteBuffer> next) implements Result {}
+  /** The database has answered. */
+  record Answered<T>(T answer) implements Result<T> {}
 
-  /** A replica is slow, or the page's repair exceeds the largest mutation. */
-  record TimedOut(String reason) implements Result {}
+  /** A read of fewer rows may succeed, as when a repair exceeds the largest mutation. */
+  record Failed<T>(String reason) implements Result<T> {}
 
   /** Reads cannot repair this table until an operator acts. */
-  record Impossible(String reason) implements Result {}
+  record Impossible<T>(String reason) implements Result<T> {}
+
+  /** The size of the answer from all replicas. */
+  record Repaired(int rows, int bytes) {}
 
   /** Fails while the local schema lags behind, because a read would skip the newer columns. */
   CompletionStage<Description> describe(String table);
 
-  CompletionStage<Result> read(Read read);
+  /** Asks a quorum of each region, which repairs neither from the other. */
+  CompletionStage<Result<Listing>> list(Read read);
+
+  /** Reads from all replicas. A database that bounds its answers may exceed the limit. */
+  CompletionStage<Result<Repaired>> repair(Read read);
 
   /** The number of database nodes in the local data centre. */
   int databaseNodes();

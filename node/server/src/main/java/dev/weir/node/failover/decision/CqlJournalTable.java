@@ -45,6 +45,8 @@ public record CqlJournalTable(
   /** The most entries that one read takes from each bucket. */
   private static final int BUCKET_PAGE = 64;
 
+  private static final String CHECKED = "checked";
+
   private static final String ENTRIES = buckets(0, JournalEntry.BUCKETS);
 
   private static String buckets(int from, int to) {
@@ -80,7 +82,7 @@ public record CqlJournalTable(
                       version);
               case JournalNote.Repaired(String table, int outage, int from, int to) -> {
                 long slices = (long) from << Integer.SIZE | to;
-                yield row(holder, NOTES, text("repaired", outage, table, ""), slices, version);
+                yield row(holder, NOTES, text("repaired", outage, table, CHECKED), slices, version);
               }
               case JournalNote.Expired(String table, long at) ->
                   row(holder, NOTES, text("expired", at, table, ""), 0, version);
@@ -122,7 +124,7 @@ public record CqlJournalTable(
         .thenApply(rows -> rows.stream().flatMap(CqlJournalTable::parse).toList());
   }
 
-  /** Skips the notes of a newer release. */
+  /** Skips the notes of a newer release, and a repair that has not compared the regions. */
   private static Stream<JournalNote> parse(List<ByteBuffer> row) {
     String[] fields = Cells.text(row.getFirst()).split("\t", 4);
     long number = Cells.number(row.getLast());
@@ -132,12 +134,14 @@ public record CqlJournalTable(
               new JournalNote.Written(
                   fields[2], Long.parseLong(fields[1]), fields[3], Instant.ofEpochMilli(number)));
       case "repaired" ->
-          Stream.of(
-              new JournalNote.Repaired(
-                  fields[2],
-                  Integer.parseInt(fields[1]),
-                  (int) (number >> Integer.SIZE),
-                  (int) number));
+          !fields[3].equals(CHECKED)
+              ? Stream.empty()
+              : Stream.of(
+                  new JournalNote.Repaired(
+                      fields[2],
+                      Integer.parseInt(fields[1]),
+                      (int) (number >> Integer.SIZE),
+                      (int) number));
       case "expired" -> Stream.of(new JournalNote.Expired(fields[2], Long.parseLong(fields[1])));
       default -> Stream.empty();
     };

@@ -17,7 +17,7 @@ public sealed interface JournalNote {
   record Written(String table, long version, String key, Instant since) implements JournalNote {}
 
   /**
-   * A part of a table's ring has been read at {@code ALL} since the outage got its number.
+   * A part of a table's ring has been repaired and checked since the outage got its number.
    *
    * @param from the first of the ring's 256 equal slices
    * @param to the slice after the last

@@ -1,0 +1,157 @@
+package dev.weir.drivers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.datastax.oss.driver.api.core.ConsistencyLevel;
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.cql.ResultSet;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import dev.weir.chaos.cluster.RegionPlan;
+import dev.weir.chaos.cluster.TestPlans;
+import dev.weir.chaos.workload.cql.CqlApplication;
+import dev.weir.node.TestAddresses;
+import dev.weir.node.TestScale;
+import dev.weir.node.TestSeeds;
+import dev.weir.topology.Region;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** After an outage without hints, the database that returns equals the one that stayed. */
+@Tag("failover")
+@Isolated("needs the processors")
+class WayBackIT {
+
+  private static final int REPLICAS = Integer.getInteger("weir.test.replicas", 1);
+
+  /** Consecutive seeds write their partitions in the same outage. */
+  private static final int SEEDS = Integer.getInteger("weir.test.seeds", TestScale.pick(2, 30));
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private static Path directory;
+
+  @AutoClose private static FailoverRegions regions;
+
+  @BeforeAll
+  static void start() {
+    regions = new FailoverRegions(List.of(plan("eu", 0), plan("us", 1)), "auto", directory);
+  }
+
+  private static RegionPlan plan(String name, int number) {
+    return new RegionPlan(
+        new Region(name),
+        number,
+        Stream.generate(TestAddresses::host).limit(REPLICAS).toList(),
+        Optional.empty(),
+        List.of(TestPlans.nodeWithEndpoint(name + "-1")),
+        Map.of());
+  }
+
+  @Test
+  void randomShapes_comeHomeWhole(TestInfo test) {
+    long first = TestSeeds.of(test);
+    List<RandomShapes> seeds =
+        LongStream.range(first, first + SEEDS).mapToObj(RandomShapes::new).toList();
+    try (CqlApplication weir = regions.connect(regions.eu);
+        CqlApplication us = FailoverRegions.connectDirectly(regions.us)) {
+      create(us.session());
+      write(us.session(), seeds, shapes -> shapes.before, ConsistencyLevel.ALL);
+      Set<String> old = contents(us.session());
+      regions.cluster.faults().killDatabase(regions.eu);
+      regions.awaitMode("away");
+      write(weir.session(), seeds, shapes -> shapes.during, ConsistencyLevel.LOCAL_QUORUM);
+      await().until(() -> !hasShortLivedRows(us.session()));
+      Set<String> expected = contents(us.session());
+      assertThat(onlyIn(old, expected)).as("rows that the outage removed").isNotEmpty();
+
+      regions.cluster.startDatabase(regions.eu);
+      regions.awaitMode("home");
+
+      for (RegionPlan region : List.of(regions.eu, regions.us)) {
+        try (CqlApplication direct = FailoverRegions.connectDirectly(region)) {
+          Set<String> found = contents(direct.session());
+          assertThat(onlyIn(expected, found)).as("missing in %s", region.region()).isEmpty();
+          assertThat(onlyIn(found, expected)).as("left in %s", region.region()).isEmpty();
+        }
+      }
+      System.out.printf("%d seeds, %,d rows%n", SEEDS, expected.size());
+    }
+  }
+
+  private static void create(CqlSession session) {
+    String keyspace =
+        "CREATE KEYSPACE shapes WITH replication = {'class': 'NetworkTopologyStrategy', 'eu': %d, 'us': %d}"
+            .formatted(REPLICAS, REPLICAS);
+    Stream.concat(Stream.of(keyspace), RandomShapes.TABLES.stream())
+        .forEach(statement -> execute(session, statement, ConsistencyLevel.ALL));
+    await()
+        .atMost(FailoverRegions.LIMIT)
+        .ignoreExceptions()
+        .until(() ->
+            execute(session, "SELECT p FROM shapes.counts", ConsistencyLevel.ALL).all().isEmpty());
+  }
+
+  private static void write(
+      CqlSession session,
+      List<RandomShapes> seeds,
+      Function<RandomShapes, List<List<String>>> phase,
+      ConsistencyLevel level) {
+    seeds.stream().flatMap(shapes -> phase.apply(shapes).stream()).toList().parallelStream()
+        .forEach(partition -> partition.forEach(statement -> execute(session, statement, level)));
+  }
+
+  private static boolean hasShortLivedRows(CqlSession session) {
+    return Stream.of("rows", "grid")
+        .flatMap(table -> scan(session, "TTL(v)", table).all().stream())
+        .anyMatch(row -> !row.isNull(0) && row.getInt(0) <= RandomShapes.SHORT_TTL_SECONDS);
+  }
+
+  /** Reads one region's replicas alone. A remaining time to live shows only as present. */
+  private static Set<String> contents(CqlSession session) {
+    String cells = "v, t, s, l, m, f, WRITETIME(v), WRITETIME(s), TTL(v)";
+    return Stream.of(
+            scan(session, "p, a, " + cells, "rows"),
+            scan(session, "p, q, a, b, " + cells, "grid"),
+            scan(session, "p, a, n", "counts"))
+        .flatMap(rows -> rows.all().stream())
+        .map(row -> row.getFormattedContents().replaceFirst(":\\d{5}]$", ":some]"))
+        .collect(Collectors.toSet());
+  }
+
+  private static ResultSet scan(CqlSession session, String columns, String table) {
+    return execute(
+        session,
+        "SELECT %s FROM shapes.%s".formatted(columns, table),
+        ConsistencyLevel.LOCAL_QUORUM);
+  }
+
+  private static ResultSet execute(CqlSession session, String cql, ConsistencyLevel level) {
+    return session.execute(
+        SimpleStatement.newInstance(cql).setConsistencyLevel(level).setTimeout(TIMEOUT));
+  }
+
+  private static List<String> onlyIn(Set<String> rows, Set<String> others) {
+    Set<String> only = new HashSet<>(rows);
+    only.removeAll(others);
+    return only.stream().sorted().toList();
+  }
+}
