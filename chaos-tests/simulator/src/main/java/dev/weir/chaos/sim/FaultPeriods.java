@@ -179,9 +179,7 @@ final class FaultPeriods {
   /** The parts of {@link #periods} in which no earlier fault still keeps a node failed over. */
   List<Period> periodsAfterReturn(PlannedFault planned) {
     return withoutOthers(
-        periods(planned),
-        planned,
-        other -> new Period(other.fromNanos(), returnedAfter(other.toNanos())));
+        periods(planned), planned, other -> new Period(other.fromNanos(), returnedAfter(other)));
   }
 
   /** Removes one period for each other fault, which follows from the time of that fault. */
@@ -197,12 +195,12 @@ final class FaultPeriods {
     return left;
   }
 
-  /** When the nodes that were failed over at this time had returned. Relapses prolong that. */
-  private long returnedAfter(long nanos) {
+  /** When the nodes that failed over during a fault had returned. Relapses prolong that. */
+  private long returnedAfter(Period fault) {
     return failedOver.stream()
-        .filter(period -> period.fromNanos() <= nanos)
+        .filter(period -> fault.contains(period.fromNanos()))
         .mapToLong(Period::toNanos)
-        .reduce(nanos, Math::max);
+        .reduce(fault.toNanos(), Math::max);
   }
 
   /** Removes the times in which the matching faults had effects. */

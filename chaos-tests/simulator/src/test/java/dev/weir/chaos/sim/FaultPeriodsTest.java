@@ -56,6 +56,8 @@ class FaultPeriodsTest {
     List<Period> failedOver = List.of(seconds(112, 130));
     assertThat(run(failedOver, KILLED, planned(Fault.PAUSES, 0, 5)).periodsAfterReturn(KILLED))
         .containsExactly(seconds(115, 170));
+    assertThat(run(failedOver, KILLED, planned(Fault.PAUSES, 13, 1)).periodsAfterReturn(KILLED))
+        .containsExactly(seconds(124, 170));
   }
 
   private static List<Period> periods(PlannedFault one, PlannedFault... others) {
