@@ -20,11 +20,12 @@ final class RandomShapes {
 
   static final List<String> TABLES =
       List.of(
-          "CREATE TABLE shapes.rows (p bigint, a int, %s, PRIMARY KEY (p, a))".formatted(COLUMNS),
-          ("CREATE TABLE shapes.grid (p bigint, q text, a int, b text, %s,"
+          "CREATE TABLE weir_test_shapes.rows (p bigint, a int, %s, PRIMARY KEY (p, a))"
+              .formatted(COLUMNS),
+          ("CREATE TABLE weir_test_shapes.grid (p bigint, q text, a int, b text, %s,"
                   + " PRIMARY KEY ((p, q), a, b)) WITH CLUSTERING ORDER BY (a DESC, b ASC)")
               .formatted(COLUMNS),
-          "CREATE TABLE shapes.counts (p bigint, a int, n counter, PRIMARY KEY (p, a))"
+          "CREATE TABLE weir_test_shapes.counts (p bigint, a int, n counter, PRIMARY KEY (p, a))"
               + " WITH CLUSTERING ORDER BY (a DESC)");
 
   /** Rows with this time to live have expired before the regions are compared. */
@@ -100,7 +101,7 @@ final class RandomShapes {
         case 8 -> update("v = 3", "USING TTL " + anyOf("99999", "" + SHORT_TTL_SECONDS), false);
         case 9 ->
             Stream.of(
-                "UPDATE shapes.%s SET s = %s WHERE %s"
+                "UPDATE weir_test_shapes.%s SET s = %s WHERE %s"
                     .formatted(table, anyOf("1", "2", "null"), key));
         case 10 -> Stream.of(insert());
         default ->
@@ -117,14 +118,16 @@ final class RandomShapes {
       int parity = random.nextInt(2);
       List<String> all = rowsBetween(parity, valuesOfA).toList();
       return Stream.concat(
-          all.stream().map(where -> "UPDATE shapes.%s SET v = 4 WHERE %s".formatted(table, where)),
+          all.stream()
+              .map(
+                  where -> "UPDATE weir_test_shapes.%s SET v = 4 WHERE %s".formatted(table, where)),
           rowsBetween(parity + 2 * random.nextInt(3), valuesOfA - 2 * random.nextInt(6))
               .map(where -> delete("", where)));
     }
 
     private String insert() {
       String values = key.replaceAll("[pq] = ", "").replace(" AND", ",");
-      return "INSERT INTO shapes.%s (%s) VALUES (%s, %d%s)"
+      return "INSERT INTO weir_test_shapes.%s (%s) VALUES (%s, %d%s)"
           .formatted(
               table,
               isGrid ? "p, q, a, b" : "p, a",
@@ -136,11 +139,12 @@ final class RandomShapes {
     private Stream<String> update(String assignment, String using, boolean whole) {
       return rows(whole)
           .map(where ->
-              "UPDATE shapes.%s %s SET %s WHERE %s".formatted(table, using, assignment, where));
+              "UPDATE weir_test_shapes.%s %s SET %s WHERE %s"
+                  .formatted(table, using, assignment, where));
     }
 
     private String delete(String column, String where) {
-      return "DELETE %s FROM shapes.%s WHERE %s".formatted(column, table, where);
+      return "DELETE %s FROM weir_test_shapes.%s WHERE %s".formatted(column, table, where);
     }
 
     private String anyRange() {

@@ -7,26 +7,18 @@ import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.ResultSet;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
-import dev.weir.chaos.cluster.RegionPlan;
-import dev.weir.chaos.cluster.TestPlans;
 import dev.weir.chaos.workload.cql.CqlApplication;
-import dev.weir.node.TestAddresses;
 import dev.weir.node.TestScale;
 import dev.weir.node.TestSeeds;
-import dev.weir.topology.Region;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
@@ -39,58 +31,38 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated("needs the processors")
 class WayBackIT {
 
-  private static final int REPLICAS = Integer.getInteger("weir.test.replicas", 1);
-
   /** Consecutive seeds write their partitions in the same outage. */
-  private static final int SEEDS = Integer.getInteger("weir.test.seeds", TestScale.pick(2, 30));
+  private static final int SEEDS = Integer.getInteger("weir.outage.seeds", TestScale.pick(2, 30));
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-  private static Path directory;
-
-  @AutoClose private static FailoverRegions regions;
-
-  @BeforeAll
-  static void start() {
-    regions = new FailoverRegions(List.of(plan("eu", 0), plan("us", 1)), "auto", directory);
-  }
-
-  private static RegionPlan plan(String name, int number) {
-    return new RegionPlan(
-        new Region(name),
-        number,
-        Stream.generate(TestAddresses::host).limit(REPLICAS).toList(),
-        Optional.empty(),
-        List.of(TestPlans.nodeWithEndpoint(name + "-1")),
-        Map.of());
-  }
+  private Path directory;
 
   @Test
-  void randomShapes_comeHomeWhole(TestInfo test) {
+  void randomShapes_comeHomeWhole(TestInfo test) throws Exception {
     long first = TestSeeds.of(test);
     List<RandomShapes> seeds =
         LongStream.range(first, first + SEEDS).mapToObj(RandomShapes::new).toList();
-    try (CqlApplication weir = regions.connect(regions.eu);
-        CqlApplication us = FailoverRegions.connectDirectly(regions.us)) {
+    try (var regions = OutageTestbed.open(directory);
+        CqlApplication weir = regions.connect();
+        CqlApplication us = regions.connectDirectly("us")) {
       create(us.session());
       write(us.session(), seeds, shapes -> shapes.before, ConsistencyLevel.ALL);
       Set<String> old = contents(us.session());
-      regions.cluster.faults().killDatabase(regions.eu);
-      regions.awaitMode("away");
+      regions.failOver();
       write(weir.session(), seeds, shapes -> shapes.during, ConsistencyLevel.LOCAL_QUORUM);
-      await().until(() -> !hasShortLivedRows(us.session()));
+      await().atMost(FailoverRegions.LIMIT).until(() -> !hasShortLivedRows(us.session()));
       Set<String> expected = contents(us.session());
       assertThat(onlyIn(old, expected)).as("rows that the outage removed").isNotEmpty();
 
-      regions.cluster.startDatabase(regions.eu);
-      regions.awaitMode("home");
+      regions.comeHome();
 
-      for (RegionPlan region : List.of(regions.eu, regions.us)) {
-        try (CqlApplication direct = FailoverRegions.connectDirectly(region)) {
+      for (String region : List.of("eu", "us")) {
+        try (CqlApplication direct = regions.connectDirectly(region)) {
           Set<String> found = contents(direct.session());
-          assertThat(onlyIn(expected, found)).as("missing in %s", region.region()).isEmpty();
-          assertThat(onlyIn(found, expected)).as("left in %s", region.region()).isEmpty();
+          assertThat(onlyIn(expected, found)).as("missing in %s", region).isEmpty();
+          assertThat(onlyIn(found, expected)).as("left in %s", region).isEmpty();
         }
       }
       System.out.printf("%d seeds, %,d rows%n", SEEDS, expected.size());
@@ -99,15 +71,17 @@ class WayBackIT {
 
   private static void create(CqlSession session) {
     String keyspace =
-        "CREATE KEYSPACE shapes WITH replication = {'class': 'NetworkTopologyStrategy', 'eu': %d, 'us': %d}"
-            .formatted(REPLICAS, REPLICAS);
+        "CREATE KEYSPACE IF NOT EXISTS weir_test_shapes WITH replication = {'class': 'NetworkTopologyStrategy', 'eu': %d, 'us': %d}"
+            .formatted(OutageTestbed.REPLICAS, OutageTestbed.REPLICAS);
     Stream.concat(Stream.of(keyspace), RandomShapes.TABLES.stream())
         .forEach(statement -> execute(session, statement, ConsistencyLevel.ALL));
     await()
         .atMost(FailoverRegions.LIMIT)
         .ignoreExceptions()
         .until(() ->
-            execute(session, "SELECT p FROM shapes.counts", ConsistencyLevel.ALL).all().isEmpty());
+            execute(session, "SELECT p FROM weir_test_shapes.counts", ConsistencyLevel.ALL)
+                .all()
+                .isEmpty());
   }
 
   private static void write(
@@ -140,7 +114,7 @@ class WayBackIT {
   private static ResultSet scan(CqlSession session, String columns, String table) {
     return execute(
         session,
-        "SELECT %s FROM shapes.%s".formatted(columns, table),
+        "SELECT %s FROM weir_test_shapes.%s".formatted(columns, table),
         ConsistencyLevel.LOCAL_QUORUM);
   }
 
