@@ -94,7 +94,7 @@ public record FailoverSettings(
   private static final ConfigKey<Integer> CATCH_UP_READS =
       KEYS.number("failover.catch-up-reads", 32, 1, 1_000, "reads")
           .help(
-              "The most reads that each node has in flight to repair the partitions written"
+              "The most reads at ALL that each node has in flight to repair the partitions written"
                   + " during an outage. It uses fewer while statements are delayed. Raise it if"
                   + " the catch-up is slow while the databases have spare capacity.");
 

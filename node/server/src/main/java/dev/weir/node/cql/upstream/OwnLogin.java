@@ -42,13 +42,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs Weir's own statements in other regions, with its own login, at LOCAL_QUORUM. A statement has
  * to name its keyspace. It fails with NOT_CONNECTED if it surely has not run, with
- * DEADLINE_EXCEEDED if a replica has not finished a read, and else with CONNECTION_LOST or
- * UNAVAILABLE. Thread-safe.
+ * DEADLINE_EXCEEDED if a replica has not finished a read, with INVALID_ARGUMENT if it is invalid or
+ * its answer too large, and else with CONNECTION_LOST or UNAVAILABLE. Thread-safe.
  */
 final class OwnLogin {
-
-  private static final Set<Integer> UNFINISHED_READS =
-      Set.of(ProtocolConstants.ErrorCode.READ_TIMEOUT, ProtocolConstants.ErrorCode.READ_FAILURE);
 
   private final Supplier<Optional<ByteBuffer>> token;
   private final DatabasePools local;
@@ -200,11 +197,15 @@ final class OwnLogin {
             .received()
             .orElseThrow(() -> WeirException.of(Objects.requireNonNull(failure)));
     if (answer.errorCode() != Frame.NONE) {
-      throw new WeirException(
-          UNFINISHED_READS.contains(answer.errorCode())
-              ? ErrorCode.DEADLINE_EXCEEDED
-              : ErrorCode.UNAVAILABLE,
-          answer.errorText());
+      ErrorCode code =
+          switch (answer.errorCode()) {
+            case ProtocolConstants.ErrorCode.READ_TIMEOUT,
+                ProtocolConstants.ErrorCode.READ_FAILURE ->
+                ErrorCode.DEADLINE_EXCEEDED;
+            case ProtocolConstants.ErrorCode.INVALID -> ErrorCode.INVALID_ARGUMENT;
+            default -> ErrorCode.UNAVAILABLE;
+          };
+      throw new WeirException(code, answer.errorText());
     }
     return answer;
   }

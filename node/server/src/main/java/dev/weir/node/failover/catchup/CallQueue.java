@@ -1,7 +1,9 @@
 package dev.weir.node.failover.catchup;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -57,6 +59,12 @@ final class CallQueue {
       setAside(count(new Call<>(this, call, then)), reason);
     }
 
+    /** Continues work after one whole tick, or up to two. */
+    <T> void addAfterPause(Supplier<CompletionStage<T>> call, Consumer<T> then) {
+      unfinished++;
+      pausing.add(new Call<>(this, call, then));
+    }
+
     private Call<?> count(Call<?> call) {
       active++;
       unfinished++;
@@ -91,6 +99,11 @@ final class CallQueue {
   private final Runnable onAnswer;
   private final Deque<Call<?>> ready = new ArrayDeque<>();
   private final Deque<Call<?>> aside = new ArrayDeque<>();
+
+  /** The calls that have paused since this tick, and since the previous one. */
+  private List<Call<?>> pausing = new ArrayList<>();
+
+  private List<Call<?>> paused = List.of();
   private int limit;
   private int running;
   private int runningLight;
@@ -125,6 +138,12 @@ final class CallQueue {
     limit = Math.clamp(delayed ? limit / 2 : limit + step, step, maxRunning);
     failures = 0;
     retries = 1;
+    for (Call<?> call : paused) {
+      call.group.active++;
+      ready.addFirst(call);
+    }
+    paused = pausing;
+    pausing = new ArrayList<>();
   }
 
   /** Whether a further call would start at once. */

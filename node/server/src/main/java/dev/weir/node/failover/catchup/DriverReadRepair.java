@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -54,7 +55,7 @@ public final class DriverReadRepair implements ReadRepair {
 
   /** How a read of the failover region ends if it is too large. */
   private static final Set<ErrorCode> UNFINISHED =
-      Set.of(ErrorCode.DEADLINE_EXCEEDED, ErrorCode.CONNECTION_LOST);
+      Set.of(ErrorCode.DEADLINE_EXCEEDED, ErrorCode.CONNECTION_LOST, ErrorCode.INVALID_ARGUMENT);
 
   private static final CqlIdentifier READ_REPAIR = CqlIdentifier.fromInternal("read_repair");
 
@@ -132,18 +133,20 @@ public final class DriverReadRepair implements ReadRepair {
         });
   }
 
-  /** The local error counts first, because it says more. */
   @Override
   public CompletionStage<Result<Listing>> list(Read read) {
-    Select select = statementsOf(read.table()).list(read.range()).limit(read.limit());
+    return run(read, table -> inBothRegions(table.list(read.range()).limit(read.limit())));
+  }
+
+  /** The local error counts first, because it says more. */
+  private CompletionStage<Listing> inBothRegions(Select select) {
     CompletionStage<AsyncResultSet> here = execute(select, ConsistencyLevel.LOCAL_QUORUM);
     CompletionStage<List<List<ByteBuffer>>> there = remote.query(select.cql(), select.values());
-    return resultOf(
-        here.thenCompose(ours ->
-            there.thenApply(theirs ->
-                new Listing(
-                    cellsOf(ours).map(select::rowOf).toList(),
-                    theirs.stream().map(select::rowOf).toList()))));
+    return here.thenCompose(ours ->
+        there.thenApply(theirs ->
+            new Listing(
+                cellsOf(ours).map(select::rowOf).toList(),
+                theirs.stream().map(select::rowOf).toList())));
   }
 
   private static Stream<List<ByteBuffer>> cellsOf(AsyncResultSet answer) {
@@ -153,13 +156,14 @@ public final class DriverReadRepair implements ReadRepair {
 
   @Override
   public CompletionStage<Result<Repaired>> repair(Read read) {
-    Select select = statementsOf(read.table()).repair(read.range());
-    // If one replica fills a LIMIT with deleted rows, ScyllaDB asks again for each further row.
-    return resultOf(
-        execute(isScylla.getAsBoolean() ? select : select.limit(read.limit()), ConsistencyLevel.ALL)
-            .thenApply(answer ->
-                new Repaired(
-                    answer.remaining(), answer.getExecutionInfo().getResponseSizeInBytes())));
+    return run(read, table -> atAll(table.repair(read.range()), read.limit()));
+  }
+
+  /** If one replica fills a LIMIT with deleted rows, ScyllaDB asks again for each further row. */
+  private CompletionStage<Repaired> atAll(Select select, int limit) {
+    return execute(isScylla.getAsBoolean() ? select : select.limit(limit), ConsistencyLevel.ALL)
+        .thenApply(answer ->
+            new Repaired(answer.remaining(), answer.getExecutionInfo().getResponseSizeInBytes()));
   }
 
   private CompletionStage<AsyncResultSet> execute(Select select, ConsistencyLevel level) {
@@ -175,8 +179,14 @@ public final class DriverReadRepair implements ReadRepair {
             .setTimeout(TIMEOUT));
   }
 
-  private static <T> CompletionStage<Result<T>> resultOf(CompletionStage<T> read) {
-    return read.<Result<T>>thenApply(Answered::new)
+  private <T> CompletionStage<Result<T>> run(
+      Read read, Function<RangeStatements, CompletionStage<T>> call) {
+    var table = new RangeStatements(tableOf(read.table()));
+    if (!table.hasColumnsOf(read.range())) {
+      return CompletableFuture.completedFuture(new Impossible<>("its primary key has changed"));
+    }
+    return call.apply(table)
+        .<Result<T>>thenApply(Answered::new)
         .exceptionallyCompose(failure ->
             DriverReadRepair.<T>resultOf(failure)
                 .map(CompletableFuture::completedFuture)
@@ -193,7 +203,7 @@ public final class DriverReadRepair implements ReadRepair {
       case ReadTimeoutException _, DriverTimeoutException _ ->
           Optional.of(new Failed<>("a read times out"));
       case WeirException there when UNFINISHED.contains(there.code()) ->
-          Optional.of(new Failed<>("a read in the failover region does not finish"));
+          Optional.of(new Failed<>("a read in the failover region fails: " + there.getMessage()));
       case null, default -> Optional.empty();
     };
   }
@@ -221,10 +231,6 @@ public final class DriverReadRepair implements ReadRepair {
         .getKeyspace(CqlIdentifier.fromInternal(parts[0]))
         .flatMap(keyspace -> keyspace.getTable(CqlIdentifier.fromInternal(parts[1])))
         .orElseThrow(() -> unavailable("this node does not know %s yet".formatted(name)));
-  }
-
-  private RangeStatements statementsOf(String name) {
-    return new RangeStatements(tableOf(name));
   }
 
   /** Cassandra writes {@code 3/1} for three replicas, of which one is transient. */

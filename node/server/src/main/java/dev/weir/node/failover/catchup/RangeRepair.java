@@ -42,6 +42,11 @@ final class RangeRepair {
 
   private static final int MAX_REPAIRS = 3;
 
+  /** One finds the partition, and one is for the rows of each region. */
+  private static final int USUAL_CUTS = 3;
+
+  private static final int MAX_GROWN_ROWS = 4 * MAX_ROWS;
+
   /** Hears how the repair goes. */
   interface Listener {
 
@@ -74,6 +79,9 @@ final class RangeRepair {
   /** The most rows that a part may have in each region. */
   private int maxRows = FIRST_ROWS;
 
+  /** The cuts since a part was repaired, or a read has failed. */
+  private int cuts;
+
   private int rowFailures;
 
   /** The first part's reads at ALL, and the differences that have outlasted them all. */
@@ -102,9 +110,14 @@ final class RangeRepair {
     return () -> context.database.list(read);
   }
 
-  /** The partitions of one token cannot be cut. */
+  /**
+   * A partition that gets new rows at its start would overfill each first part before its listing,
+   * so repeated cuts raise the limit. The partitions of one token cannot be cut.
+   */
   private int maxRowsOfPart() {
-    return parts.getFirst() instanceof Partitions ? MAX_ROWS : maxRows;
+    return parts.getFirst() instanceof Partitions
+        ? MAX_ROWS
+        : (int) Math.min(maxRows * Math.pow(2, Math.floorDiv(cuts, USUAL_CUTS)), MAX_GROWN_ROWS);
   }
 
   private Read readOf(int limit) {
@@ -143,6 +156,7 @@ final class RangeRepair {
           listing -> onPartitionsListed(partitions, listing));
       return;
     }
+    cuts++;
     List<RowRange> smaller =
         switch (part) {
           case TokenRange range -> range.cut(first, last);
@@ -185,7 +199,7 @@ final class RangeRepair {
       next(call, then);
     } else {
       // The pause lets a cell expire in both regions, whose clocks differ.
-      context.calls.addAside("the regions differ after a read at ALL", call, orFail(then));
+      context.calls.addAfterPause(call, orFail(then));
     }
   }
 
@@ -207,6 +221,7 @@ final class RangeRepair {
 
   private void finishPart(int rows) {
     rowFailures = 0;
+    cuts = 0;
     listener.onPartRepaired(rows);
     replacePart(List.of());
   }
@@ -246,6 +261,7 @@ final class RangeRepair {
       return;
     }
     maxRows = Math.max(1, maxRows / 4);
+    cuts = 0;
     context.calls.addAside(reason, listing(), orFail(this::onListed));
   }
 }

@@ -46,6 +46,13 @@ record RangeStatements(TableMetadata table) {
     }
   }
 
+  /** False if the table was recreated with a shorter key since the range was cut. */
+  boolean hasColumnsOf(RowRange range) {
+    return !(range instanceof KeyRange(_, var prefix, var start, var end))
+        || prefix.size() + (start.isEmpty() && end.isEmpty() ? 0 : 1)
+            <= table.getPrimaryKey().size();
+  }
+
   /** Selects the tokens of the first rows. */
   String sample(int rows) {
     return "SELECT %s FROM %s LIMIT %d".formatted(token(), name(), rows);

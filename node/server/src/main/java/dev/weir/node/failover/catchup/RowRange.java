@@ -62,6 +62,10 @@ public sealed interface RowRange {
       ByteBuffer value = last.key().get(column);
       Optional<Bound> with = Optional.of(new Bound(value, true));
       Optional<Bound> without = Optional.of(new Bound(value, false));
+      if (start.equals(without)) {
+        // The listed value is not the stored one, so no cut gets further.
+        return List.of(this);
+      }
       List<RowRange> parts = new ArrayList<>();
       if (!start.equals(with)) {
         parts.add(new KeyRange(token, prefix, start, without));

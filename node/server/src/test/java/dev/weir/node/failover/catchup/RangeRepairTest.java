@@ -38,6 +38,8 @@ class RangeRepairTest {
 
   private static final TokenRange RING = new TokenRange(Long.MIN_VALUE, Long.MAX_VALUE);
 
+  private static final int MAX_CALLS = 10_000;
+
   private final SortedMap<int[], Integer> local = new TreeMap<>(Arrays::compare);
   private final SortedMap<int[], Integer> remote = new TreeMap<>(Arrays::compare);
 
@@ -48,6 +50,8 @@ class RangeRepairTest {
   private int rowBytes = 10;
   private Predicate<int[]> dropsRepair = _ -> false;
   private UnaryOperator<int[]> mask = key -> key;
+  private int ticks;
+  private Runnable beforeCall = () -> {};
   private Runnable beforeRepair = () -> {};
   private Runnable afterRepair = () -> {};
 
@@ -99,6 +103,7 @@ class RangeRepairTest {
     afterRepair = () -> local.put(new int[] {1, 1, 0}, 10 + repairedRows.size());
 
     assertThat(repair(List.of())).isEqualTo("the regions differ after 3 reads at ALL");
+    assertThat(ticks).as("two pauses").isEqualTo(4);
   }
 
   @Test
@@ -142,9 +147,24 @@ class RangeRepairTest {
   }
 
   @Test
+  void partitionThatGetsNewRowsAtItsStart_isRepaired() {
+    fill(remote, 1, 300, 1, 1);
+    beforeCall =
+        () -> {
+          for (int i = 0; i < 60; i++) {
+            int[] newest = {1, remote.firstKey()[1] - 1, 0};
+            List.of(local, remote).forEach(region -> region.put(newest, 1));
+          }
+        };
+
+    assertThat(repair(List.of())).isEqualTo("finished");
+    assertThat(local).isEqualTo(remote);
+  }
+
+  @Test
   void maskedKeys_nameTheTable() {
     fill(remote, 1, 500, 1, 1);
-    mask = key -> new int[] {key[0], -1, -1};
+    mask = key -> new int[] {key[0], key[1] == 0 ? -2 : -1, -1};
 
     assertThat(repair(List.of())).contains("masked keys");
   }
@@ -162,10 +182,15 @@ class RangeRepairTest {
     var end = new End();
     var context = new RangeRepair.Context("app.rows", new Database(), queue.newGroup());
     new RangeRepair(context, RING, wanted, end).start();
-    for (int step = 0; step < 100_000 && !context.calls().isFinished(); step++) {
-      queue.tick(false);
+    for (int step = 0; step < MAX_CALLS && !context.calls().isFinished(); step++) {
+      beforeCall.run();
       queue.advance();
-      answers.remove().run();
+      if (answers.isEmpty()) {
+        ticks++;
+        queue.tick(false);
+      } else {
+        answers.remove().run();
+      }
     }
     return end.how;
   }
