@@ -46,6 +46,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -55,6 +56,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * depends on the machine, so each test goes on until the nodes have formed batches.
  */
 @Tag("drivers")
+@Isolated("needs the processors")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class CoalescedWritesIT {
 
