@@ -98,7 +98,7 @@ class OtherRegionIT {
     for (int i = 0; i < 20; i++) {
       assertThat(query(READ).join()).hasSize(1);
     }
-    assertThat(failureOf(query("SELECT v FROM abroad.missing"))).isEqualTo("UNAVAILABLE");
+    assertThat(failureOf(query("SELECT v FROM abroad.missing"))).isEqualTo("INVALID_ARGUMENT");
     assertThat(near.relay.connections()).isZero();
   }
 
