@@ -50,7 +50,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -62,7 +62,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("drivers")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@ResourceLock("VirtualNetwork")
+@Isolated("compares the latencies of its members")
 class ThreeRacksIT {
 
   private static final int KEYS = TestScale.pick(200, 600);
