@@ -283,6 +283,18 @@ class CqlFailoverIT {
       regions.operator.order("evacuate?expires_s=120&steps=25,100&step_ms=1000&force");
       regions.awaitMode("both");
       drivers.awaitWrites(200);
+      var read =
+          SimpleStatement.newInstance(READ).setConsistencyLevel(DefaultConsistencyLevel.LOCAL_ONE);
+      await("reads at LOCAL_ONE move")
+          .atMost(FailoverRegions.LIMIT)
+          .until(() ->
+              !drivers
+                  .application
+                  .session()
+                  .execute(read)
+                  .getExecutionInfo()
+                  .getWarnings()
+                  .isEmpty());
       long moved = answersFromUs() - before;
       drivers.enter("restored");
       regions.operator.order("restore");
@@ -290,7 +302,7 @@ class CqlFailoverIT {
       drivers.awaitWrites(100);
 
       assertThat(drivers.finish()).isEmpty();
-      assertThat(moved).isGreaterThan(100);
+      assertThat(moved).as("local quorums stay").isLessThan(100);
       assertThat(drivers.failedSince(begun)).filteredOn(call -> !call.isLock()).isEmpty();
       assertThat(drivers.histories()).allMatch(history -> CqlCheck.of(history).excused() == 0);
     }

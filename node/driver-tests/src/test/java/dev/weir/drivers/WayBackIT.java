@@ -26,7 +26,10 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** After an outage without hints, the database that returns equals the one that stayed. */
+/**
+ * After an outage without hints, the database that returns equals the one that stayed. Reads on the
+ * way are right, or fail with the cause.
+ */
 @Tag("failover")
 @Isolated("needs the processors")
 class WayBackIT {
@@ -56,7 +59,11 @@ class WayBackIT {
       Set<String> expected = contents(us.session());
       assertThat(onlyIn(old, expected)).as("rows that the outage removed").isNotEmpty();
 
-      regions.comeHome();
+      try (var readers =
+          new WayBackReaders(weir.session(), us.session(), partitionsOf(old, expected))) {
+        regions.comeHome();
+        readers.check();
+      }
 
       for (String region : List.of("eu", "us")) {
         try (CqlApplication direct = regions.connectDirectly(region)) {
@@ -67,6 +74,15 @@ class WayBackIT {
       }
       System.out.printf("%d seeds, %,d rows%n", SEEDS, expected.size());
     }
+  }
+
+  /** Half of the partitions are left to the catch-up, because reads would hide its faults. */
+  private static List<Long> partitionsOf(Set<String> old, Set<String> latest) {
+    return Stream.concat(old.stream(), latest.stream())
+        .map(row -> Long.parseLong(row.substring("[p:".length(), row.indexOf(','))))
+        .filter(key -> key % 2 == 0)
+        .distinct()
+        .toList();
   }
 
   private static void create(CqlSession session) {

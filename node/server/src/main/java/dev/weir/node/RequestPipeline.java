@@ -360,8 +360,7 @@ public final class RequestPipeline implements RequestHandler, AutoCloseable {
   }
 
   public BooleanSupplier watchDelays() {
-    BooleanSupplier local = stage(AdmissionControl.class).watchDelays();
-    return () -> local.getAsBoolean() || stage(Failover.class).areRaisedStatementsDelayed();
+    return stage(AdmissionControl.class).watchDelays();
   }
 
   public RetryBudget budget() {

@@ -84,7 +84,6 @@ public final class Failover implements RequestHandler, SharedStage {
             new StatementRoutes(context, decision),
             decision,
             new CrossRegionLimit(clocks.ticker()),
-            new RaisedLimit(clocks.ticker().nanos()),
             ConcurrentHashMap.newKeySet());
   }
 
@@ -187,11 +186,6 @@ public final class Failover implements RequestHandler, SharedStage {
   /** Whether the latest probe has failed, or the local breaker is not closed. */
   public boolean suspectsLocal() {
     return context.local().failsProbes() || localState() != BreakerState.CLOSED;
-  }
-
-  /** Whether the statements that wait for all regions have become noticeably slower. */
-  public boolean areRaisedStatementsDelayed() {
-    return statements.raised().isDelayed(context.ticker().nanos());
   }
 
   public int inFlight() {

@@ -11,10 +11,12 @@ import dev.weir.node.failover.decision.LwtRegion;
 import dev.weir.node.failover.decision.ModeLease;
 import dev.weir.node.failover.decision.RegionDecision;
 import dev.weir.node.failover.decision.RoutingMode;
+import dev.weir.node.failover.decision.StaleRows;
 import dev.weir.node.foundation.breaker.CrossRegionLimit;
 import dev.weir.node.foundation.requests.Callback;
 import dev.weir.node.foundation.requests.Outcome;
 import dev.weir.node.foundation.requests.Outcome.Cause;
+import dev.weir.node.foundation.requests.OutcomeException;
 import dev.weir.topology.Region;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,8 +40,7 @@ import org.jspecify.annotations.Nullable;
  *       since have agreed to run statements elsewhere.
  *   <li>A write that only the failover region has is acknowledged after its journal entries, and
  *       only under a lease. The journal lists the partitions to repair after the outage.
- *   <li>A statement that may get the fallback mark does not fail or wait long for a level that Weir
- *       has raised. It takes its next route instead.
+ *   <li>After an outage, a statement reads local rows only as its {@link StaleRowCheck} says.
  * </ul>
  *
  * <p>Each event is evaluated under the lock and yields the next step, which runs outside it.
@@ -52,7 +53,6 @@ final class FailoverStatement<T> {
    * The state that all statements share.
    *
    * @param dependent bounds the statements at remote coordinators that need this region's replicas
-   * @param raised bounds the each-quorum attempts at the local database that have a fallback
    * @param pending all statements without an outcome
    */
   record Shared(
@@ -60,7 +60,6 @@ final class FailoverStatement<T> {
       StatementRoutes routes,
       RegionDecision decision,
       CrossRegionLimit dependent,
-      RaisedLimit raised,
       Set<FailoverStatement<?>> pending) {}
 
   /**
@@ -69,18 +68,17 @@ final class FailoverStatement<T> {
    */
   static final Duration PATIENCE = Duration.ofMillis(1_500);
 
-  /** The drivers' shortest timeout. A statement reaches its last fallback within this time. */
-  private static final Duration FALLBACK_TIME = Duration.ofSeconds(2);
+  /** The failover region gets this long for a comparison, beside twice the local read's time. */
+  private static final Duration CONFIRM_TIME = Duration.ofSeconds(1);
 
   private static final Set<ErrorCode> TIMEOUTS =
       Set.of(ErrorCode.DEADLINE_EXCEEDED, ErrorCode.OUTCOME_UNKNOWN);
 
-  /** The errors that a statement gets on every route. */
-  private static final Set<ErrorCode> OWN_ERRORS =
-      Set.of(ErrorCode.INVALID_ARGUMENT, ErrorCode.FORBIDDEN);
-
   private static final String NO_ROUTE =
       "no region can serve this consistency level; see weir status";
+
+  private static final String BLOCKED =
+      "this level waits for the claim of another node; see weir region status";
 
   @SuppressWarnings("UnnecessaryLambda") // Names the step that does nothing.
   private static final Runnable WAIT = () -> {};
@@ -94,16 +92,16 @@ final class FailoverStatement<T> {
     /** Gives the write of its journal entries once it has succeeded; null if it needs none. */
     volatile @Nullable Supplier<CompletionStage<?>> journaled;
 
-    /** Whether it has a permit of the {@link RaisedLimit}. */
-    final boolean limited;
+    /** Whether its answer counts only if the failover region confirms it. */
+    final boolean compares;
 
     final long startNanos = context.ticker().nanos();
 
-    /** Whether it was left for a fallback only because it was slow. Guarded by the statement. */
-    boolean overtaken;
+    /** Guarded by the statement. */
+    long confirmByNanos;
 
-    Attempt(Route route, @Nullable ModeLease modeLease, boolean limited) {
-      this.limited = limited;
+    Attempt(Route route, @Nullable ModeLease modeLease, boolean compares) {
+      this.compares = compares;
       this.route = route;
       this.modeLease = modeLease;
     }
@@ -125,15 +123,13 @@ final class FailoverStatement<T> {
 
     @Override
     public void accept(@Nullable T answer, @Nullable Throwable error) {
-      if (limited) {
-        long now = context.ticker().nanos();
-        shared.raised().release(error == null ? now - startNanos : RaisedLimit.FAILED, now);
-      }
       if (error == null || !Outcome.of(error).isDueTo(Cause.REDIRECTED)) {
         record(route, error);
       }
       Supplier<CompletionStage<?>> entries = journaled;
-      if (entries == null || error != null) {
+      if (compares && error == null) {
+        onFirstAnswer(this, Objects.requireNonNull(answer)).run();
+      } else if (entries == null || error != null) {
         onOutcome(this, answer, error).run();
       } else {
         var _ =
@@ -161,10 +157,8 @@ final class FailoverStatement<T> {
   private @Nullable Throwable failure;
   private long waitingNanos;
 
-  /** When the statement came under {@link #latestLease}, and the time that it had from then. */
-  private long leaseNanos;
-
-  private long fallbackNanos;
+  /** Null until the statement has had to mind stale rows. */
+  private @Nullable StaleRowCheck check;
 
   /** The attempt that the later stages have. They take one at a time. */
   private @Nullable Attempt atLocal;
@@ -214,8 +208,12 @@ final class FailoverStatement<T> {
     if (finished || attempt == null) {
       return finished ? WAIT : next();
     }
-    boolean slow = shouldFallBack(attempt.route);
-    if (!slow && !attempt.isRevoked() && !shouldLeave(attempt.route)) {
+    if (attempt.compares
+        && atLocal == null
+        && context.ticker().nanos() - attempt.confirmByNanos >= 0) {
+      return onCompared(attempt, Optional.empty());
+    }
+    if (!attempt.isRevoked() && !shouldLeave(attempt.route)) {
       return WAIT;
     }
     boolean unsent = attempt.route.isLocal() && work.withdrawFromLocal();
@@ -224,37 +222,8 @@ final class FailoverStatement<T> {
       return WAIT;
     }
     end(attempt);
-    if (slow) {
-      failed.add(attempt.route);
-      attempt.overtaken = true;
-    }
     mayHaveRun |= !unsent;
     return next();
-  }
-
-  /**
-   * Whether the statement has waited long enough for a route that has a fallback. A raised level
-   * gets half of its time, because a coordinator takes seconds to notice a stalled replica. The
-   * failover region's copy gets another quarter.
-   */
-  private boolean shouldFallBack(Route route) {
-    long patienceNanos = route.eachQuorum() ? fallbackNanos / 2 : 3 * fallbackNanos / 4;
-    return context.ticker().nanos() - leaseNanos >= patienceNanos && isOptional(route);
-  }
-
-  /** Whether Weir has added a route to the statement's own, and a fallback is left behind it. */
-  private boolean isOptional(Route route) {
-    return latestLease != null
-        && (route.eachQuorum() || (route.notice() == Notice.FALLBACK && !route.isLocal()))
-        && shared.routes().of(work, latestLease).stream()
-            .anyMatch(other ->
-                other.notice() == Notice.FALLBACK
-                    && !other.equals(route)
-                    && !failed.contains(other));
-  }
-
-  private boolean isLimited(Route route) {
-    return route.isLocal() && isOptional(route);
   }
 
   /**
@@ -272,11 +241,40 @@ final class FailoverStatement<T> {
         && (!best.eachQuorum() || !route.eachQuorum() || context.local().isDown());
   }
 
+  private synchronized Runnable onFirstAnswer(Attempt attempt, T answer) {
+    atLocal = null;
+    long now = context.ticker().nanos();
+    attempt.confirmByNanos = now + CONFIRM_TIME.toNanos() + 2 * (now - attempt.startNanos);
+    Region failoverRegion = context.remotes().getFirst().region();
+    return attempt.equals(running)
+        ? () ->
+            work.confirmIn(
+                failoverRegion, answer, confirmed -> onCompared(attempt, confirmed).run())
+        : WAIT;
+  }
+
+  private synchronized Runnable onCompared(Attempt attempt, Optional<T> confirmed) {
+    if (confirmed.isPresent()) {
+      return onOutcome(attempt, confirmed.get(), null);
+    }
+    if (!attempt.equals(running)) {
+      return WAIT;
+    }
+    end(attempt);
+    check().onUnconfirmed(context.ticker().nanos());
+    return next();
+  }
+
+  private StaleRowCheck check() {
+    check = check == null ? new StaleRowCheck(work) : check;
+    return check;
+  }
+
   private synchronized Runnable onOutcome(
       Attempt attempt, @Nullable T answer, @Nullable Throwable error) {
     atLocal = attempt.equals(atLocal) ? null : atLocal;
     if (!attempt.equals(running)) {
-      return error == null ? onLateAnswer(attempt, Objects.requireNonNull(answer)) : WAIT;
+      return WAIT;
     }
     boolean revoked = attempt.isRevoked();
     end(attempt);
@@ -288,38 +286,16 @@ final class FailoverStatement<T> {
     boolean refusedInPart = isRefusedInPart(outcome);
     // A local Paxos round can succeed before its each-quorum commit finds too few replicas.
     mayHaveRun |= refusedInPart && attempt.route.eachQuorum() && !work.isIdempotent();
-
-    boolean fallsBack =
-        isOptional(attempt.route)
-            && !outcome.isDueTo(Cause.REDIRECTED)
-            && !OWN_ERRORS.contains(WeirException.of(error).code())
-            && (work.isIdempotent() || outcome instanceof Outcome.NotRun);
-    if ((!isRegionsFault(outcome) && !fallsBack)
+    if (!isRegionsFault(outcome)
         || (outcome instanceof Outcome.MayHaveRun && !work.isIdempotent())) {
       return fail(error);
     }
-    boolean unknown = isTimeout(error) || (outcome instanceof Outcome.MayHaveRun && !refusedInPart);
-    mayHaveRun |= isLost(outcome) || (fallsBack && unknown);
+    mayHaveRun |= isLost(outcome);
     mayHaveRunInPart |= refusedInPart;
     // The database's own error tells the driver more than a missing connection does.
     failure = failure != null && outcome.isDueTo(Cause.UNREACHED) ? failure : error;
     failed.add(attempt.route);
     return next();
-  }
-
-  /**
-   * A costly read is slow on every route, so its first answer counts. It gets the mark, because no
-   * mode lease has covered it to its end.
-   */
-  private Runnable onLateAnswer(Attempt attempt, T answer) {
-    if (finished || !attempt.overtaken || work.isWrite() || work.reach() == Reach.LWT) {
-      return WAIT;
-    }
-    if (running != null) {
-      var _ = work.withdrawFromLocal();
-      end(running);
-    }
-    return finish(work.markFallback(answer, attempt.route.region().region()), null);
   }
 
   private void end(Attempt attempt) {
@@ -345,8 +321,6 @@ final class FailoverStatement<T> {
       latestLease = modeLease;
       failed.clear();
       waitingNanos = now;
-      leaseNanos = now;
-      fallbackNanos = Math.min(FALLBACK_TIME.toNanos(), work.leftNanos(now));
     }
     if (work.isForwarded()
         && (modeLease.routingMode() == RoutingMode.BOTH
@@ -355,31 +329,61 @@ final class FailoverStatement<T> {
       return giveUp("this node does not know its region's decision, so the sender serves");
     }
     Route route = best(modeLease);
-    while (route != null
-        && (shouldFallBack(route) || shared.routes().skips(route, work, modeLease))) {
-      failed.add(route);
-      route = best(modeLease);
+    if (route == null) {
+      return withoutRoute(modeLease, now);
     }
-    if (route != null) {
-      ModeLease entered = shared.decision().enter(work.isWrite() && !route.isLocal());
-      Attempt taken = entered.equals(modeLease) ? take(route, modeLease) : null;
-      if (taken != null) {
-        return start(taken);
-      }
-      entered.leave();
-      if (entered.equals(modeLease) && isLimited(route)) {
-        failed.add(route);
-        return next();
-      }
-    } else if (work.reach() == Reach.LWT && shared.routes().isCutOffFromLwtRegion(modeLease)) {
+    if (!shared.routes().needsCheck(route, work, modeLease)) {
+      return enter(route, modeLease, false, now);
+    }
+    var raised = new Route(context.local(), true, Notice.NONE);
+    StaleRows stale = shared.decision().staleRows(modeLease);
+    return switch (check()
+        .next(stale, shared.routes().canCompare(work), !failed.contains(raised), now)) {
+      case RUN -> enter(route, modeLease, false, now);
+      case COMPARE -> enter(route, modeLease, true, now);
+      case RAISE -> enter(raised, modeLease, false, now);
+      case WAIT -> WAIT;
+      case FAIL -> refuse(check().reason());
+    };
+  }
+
+  private Runnable enter(Route route, ModeLease modeLease, boolean compares, long now) {
+    ModeLease entered = shared.decision().enter(work.isWrite() && !route.isLocal());
+    Route taken = entered.equals(modeLease) ? take(route, modeLease) : null;
+    if (taken != null) {
+      return start(new Attempt(taken, modeLease, compares));
+    }
+    entered.leave();
+    return modeLease.routingMode() == RoutingMode.WAITING ? WAIT : waitOrGiveUp(now);
+  }
+
+  private Runnable withoutRoute(ModeLease modeLease, long now) {
+    if (work.reach() == Reach.LWT && shared.routes().isCutOffFromLwtRegion(modeLease)) {
       return giveUp("LOCAL_SERIAL stays in its region until weir region declare-lost");
-    } else if (failure != null
+    }
+    if (modeLease.routingMode() == RoutingMode.BOTH
+        && context.local().isDown()
+        && failure == null
+        && work.readsRows()) {
+      return giveUp("this node has lost its database, so another node has to serve the read");
+    }
+    boolean returning =
+        (modeLease.routingMode() == RoutingMode.BOTH || modeLease.routingMode() == RoutingMode.AWAY)
+            && !context.local().isDown();
+    // A raised write may soon run at its own level.
+    boolean awaitsHome =
+        returning && modeLease.routingMode() == RoutingMode.BOTH && !modeLease.holdsHome();
+    if (failure != null
         && Outcome.of(failure).isDueTo(Cause.REFUSED)
-        && !context.local().failsProbes()) {
+        && !context.local().failsProbes()
+        && !awaitsHome) {
       // Only a part of the ring has failed, so the region will not fail over.
       return giveUp(NO_ROUTE);
     }
-    return modeLease.routingMode() == RoutingMode.WAITING ? WAIT : waitOrGiveUp(now);
+    if (modeLease.routingMode() == RoutingMode.WAITING || now - waitingNanos < PATIENCE.toNanos()) {
+      return WAIT;
+    }
+    return returning && failure == null ? refuse(BLOCKED) : giveUp(NO_ROUTE);
   }
 
   /** False for an error that the statement would get in any region. */
@@ -417,12 +421,12 @@ final class FailoverStatement<T> {
       context.events().refusedByBudget();
       return giveUp(NO_ROUTE);
     }
-    Attempt taken = take(route, shared.decision().current());
+    Route taken = take(route, shared.decision().current());
     if (taken != null) {
       if (extra) {
-        context.events().retried(taken.route.region().region());
+        context.events().retried(taken.region().region());
       }
-      return start(taken);
+      return start(new Attempt(taken, null, false));
     }
     return extra ? giveUp(NO_ROUTE) : waitOrGiveUp(now);
   }
@@ -448,32 +452,24 @@ final class FailoverStatement<T> {
    * Takes a route's permit; null if the statement has to wait. In a stall it waits at the local
    * database, as it would without Weir.
    */
-  private @Nullable Attempt take(Route route, ModeLease modeLease) {
-    Attempt attempt = tryTake(route, modeLease);
-    if (attempt != null) {
-      return attempt;
+  private @Nullable Route take(Route route, ModeLease modeLease) {
+    if (tryTake(route)) {
+      return route;
     }
     var local = new Route(context.local(), route.eachQuorum(), Notice.NONE);
     boolean stalls = context.local().isFailedOver() && !context.local().isDown();
-    return stalls && !failed.contains(local) && shared.routes().of(work, modeLease).contains(local)
-        ? tryTake(local, modeLease)
+    return stalls
+            && !failed.contains(local)
+            && shared.routes().of(work, modeLease).contains(local)
+            && tryTake(local)
+        ? local
         : null;
   }
 
-  private @Nullable Attempt tryTake(Route route, ModeLease modeLease) {
-    boolean limited = isLimited(route);
-    boolean free;
-    if (!route.isLocal()) {
-      free = !isDependent(route) || shared.dependent().tryAcquire();
-    } else if (atLocal != null) {
-      // The permit of the raised attempt bounds these hedges.
-      free = atLocal.limited && !route.eachQuorum();
-    } else {
-      free = !limited || shared.raised().tryAcquire(context.ticker().nanos());
-    }
-    return free
-        ? new Attempt(route, StatementRoutes.followsDecision(work) ? modeLease : null, limited)
-        : null;
+  private boolean tryTake(Route route) {
+    return route.isLocal()
+        ? atLocal == null
+        : !isDependent(route) || shared.dependent().tryAcquire();
   }
 
   private boolean isDependent(Route route) {
@@ -499,9 +495,6 @@ final class FailoverStatement<T> {
         work.sendTo(route.region().region(), route.eachQuorum(), attempt);
       };
     }
-    if (atLocal != null) {
-      return () -> work.hedgeAtLocal(attempt);
-    }
     atLocal = attempt;
     work.aimAtLocal(route.eachQuorum());
     return () -> rest.accept(attempt);
@@ -519,9 +512,6 @@ final class FailoverStatement<T> {
           .recordOutcome(RequestTraits.STATEMENT, outcome, 0, "a CQL connection was lost");
     }
     boolean regionFailed = error != null && (isRegionsFault(Outcome.of(error)) || isTimeout(error));
-    if (route.eachQuorum() && (error == null || regionFailed)) {
-      shared.routes().recordEachQuorum(work, error == null);
-    }
     if (isDependent(route)) {
       if (error == null) {
         shared.dependent().onSuccess();
@@ -546,6 +536,12 @@ final class FailoverStatement<T> {
 
   private Runnable giveUp(String reason) {
     return fail(failure == null ? new WeirException(ErrorCode.NOT_CONNECTED, reason) : failure);
+  }
+
+  /** Unlike {@link #giveUp}, this does not send the driver to another node, which would agree. */
+  private Runnable refuse(String reason) {
+    var outcome = new Outcome.NotRun<>(Cause.REFUSED, reason, Optional.of(work.refusal(reason)));
+    return fail(new OutcomeException(ErrorCode.UNAVAILABLE, reason, outcome));
   }
 
   private Runnable fail(Throwable error) {

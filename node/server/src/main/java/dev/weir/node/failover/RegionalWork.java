@@ -4,9 +4,9 @@ import dev.weir.node.admission.Work;
 import dev.weir.node.failover.decision.JournalEntry;
 import dev.weir.node.foundation.requests.Callback;
 import dev.weir.topology.Region;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * A CQL statement that another region may serve. An <i>each-quorum</i> attempt replaces the
@@ -51,12 +51,6 @@ public interface RegionalWork<T> extends Work<T> {
   /** Cancels the attempt at the local database. Returns false if it has already been sent. */
   boolean withdrawFromLocal();
 
-  /**
-   * Sends it to the local database at its own level, past the later stages. They take one attempt
-   * at a time, and still have the previous one.
-   */
-  void hedgeAtLocal(Callback<T> reply);
-
   void sendTo(Region region, boolean eachQuorum, Callback<T> reply);
 
   /** Declares that an answer of this region may lack another region's last writes. */
@@ -74,14 +68,26 @@ public interface RegionalWork<T> extends Work<T> {
    */
   T markFallback(T answer, Region servedBy);
 
-  /**
-   * The partitions that it writes, for the repair after an outage; empty if not even their tables
-   * are known.
-   */
-  Optional<List<JournalEntry>> journalEntries();
+  /** The partitions that it reads or writes; empty if not even their tables are known. */
+  Optional<List<JournalEntry>> partitions();
 
-  /** Returns the keyspaces of its tables. */
-  Collection<String> keyspaces();
+  /** Whether its result depends on stored rows. A plain write's does not. */
+  boolean readsRows();
+
+  /** Whether it is a read that equal answers of two regions can prove right. */
+  boolean isComparable();
+
+  /**
+   * Runs a {@linkplain #isComparable comparable} read in another region too. The reply gets the
+   * local answer if that region confirms it, and otherwise empty.
+   */
+  void confirmIn(Region region, T localAnswer, Consumer<Optional<T>> reply);
+
+  /** Whether it is a read whose each-quorum attempt surely sees both regions' writes. */
+  boolean isExactWhenRaised();
+
+  /** Returns an error which says that it has not run, and whose text drivers pass on. */
+  T refusal(String reason);
 
   /** Whether it has waited too long for a region. */
   default boolean isOverdue(long nowNanos) {

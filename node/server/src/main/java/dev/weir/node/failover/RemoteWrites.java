@@ -28,7 +28,7 @@ final class RemoteWrites {
    * no table scan.
    */
   static Supplier<CompletionStage<?>> journal(RegionalWork<?> write, ModeLease modeLease) {
-    List<JournalEntry> entries = write.journalEntries().orElse(null);
+    List<JournalEntry> entries = write.partitions().orElse(null);
     if (entries == null) {
       return () -> CompletableFuture.failedFuture(NOT_JOURNALED);
     }

@@ -1,7 +1,5 @@
 package dev.weir.node.failover;
 
-import dev.weir.messages.Deadline;
-import dev.weir.messages.Ticker;
 import dev.weir.node.failover.Failover.FailoverContext;
 import dev.weir.node.failover.RegionalWork.Reach;
 import dev.weir.node.failover.decision.LwtRegion;
@@ -9,7 +7,6 @@ import dev.weir.node.failover.decision.ModeLease;
 import dev.weir.node.failover.decision.RegionDecision;
 import dev.weir.node.failover.decision.RoutingMode;
 import dev.weir.topology.ChannelId;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -20,12 +17,6 @@ import java.util.List;
  * guarantee, so its answer is marked.
  */
 final class StatementRoutes {
-
-  /**
-   * After a write has failed at a raised level, those that cannot be repeated avoid it for this
-   * long.
-   */
-  private static final Duration AVOIDED = Duration.ofSeconds(30);
 
   /** What an answer tells its caller. */
   enum Notice {
@@ -52,29 +43,18 @@ final class StatementRoutes {
 
   private final RegionDecision decision;
 
-  /** Reads have their own breaker, because on ScyllaDB they need every replica. */
-  private final AllRegionsBreaker eachQuorumReads;
-
-  private final AllRegionsBreaker eachQuorumWrites;
-  private final Ticker ticker;
-  private volatile long writeFailedNanos;
+  /** The local database, at the statement's own level. */
+  private final Route local;
 
   StatementRoutes(FailoverContext context, RegionDecision decision) {
     this.decision = decision;
-    this.ticker = context.ticker();
-    this.writeFailedNanos = ticker.nanos() - AVOIDED.toNanos();
-    this.eachQuorumReads = new AllRegionsBreaker(Deadline.MAX, context.ticker());
-    this.eachQuorumWrites = new AllRegionsBreaker(Deadline.MAX, context.ticker());
     this.localRegion = context.local();
     this.remotes = context.remotes();
+    this.local = new Route(localRegion, false, Notice.NONE);
   }
 
   static boolean followsDecision(RegionalWork<?> work) {
     return work.reach() != Reach.ANY_REPLICA && work.reach() != Reach.ANY_COORDINATOR;
-  }
-
-  boolean allowsFallbacks(RegionalWork<?> work) {
-    return decision.allowsFallbacks() && work.mayFallBack();
   }
 
   /** Whether failover concerns the statement at all. */
@@ -92,42 +72,58 @@ final class StatementRoutes {
     return switch (work.reach()) {
       case ANY_REPLICA, ANY_COORDINATOR -> anywhere(work, false);
       case LOCAL_REPLICA -> withFallbacks(ofOneReplica(work, modeLease), work, modeLease);
-      case ROUTING_MODE ->
-          withFallbacks(ofRoutingMode(work, modeFor(work, modeLease)), work, modeLease);
+      case ROUTING_MODE -> withFallbacks(ofRoutingMode(work, modeLease), work, modeLease);
       case LWT -> ofLwt(work, modeLease);
     };
   }
 
-  /**
-   * Returns the mode that routes a statement. After a table's grace period, a read in both regions
-   * could bring deleted rows back. If that read has no fallback, the failover region serves it.
-   */
-  private RoutingMode modeFor(RegionalWork<?> work, ModeLease modeLease) {
-    boolean staysAway =
-        modeLease.routingMode() == RoutingMode.BOTH
-            && modeLease.needsRepair()
-            && !work.isWrite()
-            && !allowsFallbacks(work)
-            && work.keyspaces().stream().anyMatch(decision::isKnownExpired);
-    return staysAway ? RoutingMode.AWAY : modeLease.routingMode();
-  }
-
-  private List<Route> ofRoutingMode(RegionalWork<?> work, RoutingMode routingMode) {
-    return switch (routingMode) {
-      case HOME -> List.of(new Route(localRegion, false, Notice.NONE));
+  private List<Route> ofRoutingMode(RegionalWork<?> work, ModeLease modeLease) {
+    return switch (modeLease.routingMode()) {
+      case HOME -> List.of(local);
       case WAITING, FALLBACK -> List.of();
       case AWAY -> atFailoverRegion(work, false, Notice.INCOMPLETE);
-      case BOTH -> eachQuorum(work);
+      case BOTH -> modeLease.holdsHome() ? List.of(local) : withoutHome(work, modeLease);
     };
+  }
+
+  /** Another node may be in the mode AWAY, so writes must reach both regions. */
+  private List<Route> withoutHome(RegionalWork<?> work, ModeLease modeLease) {
+    if (!work.readsRows()) {
+      return eachQuorum(work);
+    }
+    if (modeLease.lwtRegion() == LwtRegion.REFUGE) {
+      // The region was declared lost, and this claim keeps all nodes from writing only locally.
+      return atFailoverRegion(work, work.isWrite(), Notice.INCOMPLETE);
+    }
+    if (!localRegion.isDown()) {
+      return List.of(local);
+    }
+    // After an outage, a raised read could bring deleted rows back.
+    boolean safe = !modeLease.needsRepair() && (work.isWrite() || work.isExactWhenRaised());
+    return safe ? eachQuorum(work) : List.of();
+  }
+
+  /** Whether a statement may take this route only as its {@link StaleRowCheck} says. */
+  boolean needsCheck(Route route, RegionalWork<?> work, ModeLease modeLease) {
+    return modeLease.routingMode() == RoutingMode.BOTH
+        && (modeLease.needsRepair() || !modeLease.holdsHome())
+        && route.equals(local)
+        && work.reach() != Reach.LOCAL_REPLICA
+        && work.readsRows();
+  }
+
+  /** Whether the failover region can take a read for a comparison. */
+  boolean canCompare(RegionalWork<?> work) {
+    return remotes.getFirst().isUsable() && work.isServedBy(remotes.getFirst().region());
   }
 
   private List<Route> ofOneReplica(RegionalWork<?> work, ModeLease modeLease) {
     if (modeLease.routingMode() != RoutingMode.BOTH
         && modeLease.routingMode() != RoutingMode.WAITING) {
-      return ofRoutingMode(work, modeLease.routingMode());
+      return ofRoutingMode(work, modeLease);
     }
-    if (decision.isDeclaredLost() && modeLease.needsRepair()) {
-      return ofRoutingMode(work, RoutingMode.AWAY);
+    if (decision.isDeclaredLost() && modeLease.needsRepair() && !modeLease.holdsHome()) {
+      return atFailoverRegion(work, false, Notice.INCOMPLETE);
     }
     return anywhere(work, false).stream()
         .map(route ->
@@ -142,7 +138,9 @@ final class StatementRoutes {
    */
   private List<Route> withFallbacks(
       List<Route> regular, RegionalWork<?> work, ModeLease modeLease) {
-    if (!allowsFallbacks(work)) {
+    if (!decision.allowsFallbacks()
+        || !work.mayFallBack()
+        || modeLease.routingMode() == RoutingMode.BOTH) {
       return regular;
     }
     List<Route> routes = new ArrayList<>(regular);
@@ -152,11 +150,9 @@ final class StatementRoutes {
     if (!work.isWrite()
         && modeLease.routingMode() != RoutingMode.AWAY
         && remotes.getFirst().isUsable()) {
-      boolean first =
-          localRegion.isDown()
-              || (modeLease.routingMode() == RoutingMode.BOTH && modeLease.needsRepair());
       routes.addAll(
-          first ? regular.size() : routes.size(), atFailoverRegion(work, false, Notice.FALLBACK));
+          localRegion.isDown() ? regular.size() : routes.size(),
+          atFailoverRegion(work, false, Notice.FALLBACK));
     }
     return routes;
   }
@@ -166,8 +162,7 @@ final class StatementRoutes {
    * outcome unknown, so it serves only in the mode FALLBACK, where no failover can follow.
    */
   private boolean mayFallBackToLocal(ModeLease modeLease) {
-    return decision.allowsFallbacks()
-        && !decision.isDeclaredLost()
+    return !decision.isDeclaredLost()
         && (modeLease.routingMode() == RoutingMode.FALLBACK || !localRegion.isDown());
   }
 
@@ -193,15 +188,10 @@ final class StatementRoutes {
     if (modeLease.lwtRegion() == LwtRegion.REFUGE) {
       return atFailoverRegion(work, modeLease.routingMode() != RoutingMode.AWAY, Notice.INCOMPLETE);
     }
-    var fallback = new Route(localRegion, false, Notice.FALLBACK);
-    if (modeLease.routingMode() == RoutingMode.FALLBACK) {
-      return work.mayFallBack() ? List.of(fallback) : List.of();
+    if (modeLease.routingMode() == RoutingMode.FALLBACK && work.mayFallBack()) {
+      return List.of(new Route(localRegion, false, Notice.FALLBACK));
     }
-    var regular =
-        new Route(localRegion, modeLease.routingMode() != RoutingMode.HOME, localNotice(modeLease));
-    return regular.eachQuorum() && work.mayFallBack() && mayFallBackToLocal(modeLease)
-        ? List.of(regular, fallback)
-        : List.of(regular);
+    return modeLease.holdsHome() ? List.of(local) : List.of();
   }
 
   private static Notice localNotice(ModeLease modeLease) {
@@ -217,41 +207,6 @@ final class StatementRoutes {
             || modeLease.routingMode() == RoutingMode.BOTH)
         && modeLease.lwtRegion() != LwtRegion.REFUGE
         && localRegion.isDown();
-  }
-
-  /**
-   * Whether a statement should skip a raised level, and take its fallback. That holds if the level
-   * keeps failing, or could bring deleted rows back. A write that cannot be repeated has no second
-   * try, so one failure counts.
-   */
-  boolean skips(Route route, RegionalWork<?> work, ModeLease modeLease) {
-    if (!route.eachQuorum() || of(work, modeLease).getLast().notice() != Notice.FALLBACK) {
-      return false;
-    }
-    if (!work.isWrite()
-        && modeLease.needsRepair()
-        && work.keyspaces().stream().anyMatch(decision::mayHaveExpired)) {
-      return true;
-    }
-    return work.isIdempotent()
-        ? !breakerOf(work).tryAcquire()
-        : ticker.nanos() - writeFailedNanos < AVOIDED.toNanos();
-  }
-
-  /** Reports whether an each-quorum attempt has found its replicas. */
-  void recordEachQuorum(RegionalWork<?> work, boolean found) {
-    if (found) {
-      breakerOf(work).answered(0);
-    } else {
-      breakerOf(work).failed(0);
-      if (work.isWrite()) {
-        writeFailedNanos = ticker.nanos();
-      }
-    }
-  }
-
-  private AllRegionsBreaker breakerOf(RegionalWork<?> work) {
-    return work.isWrite() ? eachQuorumWrites : eachQuorumReads;
   }
 
   private List<Route> atFailoverRegion(RegionalWork<?> work, boolean eachQuorum, Notice notice) {

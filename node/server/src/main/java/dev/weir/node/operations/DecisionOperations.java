@@ -154,8 +154,13 @@ public final class DecisionOperations {
           case WAITING -> "wait for the switch to " + failoverRegion;
           case AWAY -> "run in %s, and may miss %s's last writes".formatted(failoverRegion, region);
           case BOTH ->
-              "need a quorum in every region, except reads at LOCAL_ONE"
-                  + (lock.allowsFallbacks() ? ", or else get the fallback mark" : "");
+              modeLease.holdsHome()
+                  ? "run in "
+                      + region
+                      + (modeLease.needsRepair()
+                          ? ", and quorum reads check the outage's rows"
+                          : "")
+                  : "need both regions, except reads at LOCAL_ONE";
           case FALLBACK -> "run in %s, with the fallback mark".formatted(region);
         };
     String serial =
@@ -163,7 +168,9 @@ public final class DecisionOperations {
           case HOME ->
               modeLease.routingMode() == RoutingMode.AWAY
                   ? "fails until %s's database is back, or is declared lost".formatted(region)
-                  : "runs in " + region;
+                  : modeLease.routingMode() == RoutingMode.BOTH && !modeLease.holdsHome()
+                      ? "fails"
+                      : "runs in " + region;
           case REFUGE -> "runs in " + failoverRegion;
           case NOWHERE -> "fails";
         };

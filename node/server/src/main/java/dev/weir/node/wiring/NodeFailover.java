@@ -1,13 +1,9 @@
 package dev.weir.node.wiring;
 
 import dev.weir.client.Ground;
-import dev.weir.messages.Call;
-import dev.weir.messages.Deadline;
-import dev.weir.messages.ReadLevel;
 import dev.weir.node.admin.ReadinessCheck;
 import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.failover.Clocks;
-import dev.weir.node.failover.HealthProbe;
 import dev.weir.node.failover.catchup.CatchUp;
 import dev.weir.node.failover.catchup.DriverReadRepair;
 import dev.weir.node.failover.decision.CqlJournalTable;
@@ -22,19 +18,15 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 
 /**
- * Runs the two parts of CQL failover that need the node's own database session: the repair after an
- * outage ({@link CatchUp}), and a readiness check.
+ * Runs the repair after an outage ({@link CatchUp}) on the node's own database session, and adds
+ * CQL failover to the node's readiness.
  */
 public final class NodeFailover {
-
-  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
   private final DecisionOperations decision;
   private final NodeStore store;
   private final BooleanSupplier delayed;
   private final Clocks clocks;
-  private volatile boolean probing;
-  private volatile boolean reachesAllRegions;
 
   public NodeFailover(DecisionOperations decision, NodeStore store, NodeCore core, Ground ground) {
     this.decision = decision;
@@ -56,43 +48,22 @@ public final class NodeFailover {
             thread,
             clocks);
     PeriodicTask.schedule(
-        thread,
-        Duration.ZERO,
-        CatchUp.TICK,
-        () -> {
-          decision.catchUp().tick(dependencies);
-          probe();
-        });
+        thread, Duration.ZERO, CatchUp.TICK, () -> decision.catchUp().tick(dependencies));
     return thread::shutdownNow;
   }
 
   /**
-   * Whether statements need a quorum in every region, because the node has {@code cql.failover:
-   * region} and cannot read the claims. Those rows say where the region's nodes run {@code LOCAL_*}
-   * statements.
+   * With {@code cql.failover: region}, a node serves no quorum read until it can read the claims.
+   * Those rows say whether the local database lacks writes.
    */
-  private boolean needsAllRegions() {
-    RegionLock.Status status = decision.lock().status();
-    return !decision.lock().allowsFallbacks()
-        && status.problem().isPresent()
-        && status.modeLease().routingMode() == RoutingMode.BOTH;
-  }
-
-  private void probe() {
-    if (!probing && needsAllRegions()) {
-      probing = true;
-      var _ =
-          HealthProbe.NOTHING
-              .ask(store, Call.by(Deadline.in(PROBE_TIMEOUT, clocks.ticker())).at(ReadLevel.STRONG))
-              .whenComplete((_, failure) -> {
-                reachesAllRegions = failure == null;
-                probing = false;
-              });
-    }
-  }
-
   ReadinessCheck check() {
-    return needsAllRegions() && !reachesAllRegions
+    RegionLock.Status status = decision.lock().status();
+    boolean unaware =
+        !decision.lock().allowsFallbacks()
+            && status.problem().isPresent()
+            && status.modeLease().routingMode() == RoutingMode.BOTH
+            && !status.modeLease().holdsHome();
+    return unaware
         ? new ReadinessCheck(
             "failover",
             false,

@@ -190,7 +190,7 @@ class PartitionsIT {
 
   @Test
   void writeToNoPartition_differsFromOneToUnknownPartitions() throws IOException {
-    var none = List.of(new Partitions.Written(KEYSPACE + ".t", "k int", Optional.of(List.of())));
+    var none = List.of(new Partitions.Reached(KEYSPACE + ".t", "k int", Optional.of(List.of())));
     var emptyList = RawDriver.options(List.of(ByteBuffer.allocate(Integer.BYTES)), Map.of());
 
     assertThat(written(new Query("DELETE FROM t WHERE k IN ()"), Ring.UNKNOWN)).isEqualTo(none);
@@ -198,13 +198,13 @@ class PartitionsIT {
             written(new Execute(prepare(4, "DELETE FROM t WHERE k IN ?"), emptyList), Ring.UNKNOWN))
         .isEqualTo(none);
     assertThat(written(new Query("DELETE FROM t WHERE k = 3 + 4"), Ring.UNKNOWN))
-        .containsExactly(new Partitions.Written(KEYSPACE + ".t", "k int", Optional.empty()));
+        .containsExactly(new Partitions.Reached(KEYSPACE + ".t", "k int", Optional.empty()));
   }
 
   @Test
   void writtenPartitions_areTheSame_withoutASchemaOfTheNodesOwn() throws IOException {
     var expected =
-        new Partitions.Written(
+        new Partitions.Reached(
             KEYSPACE + ".pair", "b text, a int", Optional.of(List.of(tokens.get("pair"))));
     var simple = new Query("DELETE FROM pair WHERE a = 7 AND b = 'é'");
     var bound = new Execute(prepare(4, "DELETE FROM pair WHERE a = ? AND b = ?"), options("7 é"));
@@ -218,8 +218,8 @@ class PartitionsIT {
     assertThat(written(bound, Ring.UNKNOWN)).containsExactly(expected);
   }
 
-  private List<Partitions.Written> written(Message message, Ring otherKeys) {
-    return partitions.written(
+  private List<Partitions.Reached> written(Message message, Ring otherKeys) {
+    return partitions.reached(
         OwnRequest.of(RawDriver.frame(message), RequestKind.WRITE, KEYSPACE, Optional.empty()),
         otherKeys);
   }

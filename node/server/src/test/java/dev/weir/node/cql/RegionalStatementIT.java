@@ -174,6 +174,26 @@ class RegionalStatementIT {
   }
 
   @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {
+        "UPDATE regional.t SET l = l + [1], m = ? WHERE k = 1; 1; false",
+        "UPDATE regional.t SET l = l - [1] WHERE k = 1; 1; true",
+        "UPDATE regional.t SET l[0] = 1 WHERE k = 1; 1; true",
+        "DELETE l[0] FROM regional.t WHERE k = 1; 1; true",
+        "DELETE FROM regional.t WHERE k = 1 IF EXISTS; 1; true",
+        "SELECT v FROM regional.t WHERE k = 1; 1; true",
+        "DELETE FROM regional.t WHERE k = 'if'; 70000; false",
+        "DELETE FROM regional.t WHERE k = 1 IF EXISTS; 70000; true"
+      })
+  void statement_tellsWhetherItReadsRows(String text, int blanks, boolean reads)
+      throws IOException {
+    region.connect().call(new Query(text.replaceFirst(" ", " ".repeat(blanks))));
+
+    assertThat(((RegionalStatement) region.latest).readsRows()).isEqualTo(reads);
+  }
+
+  @ParameterizedTest
   @CsvSource({"k = 1, true, true", "'k IN (1, 2)', false, true", "k = 1 IF EXISTS, false, false"})
   void missingReplicas_proveOnlyThatAPlainWriteHasNotRun(
       String where, boolean notRun, boolean idempotent) throws IOException {

@@ -20,6 +20,7 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.failover.Failover.FailoverTargets;
 import dev.weir.node.failover.decision.ModeLease;
 import dev.weir.node.failover.decision.RegionDecision;
+import dev.weir.node.failover.decision.StaleRows;
 import dev.weir.node.foundation.requests.RetryBudget;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.Region;
@@ -158,8 +159,8 @@ final class FailoverFixture implements FailoverEvents, RegionDecision {
   /** Runs once, just before the next request's first attempt. */
   Runnable meanwhile = () -> {};
 
-  /** Whether the outage has outlasted the tables' grace periods. */
-  boolean expired;
+  StaleRows stale = StaleRows.all("planted");
+  boolean scylla;
 
   long nowNanos = 1_000_000_000;
   int hedged;
@@ -314,13 +315,8 @@ final class FailoverFixture implements FailoverEvents, RegionDecision {
   }
 
   @Override
-  public boolean mayHaveExpired(String keyspace) {
-    return expired;
-  }
-
-  @Override
-  public boolean isKnownExpired(String keyspace) {
-    return expired;
+  public StaleRows staleRows(ModeLease modeLease) {
+    return modeLease.holdsHome() ? stale : RegionDecision.super.staleRows(modeLease);
   }
 
   @Override

@@ -39,11 +39,9 @@ class FailoverStatementTest {
     "ROUTING_MODE, HOME, HOME, eu, rows",
     "LOCAL_REPLICA, BOTH, HOME, eu, rows",
     "LOCAL_REPLICA, AWAY, HOME, us, rows of us",
-    "LWT, AWAY, HOME, eu each-quorum, rows",
     "ROUTING_MODE, AWAY, HOME, us, rows of us",
-    "ROUTING_MODE, BOTH, NOWHERE, eu each-quorum, rows",
+    "ROUTING_MODE, BOTH, REFUGE, us, rows of us",
     "LWT, HOME, HOME, eu, rows",
-    "LWT, BOTH, HOME, eu each-quorum, rows",
     "LWT, BOTH, REFUGE, us each-quorum, rows of us",
     "LWT, AWAY, REFUGE, us, rows of us",
     "ANY_REPLICA, WAITING, NOWHERE, eu, rows"
@@ -201,7 +199,7 @@ class FailoverStatementTest {
 
   @Test
   void lockWhoseEachQuorumCommitIsRefused_hasAnUnknownOutcome() {
-    switchTo(RoutingMode.BOTH);
+    node.term = new ModeLease(RoutingMode.BOTH, LwtRegion.REFUGE, true);
     FakeStatement lock = start(Reach.LWT, Kind.COUNTER);
 
     lock.fail(ErrorCode.DRAINING);
@@ -305,15 +303,6 @@ class FailoverStatementTest {
     node.pass(10);
 
     assertThat(write.routes).containsExactly("eu", "eu");
-  }
-
-  @Test
-  void localLwt_warnsWhileTheRegionNeedsRepair() {
-    node.term = new ModeLease(RoutingMode.BOTH, LwtRegion.HOME, true);
-    FakeStatement read = start(Reach.LWT, Kind.READ);
-    read.answer();
-
-    assertThat(read.outcome).isCompletedWithValue("rows of eu");
   }
 
   @Test

@@ -16,12 +16,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** Starts at once, and records its attempts. */
 final class FakeStatement implements RegionalWork<String> {
 
   enum Kind {
     READ,
+    AGGREGATE,
     INSERT,
     COUNTER
   }
@@ -49,7 +51,11 @@ final class FakeStatement implements RegionalWork<String> {
   }
 
   void answer() {
-    replies.getLast().accept("rows", null);
+    answerWith("rows");
+  }
+
+  void answerWith(String rows) {
+    replies.getLast().accept(rows, null);
   }
 
   /** DRAINING and OUTCOME_UNKNOWN stand for refusals after which a part may have run. */
@@ -87,19 +93,35 @@ final class FakeStatement implements RegionalWork<String> {
   }
 
   @Override
-  public Optional<List<JournalEntry>> journalEntries() {
+  public Optional<List<JournalEntry>> partitions() {
     return Optional.of(List.of(new JournalEntry("shop.orders", "id bigint", key())));
   }
 
   @Override
-  public List<String> keyspaces() {
-    return List.of("shop");
+  public boolean readsRows() {
+    return kind == Kind.READ || kind == Kind.AGGREGATE || reach == Reach.LWT;
   }
 
   @Override
-  public void hedgeAtLocal(Callback<String> reply) {
-    routes.add("eu hedge");
-    replies.add(reply);
+  public boolean isComparable() {
+    return kind == Kind.READ && reach == Reach.ROUTING_MODE;
+  }
+
+  @Override
+  public void confirmIn(Region region, String localAnswer, Consumer<Optional<String>> reply) {
+    routes.add(region + " compared");
+    replies.add(
+        (other, _) -> reply.accept(Optional.of(localAnswer).filter(own -> own.equals(other))));
+  }
+
+  @Override
+  public boolean isExactWhenRaised() {
+    return !isWrite() && reach == Reach.ROUTING_MODE && !node.scylla;
+  }
+
+  @Override
+  public String refusal(String reason) {
+    return reason;
   }
 
   @Override
@@ -149,7 +171,7 @@ final class FakeStatement implements RegionalWork<String> {
 
   @Override
   public boolean isWrite() {
-    return kind != Kind.READ;
+    return kind == Kind.INSERT || kind == Kind.COUNTER;
   }
 
   @Override

@@ -9,8 +9,8 @@ import dev.weir.node.failover.decision.LwtRegion;
 import dev.weir.node.failover.decision.ModeLease;
 import dev.weir.node.failover.decision.RoutingMode;
 import java.io.IOException;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,8 +25,10 @@ class StatementFallbackTest {
 
   private void begin(RoutingMode stance) {
     node.auto = true;
-    node.term =
-        new ModeLease(stance, LwtRegion.HOME, stance == RoutingMode.BOTH, () -> leased, _ -> entry);
+    var terms =
+        new ModeLease.Terms(
+            stance, stance == RoutingMode.HOME, LwtRegion.HOME, false, OptionalInt.empty());
+    node.term = new ModeLease(terms, () -> leased, _ -> entry);
   }
 
   private FakeStatement start(Kind kind) {
@@ -42,8 +44,8 @@ class StatementFallbackTest {
         "FALLBACK; READ; [eu, us]",
         "FALLBACK; INSERT; [eu]",
         "AWAY; INSERT; [us, eu]",
-        "BOTH; READ; [eu each-quorum, us, eu]",
-        "BOTH; INSERT; [eu each-quorum, eu]",
+        "BOTH; READ; [eu]",
+        "BOTH; INSERT; [eu each-quorum]",
         "BOTH; COUNTER; [eu each-quorum]"
       })
   void statementWithoutReplicas_takesItsFallbacksInOrder(
@@ -53,122 +55,12 @@ class StatementFallbackTest {
     assertThat(refusedEverywhere(kind).routes).hasToString(routes);
   }
 
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = ';',
-      value = {
-        "FAILING; READ; [us each-quorum, us]",
-        "FAILING; INSERT; [us each-quorum]",
-        "GOOD; READ; [eu each-quorum, us]",
-        "GOOD; INSERT; [eu each-quorum, eu hedge]",
-        "GOOD; COUNTER; [eu each-quorum]"
-      })
-  void raisedStatement_fallsBackAfterASecond_ifItMayRunTwice(
-      FailoverFixture.ProbeBehaviour probes, Kind kind, String routes) {
-    begin(RoutingMode.BOTH);
-    node.probeBehaviour = probes;
-    node.pass(3_000);
-    FakeStatement statement = start(kind);
-    node.pass(900);
-    assertThat(statement.routes).hasSize(1);
-    node.pass(200);
-
-    assertThat(statement.routes).hasToString(routes);
-  }
-
-  @Test
-  void raisedReadsWithoutAPermit_fallBackToo() {
-    begin(RoutingMode.BOTH);
-    node.probeBehaviour = FailoverFixture.ProbeBehaviour.FAILING;
-    node.pass(3_000);
-    var reads = IntStream.range(0, 100).mapToObj(_ -> start(Kind.READ)).toList();
-    node.pass(1_100);
-
-    assertThat(reads.getLast().routes).containsExactly("us");
-  }
-
-  @ParameterizedTest
-  @CsvSource({"READ, us", "INSERT, eu", "COUNTER, eu"})
-  void statementsBeyondTheRaisedLimit_fallBackAtOnce(Kind kind, String region) {
-    begin(RoutingMode.BOTH);
-    var statements = IntStream.range(0, 17).mapToObj(_ -> start(kind)).toList();
-    statements.forEach(FakeStatement::answer);
-
-    assertThat(statements.get(15).outcome).isCompletedWithValue("rows");
-    assertThat(statements.get(16).outcome).isCompletedWithValue("marked by " + region);
-    assertThat(start(kind).routes).containsExactly("eu each-quorum");
-  }
-
-  @ParameterizedTest
-  @CsvSource({"0, eu", "1, us", "2, eu"})
-  void slowRead_triesEveryRoute_andTakesTheFirstAnswer(int answering, String region) {
-    begin(RoutingMode.BOTH);
-    FakeStatement read = start(Kind.READ);
-    node.pass(1_600);
-    assertThat(read.routes).containsExactly("eu each-quorum", "us", "eu hedge");
-    read.replies.get(answering).accept("rows", null);
-
-    assertThat(read.outcome).isCompletedWithValue("marked by " + region);
-  }
-
-  @Test
-  void raisedWriteThatMayHaveRun_isNotReportedAsNotRun_whenItsFallbackIsShed() {
-    begin(RoutingMode.BOTH);
-    FakeStatement write = start(Kind.INSERT);
-    write.fail(ErrorCode.INTERNAL);
-    write.fail(ErrorCode.OVERLOADED);
-
-    assertThat(write.routes).containsExactly("eu each-quorum", "eu");
-    assertThat(FailoverFixture.failureOf(write.outcome)).isEqualTo(ErrorCode.CONNECTION_LOST);
-  }
-
-  @Test
-  void readThatTheFailoverRegionSheds_runsLocally() {
-    begin(RoutingMode.BOTH);
-    FakeStatement read = start(Kind.READ);
-    read.fail(ErrorCode.OVERLOADED);
-    read.fail(ErrorCode.OVERLOADED);
-
-    assertThat(read.routes).containsExactly("eu each-quorum", "us", "eu");
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void stallInTheModeBoth_refusesNoRead(boolean marksFit) {
-    begin(RoutingMode.BOTH);
-    node.marksFit = marksFit;
-    var reads = IntStream.range(0, 100).mapToObj(_ -> start(Kind.READ)).toList();
-    node.probeBehaviour = FailoverFixture.ProbeBehaviour.SILENT;
-    node.pass(2_500);
-    reads.forEach(FakeStatement::answer);
-
-    assertThat(reads).allSatisfy(read -> assertThat(read.outcome).isCompleted());
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "READ, true, true, us",
-    "READ, true, false, us",
-    "READ, false, true, us",
-    "INSERT, true, true, eu each-quorum",
-    "INSERT, false, true, eu each-quorum"
-  })
-  void tableWhoseTombstonesMayBeGone_isNotReadFromBothRegions(
-      Kind kind, boolean auto, boolean marksFit, String route) {
-    begin(RoutingMode.BOTH);
-    node.auto = auto;
-    node.marksFit = marksFit;
-    node.expired = true;
-
-    assertThat(start(kind).routes).containsExactly(route);
-  }
-
   @Test
   void regionThatIsDeclaredLost_getsNoFallback() {
-    begin(RoutingMode.BOTH);
+    begin(RoutingMode.AWAY);
     node.lost = true;
 
-    assertThat(refusedEverywhere(Kind.READ).routes).containsExactly("eu each-quorum", "us");
+    assertThat(refusedEverywhere(Kind.READ).routes).containsExactly("us");
   }
 
   @ParameterizedTest
@@ -180,9 +72,7 @@ class StatementFallbackTest {
         "FALLBACK; ROUTING_MODE; READ; []",
         "FALLBACK; ROUTING_MODE; INSERT; []",
         "FALLBACK; LWT; COUNTER; []",
-        "AWAY; ROUTING_MODE; INSERT; [us]",
-        "BOTH; ROUTING_MODE; READ; [eu each-quorum]",
-        "BOTH; LWT; READ; [eu each-quorum]"
+        "AWAY; ROUTING_MODE; INSERT; [us]"
       })
   void statementThatCannotBeMarked_takesNoFallback(
       RoutingMode mode, Reach reach, Kind kind, String routes) {
@@ -223,21 +113,6 @@ class StatementFallbackTest {
       statement.fail(ErrorCode.DRAINING);
     }
     return statement;
-  }
-
-  @ParameterizedTest
-  @CsvSource({"READ, 4, us, 1100", "INSERT, 4, eu, 1100", "COUNTER, 1, eu, 30100"})
-  void raisedLevelThatFails_isSkippedForAWhile(Kind kind, int failures, String region, int millis) {
-    begin(RoutingMode.BOTH);
-    IntStream.range(0, failures).forEach(_ -> refusedEverywhere(kind));
-    node.pass(millis - 200);
-    FakeStatement skipping = start(kind);
-    skipping.answer();
-    assertThat(skipping.outcome).isCompletedWithValue("marked by " + region);
-
-    node.pass(200);
-
-    assertThat(start(kind).routes).containsExactly("eu each-quorum");
   }
 
   @ParameterizedTest

@@ -13,6 +13,7 @@ import dev.weir.node.failover.catchup.CatchUpProgress;
 import dev.weir.node.failover.catchup.ReadRepair;
 import dev.weir.node.failover.catchup.ReadRepair.Read;
 import dev.weir.node.failover.decision.JournalEntry;
+import dev.weir.node.failover.decision.StaleRows;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -58,6 +59,62 @@ class CatchUpTest extends VirtualRegion {
 
   private DecisionView.Step advice() {
     return first().view().next().getLast();
+  }
+
+  private StaleRows stale() {
+    return first().lock().staleRows(first().lock().current());
+  }
+
+  /** The first call asks for the repair, and the second one gets its failure. */
+  private String obstacleFor(JournalEntry partition) {
+    return stale().repair(partition).or(() -> stale().repair(partition)).orElseThrow();
+  }
+
+  @Test
+  void onlyJournaledPartitions_areStale_untilTheirRepair() {
+    List<JournalEntry> written = orders(MANY);
+    JournalEntry last = written.getLast();
+    begin(this, 1, written);
+    assertThat(stale().overlaps(CARD)).as("before the journals are read").isTrue();
+    stancesAfter(20);
+
+    assertThat(stale().overlaps(CARD)).isFalse();
+    assertThat(stale().overlaps(written.getFirst())).as("swept").isFalse();
+    assertThat(stale().overlaps(new JournalEntry(ORDERS, KEY, last.token() - 1))).isFalse();
+    assertThat(stale().overlaps(new JournalEntry(ORDERS, "name text", last.token() - 1))).isTrue();
+    assertThat(stale().overlaps(JournalEntry.wholeTable(ORDERS))).isTrue();
+    assertThat(written.subList(MANY / 2, MANY)).allMatch(stale()::overlaps);
+
+    assertThat(stale().repair(last)).isEmpty();
+    assertThat(stale().repair(last)).isEmpty();
+    stancesAfter(1);
+
+    assertThat(stale().overlaps(last)).isFalse();
+    assertThat(repairedTokens()).containsOnlyOnce(last.token());
+  }
+
+  @Test
+  void relapse_makesARepairedPartitionStaleAgain() {
+    JournalEntry last = orders(MANY).getLast();
+    begin(this, 1, orders(MANY)).stancesAfter(3);
+    assertThat(stale().repair(last)).isEmpty();
+    stancesAfter(1);
+    assertThat(stale().overlaps(last)).isFalse();
+
+    outage(List.of(last));
+
+    assertThat(stale().overlaps(last)).isTrue();
+    stancesAfter(3);
+    assertThat(stale().overlaps(last)).isTrue();
+  }
+
+  @Test
+  void writeWithUnknownTokens_makesItsWholeTableStale() {
+    schema = _ -> new ReadRepair.Unrepairable("its read_repair is NONE", ofDays(10));
+    begin(this, 1, List.of(JournalEntry.wholeTable(ORDERS))).stancesAfter(3);
+
+    assertThat(stale().overlaps(ORDER)).isTrue();
+    assertThat(obstacleFor(ORDER)).contains("NONE");
   }
 
   private CatchUpProgress progress() {
@@ -201,6 +258,11 @@ class CatchUpTest extends VirtualRegion {
     assertThat(stancesAfter(10)).containsOnly(BOTH);
     assertThat(repaired).hasSize(10);
     assertThat(advice().cause()).contains("bank.cards (too large, even for one row)");
+
+    var neighbour = new JournalEntry(CARD.table(), KEY, 4);
+    assertThat(stale().repair(neighbour)).isEmpty();
+    stancesAfter(1);
+    assertThat(stale().overlaps(neighbour)).as("after a statement has asked").isFalse();
   }
 
   @Test
@@ -245,36 +307,37 @@ class CatchUpTest extends VirtualRegion {
   }
 
   @Test
-  void tableWithoutADescription_isNotKnownToHaveExpired() {
+  void tableWithoutADescription_isNeitherRepairedNorReadFromBothRegions() {
     schema =
         _ -> {
           throw new IllegalStateException("no schema");
         };
-    begin(this, 1, orders(100));
+    begin(this, 1, List.of(ORDER));
 
     assertThat(stancesAfter(10)).containsOnly(BOTH);
-    assertThat(first().lock().mayHaveExpired("shop")).isTrue();
-    assertThat(first().lock().isKnownExpired("shop")).isFalse();
+    assertThat(stale().isInGracePeriod(ORDERS)).isFalse();
+    assertThat(obstacleFor(ORDER)).contains("latest schema");
   }
 
   @Test
   void expiredTable_isNeverRead_evenAfterItsGraceIsRaisedAndTheNodeRestarts() {
     schema = name -> table(name.equals(ORDERS) ? ofDays(10) : ofSeconds(5), MANY);
     begin(this, 1, Stream.concat(orders(4_000).stream(), Stream.of(CARD)).toList());
-    assertThat(first().lock().mayHaveExpired("shop")).as("before the schema is known").isTrue();
+    assertThat(stale().isInGracePeriod(ORDERS)).as("before the schema is known").isFalse();
     stancesAfter(3);
     assertThat(advice().cause()).contains("bank.cards (its gc_grace_seconds", "rebuild instead");
     assertThat(advice().command()).as("while other tables are left").isEqualTo("weir status");
-    assertThat(first().lock().mayHaveExpired("shop")).isFalse();
+    assertThat(stale().isInGracePeriod(ORDERS)).isTrue();
 
     schema = _ -> table(ofDays(10), MANY);
     kill("eu-0");
     start("eu-0");
 
     assertThat(stancesAfter(100)).containsOnly(BOTH);
+    assertThat(obstacleFor(CARD)).contains("gc_grace_seconds have passed");
+    stancesAfter(1);
     assertThat(repaired).extracting(Read::table).containsOnly(ORDERS);
-    assertThat(first().lock().mayHaveExpired("bank")).isTrue();
-    assertThat(first().lock().isKnownExpired("bank")).isTrue();
+    assertThat(stale().isInGracePeriod(CARD.table())).isFalse();
     assertThat(advice().command()).contains("--repaired");
   }
 

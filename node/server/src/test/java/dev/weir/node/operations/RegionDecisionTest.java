@@ -9,17 +9,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.weir.node.admin.DecisionView;
 import dev.weir.node.failover.decision.InMemoryClaimTable;
 import dev.weir.node.failover.decision.InMemoryJournalTable;
+import dev.weir.node.failover.decision.KnownStaleRows;
 import dev.weir.node.failover.decision.LwtRegion;
 import dev.weir.node.failover.decision.ModeLease;
 import dev.weir.node.failover.decision.Orders;
 import dev.weir.node.failover.decision.RegionLock;
 import dev.weir.node.failover.decision.RoutingMode;
+import dev.weir.node.failover.decision.StaleRows;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -91,6 +94,32 @@ class RegionDecisionTest {
   }
 
   @Test
+  void relapse_voidsWhatIsKnownOfStaleRows() {
+    StaleRows found = StaleRows.all("of the first outage");
+    first.setStaleRows(new KnownStaleRows(OptionalInt.of(outage()), found));
+    assertThat(first.staleRows(first.current())).isSameAs(found);
+    outage();
+
+    assertThat(first.staleRows(first.current())).isSameAs(KnownStaleRows.UNREAD);
+  }
+
+  @Test
+  void nodeWithABrokenLink_leavesAway_soThatItsPeerWinsHome() {
+    modesWithout(first, second);
+    first.enter(true).leave();
+    assertThat(modesWithout(first)).containsExactly(AWAY, BOTH);
+    assertThat(second.current().holdsHome()).isFalse();
+    modesWithout(first);
+
+    assertThat(modesWithout(first)).containsOnly(BOTH);
+    assertThat(second.current().holdsHome()).isTrue();
+    assertThat(second.current().needsRepair()).isTrue();
+
+    first.tick(/* down= */ false, /* isHealthy= */ false, true);
+    assertThat(first.current().holdsHome()).as("before its breaker has closed").isTrue();
+  }
+
+  @Test
   void crashedNode_blocksUntilItIsForgotten() {
     assertThatThrownBy(() -> operator.forget("eu-2")).hasMessageContaining("is running");
     running.remove("eu-2");
@@ -137,6 +166,7 @@ class RegionDecisionTest {
     orders = Orders.NONE;
     modesWithout();
     assertThat(second.current().lwtRegion()).isEqualTo(LwtRegion.REFUGE);
+    assertThat(second.current().holdsHome()).isFalse();
     operator.markRepaired(outage);
     modesWithout();
     assertThat(second.current().lwtRegion()).isEqualTo(LwtRegion.HOME);

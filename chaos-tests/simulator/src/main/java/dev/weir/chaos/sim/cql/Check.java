@@ -24,6 +24,8 @@ enum Check {
 
   /** A read sees every write that was acknowledged before the read was sent. */
   FRESH_READ,
+  /** After an outage, a local quorum's read sees that outage's writes, or has the fallback mark. */
+  OUTAGE_SEEN,
   /** A local quorum's write that ran only in the other region is journaled before its answer. */
   JOURNALED,
   /** After the last driver has left, no node holds a permit or a buffer. */

@@ -19,6 +19,8 @@ public enum Coverage {
   FAILED_OVER,
   /** A statement ran on a quorum of each region. */
   RAISED,
+  /** The other region confirmed a read of a row that awaits its repair. */
+  CONFIRMED,
   /** An idempotent write ran twice. */
   REPEATED,
   /** Admission control refused a statement. */

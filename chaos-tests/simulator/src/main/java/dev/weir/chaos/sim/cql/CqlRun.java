@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -74,21 +75,11 @@ public final class CqlRun {
   private CqlRun(long seed) {
     Plan plan = Plan.draw(seed);
     script.add(plan.toString());
-    deployment = new Deployment(plan, database -> drawWayBack(plan, database, script));
+    Optional<WayBack> wayBack = WayBack.draw(plan);
+    wayBack.ifPresent(way -> script.add(way.toString()));
+    deployment = new Deployment(plan, database -> wayBack.ifPresent(database::begin));
     events = deployment.cluster.events();
     random = SeededRandom.of(seed, "cql run");
-  }
-
-  /** Most runs with fallbacks begin in the mode BOTH, and some of those meet a guardrail. */
-  private static void drawWayBack(Plan plan, ScriptedDatabase database, List<String> script) {
-    RandomGenerator choice = SeededRandom.of(plan.seed(), "cql way back");
-    if (plan.isAuto() && choice.nextInt(4) > 0) {
-      database.addUnrepairedOutage();
-      database.forbidsRaisedLevels = choice.nextInt(3) == 0;
-      script.add(
-          "the region needs repair"
-              + (database.forbidsRaisedLevels ? ", and has a guardrail" : ""));
-    }
   }
 
   /** Runs a seed on the calling thread. */

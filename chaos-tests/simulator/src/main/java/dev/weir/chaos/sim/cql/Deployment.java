@@ -96,6 +96,7 @@ final class Deployment {
   /** Ends a run whose faults are healed, and returns its breaches. */
   List<InvariantBreach> finish() {
     awaitAnswers();
+    database.staleRows.repairAll();
     awaitRecovery();
     drivers.forEach(ScriptedDriver::stop);
     pass(POLL);

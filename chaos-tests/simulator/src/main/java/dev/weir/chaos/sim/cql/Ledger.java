@@ -5,6 +5,7 @@ import dev.weir.chaos.sim.cluster.SimNode;
 import dev.weir.chaos.sim.cql.Request.Outcome;
 import dev.weir.chaos.sim.cql.ScriptedDatabase.Execution;
 import dev.weir.chaos.sim.cql.ScriptedDatabase.Row;
+import dev.weir.chaos.sim.cql.ScriptedDatabase.Trust;
 import dev.weir.chaos.sim.kernel.EventQueue;
 import dev.weir.node.cql.protocol.Frame;
 import java.time.Duration;
@@ -115,6 +116,7 @@ final class Ledger {
               || !request.driver.kind.setsTimestamps()
               || run.timestamp().equals(OptionalLong.of(request.number)));
       require(Check.FRESH_READ, request, run.value() >= request.acknowledged);
+      require(Check.OUTAGE_SEEN, request, run.trust() != Trust.STALE || request.isMarked());
       require(Check.NOT_RUN, request, request.outcome != Outcome.NOT_RUN);
       // A request may cross the endpoint's close, but then it does not run.
       require(
@@ -173,6 +175,9 @@ final class Ledger {
               case FAILED_OVER -> sender.region() != entry.region();
               case RAISED ->
                   runs.stream().anyMatch(run -> run.origin().level() == Wire.EACH_QUORUM);
+              case CONFIRMED ->
+                  !request.isMarked()
+                      && runs.stream().anyMatch(run -> run.trust() == Trust.RIGHT_BY_CHANCE);
               case REPEATED -> runs.size() > 1;
               case SHED -> request.errorCode() == Wire.CONFIG_ERROR;
               case NOT_RUN -> request.outcome == Outcome.NOT_RUN && !request.operation.isRead();

@@ -54,8 +54,8 @@ record Plan(long seed, boolean scylla, int loops, double stragglers, Map<String,
     return choices.get(random.nextInt(choices.size()));
   }
 
-  boolean isAuto() {
-    return "auto".equals(settings.get("cql.failover"));
+  boolean movesLocalLevels() {
+    return List.of("auto", "region").contains(settings.getOrDefault("cql.failover", ""));
   }
 
   ClusterPlan cluster() {

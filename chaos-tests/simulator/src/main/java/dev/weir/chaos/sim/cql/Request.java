@@ -1,5 +1,6 @@
 package dev.weir.chaos.sim.cql;
 
+import dev.weir.node.cql.protocol.FallbackMark;
 import dev.weir.node.cql.protocol.Frame;
 import java.time.Duration;
 import java.util.Optional;
@@ -51,6 +52,10 @@ final class Request {
 
   boolean succeeded() {
     return outcome == Outcome.SUCCEEDED;
+  }
+
+  boolean isMarked() {
+    return answer.filter(FallbackMark::isOn).isPresent();
   }
 
   int errorCode() {

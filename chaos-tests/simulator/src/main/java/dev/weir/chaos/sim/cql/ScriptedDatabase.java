@@ -7,9 +7,11 @@ import dev.weir.chaos.sim.cluster.SimNode;
 import dev.weir.chaos.sim.database.Replica;
 import dev.weir.node.cql.protocol.RowBuffer;
 import dev.weir.node.cql.routing.Ring;
+import dev.weir.node.cql.routing.TableColumns;
 import dev.weir.node.cql.schema.Schema;
 import dev.weir.node.cql.schema.TableVerdict;
 import dev.weir.node.cql.upstream.Database;
+import dev.weir.node.failover.decision.JournalEntry;
 import dev.weir.node.store.driver.DriverInternals;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -18,6 +20,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
@@ -25,7 +28,8 @@ import java.util.stream.LongStream;
 
 /**
  * Holds the simulated rows of both regions, and records each run of a statement. Each row has one
- * copy, so only Weir can make a read stale. Every node counts as a replica of every row.
+ * copy, so only Weir and a {@link WayBack} can make a read stale. Every node counts as a replica of
+ * every row.
  */
 final class ScriptedDatabase implements Ring, Schema {
 
@@ -53,7 +57,21 @@ final class ScriptedDatabase implements Ring, Schema {
    * @param value the request number that the statement wrote or read
    */
   record Execution(
-      Origin origin, Operation operation, Row row, long value, OptionalLong timestamp) {}
+      Origin origin,
+      Operation operation,
+      Row row,
+      long value,
+      OptionalLong timestamp,
+      Trust trust) {}
+
+  /** What a run has to do with a {@link WayBack}. */
+  enum Trust {
+    SAFE,
+    /** It has read a row that awaits its repair, but has all writes. */
+    RIGHT_BY_CHANCE,
+    /** It has missed a write of the outage. */
+    STALE
+  }
 
   final List<ScriptedNode> nodes = new ArrayList<>();
   private final Map<Row, Long> registers = new HashMap<>();
@@ -72,9 +90,14 @@ final class ScriptedDatabase implements Ring, Schema {
   /** Whether a guardrail forbids the levels that need every region. */
   boolean forbidsRaisedLevels;
 
+  final ScriptedStaleRows staleRows;
+  private final boolean scylla;
+
   private record Claim(long timestamp, List<ByteBuffer> cells) {}
 
   ScriptedDatabase(SimCluster cluster, boolean scylla) {
+    this.scylla = scylla;
+    this.staleRows = new ScriptedStaleRows(cluster.events());
     for (Replica replica : cluster.database().replicas()) {
       nodes.add(new ScriptedNode(this, cluster, replica, nodes.size(), scylla));
     }
@@ -99,6 +122,13 @@ final class ScriptedDatabase implements Ring, Schema {
   }
 
   @Override
+  public Optional<TableColumns> columns(String keyspace, String table) {
+    return Optional.of(
+            new TableColumns(Optional.empty(), Set.of("k"), Set.of(), Set.of("v"), Set.of()))
+        .filter(_ -> table.equals(Operation.READ.table()));
+  }
+
+  @Override
   public TableVerdict verdict(String table) {
     return table.endsWith("." + Operation.INCREMENT.table())
         ? TableVerdict.COUNTERS
@@ -110,10 +140,7 @@ final class ScriptedDatabase implements Ring, Schema {
     return REPLICATION;
   }
 
-  /**
-   * Runs a statement. The write with the highest number wins. A read's one cell identifies its
-   * execution.
-   */
+  /** Runs a statement. The write with the highest number wins. */
   Wire execute(
       Origin origin,
       String keyspace,
@@ -122,21 +149,46 @@ final class ScriptedDatabase implements Ring, Schema {
       OptionalLong timestamp) {
     var row = new Row(keyspace, operation.table(), values.getLast().getLong(0));
     if (operation.isRead()) {
-      reads.add(new Execution(origin, operation, row, registers.getOrDefault(row, 0L), timestamp));
-      // The endpoint handles tiny, small and large rows in different ways.
-      int padding =
-          reads.size() % LARGE_EVERY == 0
-              ? RowBuffer.SMALL_BYTES
-              : reads.size() % 2 * SMALL_PADDING;
-      return Wire.rows(
-          List.of(List.of(ByteBuffer.allocate(padding), Wire.bigint(reads.size() - 1))));
+      return read(origin, operation, row, timestamp);
     }
     long number = values.getFirst().getLong(0);
     registers.merge(row, number, Math::max);
     writes
         .computeIfAbsent(number, _ -> new ArrayList<>())
-        .add(new Execution(origin, operation, row, number, timestamp));
+        .add(new Execution(origin, operation, row, number, timestamp, Trust.SAFE));
     return Wire.result(Wire.VOID);
+  }
+
+  /** The column's name identifies the execution, so that equal reads have equal rows. */
+  private Wire read(Origin origin, Operation operation, Row row, OptionalLong timestamp) {
+    long value = registers.getOrDefault(row, 0L);
+    Trust trust = trustOf(origin, row);
+    reads.add(new Execution(origin, operation, row, value, timestamp, trust));
+    // The endpoint handles tiny, small and large rows in different ways.
+    long shape = value + row.key() + 1;
+    int padding =
+        shape % LARGE_EVERY == 0 ? RowBuffer.SMALL_BYTES : (int) (shape % 2) * SMALL_PADDING;
+    ByteBuffer cell = ByteBuffer.allocate(Long.BYTES + padding);
+    return Wire.cell(
+        Integer.toString(reads.size() - 1), cell.putLong(0, trust == Trust.STALE ? -1 : value));
+  }
+
+  /** Only Weir sends EACH_QUORUM and ALL, whose reads ScyllaDB can get wrong. */
+  private Trust trustOf(Origin origin, Row row) {
+    var partition = new JournalEntry(row.keyspace() + "." + row.table(), "", tokenOf(row));
+    if (origin.level() == Wire.EACH_QUORUM || origin.level() == Wire.ALL) {
+      return scylla || !staleRows.isInGracePeriod(partition.table()) ? Trust.STALE : Trust.SAFE;
+    }
+    if (origin.level() != Wire.LOCAL_QUORUM
+        || !nodes(0).contains(origin.coordinator())
+        || !staleRows.overlaps(partition)) {
+      return Trust.SAFE;
+    }
+    return WayBack.lacksWrite(row) ? Trust.STALE : Trust.RIGHT_BY_CHANCE;
+  }
+
+  private static long tokenOf(Row row) {
+    return DriverInternals.murmur3(Wire.bigint(row.key()));
   }
 
   /** Returns all runs of a write, or the run that has answered a read. */
@@ -147,11 +199,7 @@ final class ScriptedDatabase implements Ring, Schema {
     return request
         .answer
         .filter(answer -> answer.resultKind() == Wire.ROWS)
-        .map(answer ->
-            List.of(
-                reads.get(
-                    (int)
-                        ByteBuffer.wrap(answer.body()).getLong(answer.body().length - Long.BYTES))))
+        .map(answer -> List.of(reads.get(Integer.parseInt(Wire.columnOf(answer)))))
         .orElse(List.of());
   }
 
@@ -181,7 +229,9 @@ final class ScriptedDatabase implements Ring, Schema {
   }
 
   /** Leaves the claim of an ended process of the first region, whose outage needs repair. */
-  void addUnrepairedOutage() {
+  void begin(WayBack wayBack) {
+    forbidsRaisedLevels = wayBack.guardrail();
+    staleRows.begin(wayBack);
     long retiredAndJournaled = 1L << 40 | 1L << 33;
     List<ByteBuffer> cells =
         List.of(
@@ -204,7 +254,7 @@ final class ScriptedDatabase implements Ring, Schema {
   /** Whether a journal lists a row's partition, or its whole table. */
   boolean isJournaled(Row row) {
     ByteBuffer table = UTF_8.encode(row.keyspace() + "." + row.table());
-    return LongStream.of(DriverInternals.murmur3(Wire.bigint(row.key())), Long.MIN_VALUE)
+    return LongStream.of(tokenOf(row), Long.MIN_VALUE)
         .anyMatch(token -> journal.contains(List.of(table, Wire.bigint(token))));
   }
 

@@ -8,6 +8,9 @@ import dev.weir.chaos.sim.kernel.SimTcpEndpoint;
 import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.cql.upstream.Database;
 import dev.weir.node.cql.upstream.PeerPools;
+import dev.weir.node.failover.catchup.CatchUp;
+import dev.weir.node.failover.decision.KnownStaleRows;
+import dev.weir.node.failover.decision.RegionLock;
 import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.requests.InFlightSnapshot;
 import dev.weir.node.server.ManualEventLoop;
@@ -25,7 +28,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -121,10 +123,16 @@ final class SimEndpoint {
           var _ = loops.loop(accepted.size() % loops.count()).register(channel);
         });
     factory.attach(endpoint, address);
-    // The catch-up has a simulation of its own. Here it never ends, and no grace period does.
-    core.decision().ifPresent(each -> each.lock().setExpiredKeyspaces(Optional.of(Set.of())));
+    core.decision().ifPresent(each -> tellStaleRows(each.lock()));
     // The node's first announcement lacks the endpoint.
     core.announce(node.address(), node.config().adminListen());
+  }
+
+  /** The region's repair never ends in this simulation. */
+  private void tellStaleRows(RegionLock lock) {
+    lock.setStaleRows(
+        new KnownStaleRows(lock.status().claims().outage(), deployment.database.staleRows));
+    node.host().timer(CatchUp.TICK.toNanos(), () -> tellStaleRows(lock));
   }
 
   private SimChannel channel(SimTcpEndpoint socket) {

@@ -2,6 +2,7 @@ package dev.weir.chaos.sim.cql;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.weir.node.cql.protocol.BodyReader;
 import dev.weir.node.cql.protocol.Frame;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -55,6 +56,7 @@ final class Wire {
   static final int ONE_TABLE = 0x01;
   static final int NO_METADATA = 0x04;
   static final int BIGINT = 0x02;
+  static final int BLOB = 0x03;
 
   private final ByteBuf frame = Unpooled.buffer(64);
 
@@ -79,6 +81,19 @@ final class Wire {
     Wire result = result(ROWS).int32(NO_METADATA).int32(columns).int32(rows.size());
     rows.forEach(row -> row.forEach(result::value));
     return result;
+  }
+
+  /** Returns one row with one named column. */
+  static Wire cell(String column, ByteBuffer value) {
+    Wire metadata = result(ROWS).int32(ONE_TABLE).int32(1).string("").string("");
+    return metadata.string(column).int16(BLOB).int32(1).value(value);
+  }
+
+  /** Returns the column's name in an answer from {@link #cell}. */
+  static String columnOf(Frame answer) {
+    BodyReader body = answer.message();
+    var _ = body.read(3 * Integer.BYTES + 2 * Short.BYTES);
+    return body.readString();
   }
 
   static Wire error(int code) {

@@ -53,14 +53,27 @@ final class DataCentres {
     mayMove |= lost;
   }
 
+  /** What a statement reads from the local database alone. */
+  enum Reads {
+    NOTHING,
+    ITS_KEY,
+    ALL_KEYS
+  }
+
   /**
-   * Reads all keys and writes one in this routing mode. Run the result if the caller gets an answer
-   * without the fallback mark, which warns that it may be stale.
+   * Writes a key. Run the result if the caller gets an answer without the fallback mark, which
+   * warns that it may be stale.
    */
-  Runnable readAndWrite(RoutingMode routingMode, int key) {
+  Runnable readAndWrite(ModeLease modeLease, int key, Reads reads) {
     long startNanos = events.nanos();
+    RoutingMode routingMode = modeLease.holdsHome() ? RoutingMode.HOME : modeLease.routingMode();
     Runnable acknowledge = routingMode == RoutingMode.AWAY ? table.write(key) : () -> {};
-    boolean stale = routingMode == RoutingMode.HOME && table.isStale();
+    boolean stale =
+        switch (reads) {
+          case NOTHING -> false;
+          case ITS_KEY -> table.isStale(key);
+          case ALL_KEYS -> table.isStale();
+        };
     return () -> {
       acknowledge.run();
       check(Invariant.CQL_STALE, stale, "a local read misses a write of the outage");

@@ -1,5 +1,6 @@
 package dev.weir.chaos.sim.decision;
 
+import dev.weir.chaos.sim.decision.DataCentres.Reads;
 import dev.weir.chaos.sim.kernel.EventQueue;
 import dev.weir.chaos.sim.kernel.SeededRandom;
 import dev.weir.messages.Ticker;
@@ -14,6 +15,7 @@ import dev.weir.node.failover.decision.ModeLease;
 import dev.weir.node.failover.decision.Orders;
 import dev.weir.node.failover.decision.RegionLock;
 import dev.weir.node.failover.decision.RoutingMode;
+import dev.weir.node.failover.decision.StaleRows;
 import dev.weir.topology.NodeId;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -240,12 +242,12 @@ final class DecidingNode {
     long recentLock = startNanos / (200 * MILLI) - SeededRandom.logUniform(random, 1, 100);
     int key = random.nextInt(SimTable.KEYS);
     boolean locks = modeLease.lwtRegion() != LwtRegion.NOWHERE && random.nextBoolean();
+    JournalEntry entry =
+        random.nextInt(300) == 0 ? SimTable.wholeTable() : SimTable.entry(key, schema);
     Runnable answer =
         locks
             ? data.takeLock(recentLock, modeLease)
-            : data.readAndWrite(modeLease.routingMode(), key);
-    JournalEntry entry =
-        random.nextInt(300) == 0 ? SimTable.wholeTable() : SimTable.entry(key, schema);
+            : data.readAndWrite(modeLease, key, readsOf(lock, modeLease, entry));
     CompletionStage<?> journaled = modeLease.journal().record(locks ? List.of() : List.of(entry));
     BiConsumer<Object, @Nullable Throwable> end =
         (_, failure) -> {
@@ -267,5 +269,21 @@ final class DecidingNode {
         () -> {
           var _ = journaled.whenComplete(end);
         });
+  }
+
+  /** A statement on stale rows asks for their repair, and only writes. */
+  private static Reads readsOf(RegionLock lock, ModeLease modeLease, JournalEntry rows) {
+    if (!modeLease.holdsHome()) {
+      return Reads.NOTHING;
+    }
+    if (!modeLease.needsRepair()) {
+      return Reads.ALL_KEYS;
+    }
+    StaleRows stale = lock.staleRows(modeLease);
+    if (stale.overlaps(rows)) {
+      var _ = stale.repair(rows);
+      return Reads.NOTHING;
+    }
+    return rows.isWholeTable() ? Reads.ALL_KEYS : Reads.ITS_KEY;
   }
 }

@@ -103,7 +103,11 @@ final class SimTable {
 
   /** Whether the local region lacks an acknowledged write. */
   boolean isStale() {
-    return IntStream.range(0, KEYS).anyMatch(key -> acknowledged[key] > repaired[key]);
+    return IntStream.range(0, KEYS).anyMatch(this::isStale);
+  }
+
+  boolean isStale(int key) {
+    return acknowledged[key] > repaired[key];
   }
 
   /** Starts an operator's repair, which covers the writes up to now. Run the result to end it. */

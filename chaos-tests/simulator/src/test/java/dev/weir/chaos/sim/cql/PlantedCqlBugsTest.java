@@ -80,7 +80,11 @@ class PlantedCqlBugsTest {
         "cql.steps.RegionalStatement",
         "ofRaised",
         callGives("Matcher.find", FALSE)),
-    SLOW_INCREMENT_FALLS_BACK(
+    STALE_ROW_IS_READ(Check.OUTAGE_SEEN, "failover.StatementRoutes", "needsCheck", returns(FALSE)),
+    DIFFERENT_ANSWERS_AGREE(
+        Check.OUTAGE_SEEN, "cql.steps.ComparableRead", "isConfirmed", returns(TRUE)),
+    ANY_READ_IS_RAISED(Check.OUTAGE_SEEN, "failover.StaleRowCheck", "mayBeRaised", returns(TRUE)),
+    SENT_INCREMENT_IS_WITHDRAWN(
         Check.AT_MOST_ONCE,
         "failover.FailoverStatement",
         "due",
@@ -113,6 +117,14 @@ class PlantedCqlBugsTest {
       this.check = check;
       this.mutation = Mutation.of("dev.weir.node." + type, method, change);
     }
+
+    /** Few seeds have a way back, and fewer have a guardrail. */
+    boolean canShowIn(long seed) {
+      Optional<WayBack> wayBack = WayBack.draw(Plan.draw(seed));
+      return this == GUARDRAIL_FAILS_STATEMENT
+          ? wayBack.filter(WayBack::guardrail).isPresent()
+          : check != Check.OUTAGE_SEEN || wayBack.isPresent();
+    }
   }
 
   @Test
@@ -132,7 +144,9 @@ class PlantedCqlBugsTest {
             loader.loadClass(Search.class.getName()).getConstructor().newInstance();
     long first = TestSeeds.of(test);
     Optional<String> found =
-        LongStream.range(first, first + TestScale.pick(MAX_SEEDS, 500))
+        LongStream.iterate(first, seed -> seed + 1)
+            .filter(bug::canShowIn)
+            .limit(TestScale.pick(MAX_SEEDS, 500))
             .mapToObj(search)
             .filter(verdict -> verdict.contains(bug.check.label()))
             .findFirst();

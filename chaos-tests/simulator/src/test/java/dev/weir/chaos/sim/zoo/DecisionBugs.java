@@ -7,6 +7,7 @@ import static dev.weir.chaos.mutation.BytecodeChange.returns;
 import dev.weir.chaos.checker.Invariant;
 import dev.weir.chaos.mutation.ReplacementValue;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -32,7 +33,29 @@ final class DecisionBugs {
   }
 
   static List<PlantedBug> all() {
-    return Stream.concat(ofLock().stream(), ofCatchUp().stream()).toList();
+    return Stream.of(ofLock(), ofCatchUp(), ofStaleRows()).flatMap(List::stream).toList();
+  }
+
+  private static List<PlantedBug> ofStaleRows() {
+    return List.of(
+        PlantedBug.of("written-token-is-clean", "A journaled partition is read unchecked.", STALE)
+            .in(CATCH_UP + "WrittenTokens", "mayContain", returns(ReplacementValue.of(false))),
+        PlantedBug.of("old-findings-count", "An earlier outage says which rows are stale.", STALE)
+            .in(
+                DECISION + "KnownStaleRows",
+                "under",
+                callGives("OptionalInt.equals", ReplacementValue.of(true))),
+        PlantedBug.of("repair-not-awaited", "A partition counts before its last read.", STALE)
+            .in(
+                CATCH_UP + "StalePartitions$Repair",
+                "close",
+                callGives("Group.isFinished", ReplacementValue.of(true))),
+        PlantedBug.of(
+                "late-repair-counts", "A partition is repaired after its grace period.", STALE)
+            .in(
+                CATCH_UP + "JournaledTable",
+                "obstacleFor",
+                returns(ReplacementValue.made(Optional.class, "empty"))));
   }
 
   private static List<PlantedBug> ofCatchUp() {
@@ -65,7 +88,9 @@ final class DecisionBugs {
   private static List<PlantedBug> ofLock() {
     return List.of(
         PlantedBug.of("return-at-once", "A region returns without a repair.", STALE)
-            .in(CLAIMS, "allowLocal", callGives("Claims.needsRepair", ReplacementValue.of(false))),
+            .in(LOCK, "termsWith", callGives("Claims.needsRepair", ReplacementValue.of(false))),
+        PlantedBug.of("node-returns-alone", "A node serves locally while another is away.", STALE)
+            .in(CLAIMS, "allowHome", returns(ReplacementValue.of(true))),
         PlantedBug.of("node-leaves-alone", "A node fails over while another stays local.", STALE)
             .in(CLAIMS, "allowAway", returns(ReplacementValue.of(true))),
         PlantedBug.of("relapse-ignored", "A repair counts for a later outage too.", STALE)

@@ -44,6 +44,10 @@ record RareBug(String name, String testClass, String testMethod) {
             "node.admission.InFlightLimitHandlerTest",
             "tooMany_areRefusedAtOnce_untilOneIsAnswered"),
         new RareBug(
+            "old-findings-count",
+            "node.operations.RegionDecisionTest",
+            "relapse_voidsWhatIsKnownOfStaleRows"),
+        new RareBug(
             "overtaken-answer-forgets",
             "client.SessionTokenStoreInterleavingTest",
             "everyTokenThatCame_isCoveredByThoseHeld"),

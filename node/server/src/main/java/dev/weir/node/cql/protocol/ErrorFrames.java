@@ -94,6 +94,11 @@ public final class ErrorFrames {
     return error(request.version(), ErrorCode.CONFIG_ERROR, SHED + partition + ": " + reason);
   }
 
+  /** Like {@link #shed}, for a cause other than overload. */
+  public static Frame refused(Frame request, String reason) {
+    return error(request.version(), ErrorCode.CONFIG_ERROR, PREFIX + "not run: " + reason);
+  }
+
   /** No driver's default policy repeats a request after this error. */
   public static Frame blocked(Frame request, String rule) {
     return error(request.version(), ErrorCode.INVALID, BLOCKED + rule);

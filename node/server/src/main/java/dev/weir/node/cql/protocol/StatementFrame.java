@@ -61,10 +61,7 @@ public final class StatementFrame {
    * Skips the parameters of version 4 that follow the flags, and returns the timestamp's position.
    */
   static int skipParameters(BodyReader reader, int flags) {
-    for (int left = (flags & VALUES) == 0 ? 0 : reader.readShort(); left > 0; left--) {
-      reader.skip((flags & NAMED_VALUES) == 0 ? 0 : reader.readShort());
-      reader.skipValue();
-    }
+    skipValues(reader, flags);
     reader.skip((flags & PAGE_SIZE) != 0 ? Integer.BYTES : 0);
     if ((flags & PAGING_STATE) != 0) {
       reader.skipValue();
@@ -73,6 +70,13 @@ public final class StatementFrame {
     int timestampAt = reader.position();
     reader.skip((flags & TIMESTAMP) != 0 ? Long.BYTES : 0);
     return timestampAt;
+  }
+
+  private static void skipValues(BodyReader reader, int flags) {
+    for (int left = (flags & VALUES) == 0 ? 0 : reader.readShort(); left > 0; left--) {
+      reader.skip((flags & NAMED_VALUES) == 0 ? 0 : reader.readShort());
+      reader.skipValue();
+    }
   }
 
   /** Returns the statement id of an EXECUTE frame, in {@code reused} if that has its size. */
@@ -101,6 +105,13 @@ public final class StatementFrame {
   /** Whether the request continues an earlier one. Only that one's database knows the position. */
   public boolean hasPagingState() {
     return has(PAGING_STATE);
+  }
+
+  /** The most rows of an answer; 0 without paging. */
+  public int pageSize() {
+    var reader = new BodyReader(frame.body(), flagsAt + 1);
+    skipValues(reader, flags);
+    return has(PAGE_SIZE) ? Math.max(0, reader.readInt()) : 0;
   }
 
   public int consistency() {

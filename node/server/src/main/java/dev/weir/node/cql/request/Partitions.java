@@ -51,13 +51,13 @@ public final class Partitions {
   public record Found(List<Partition> known, boolean complete) {}
 
   /**
-   * What one statement changes.
+   * The partitions that one statement reads or changes.
    *
    * @param table {@code keyspace.table}
    * @param key describes the columns from which the tokens were computed
    * @param tokens empty if they are unknown. An empty {@code IN} list gives a list without tokens
    */
-  public record Written(String table, String key, Optional<List<Long>> tokens) {}
+  public record Reached(String table, String key, Optional<List<Long>> tokens) {}
 
   private final Ring ring;
   private final PreparedStatements prepared;
@@ -146,13 +146,13 @@ public final class Partitions {
   }
 
   /**
-   * Names what each statement of a write changes. The list is empty if a statement is unknown,
+   * Names what each statement of a request reaches. The list is empty if a statement is unknown,
    * because it has just been evicted.
    *
    * @param otherKeys knows the tables that this node's own ring does not
    */
-  public List<Written> written(CqlRequest request, Ring otherKeys) {
-    List<Written> written = new ArrayList<>();
+  public List<Reached> reached(CqlRequest request, Ring otherKeys) {
+    List<Reached> reached = new ArrayList<>();
     for (Part part : statementsOf(request).orElseThrow().parts()) {
       KeyPlan own = planOf(part, request).orElse(null);
       if (own == null) {
@@ -175,13 +175,13 @@ public final class Partitions {
       Stream.concat(Stream.of(first), first.later().stream())
           .filter(plan -> !plan.table().isEmpty())
           .map(plan ->
-              new Written(
+              new Reached(
                   plan.keyspace() + "." + plan.table(),
                   plan.describeKey(entry),
                   plan.certainTokens(part.values(), borrows ? otherKeys : ring)))
-          .forEach(written::add);
+          .forEach(reached::add);
     }
-    return written;
+    return reached;
   }
 
   /** Empty unless the request has a readable statement. */
@@ -238,6 +238,15 @@ public final class Partitions {
 
   private static boolean isSerial(int level) {
     return level == ConsistencyLevel.SERIAL || level == ConsistencyLevel.LOCAL_SERIAL;
+  }
+
+  /** Whether a request has the reserved word IF, however long or unusual its texts are. */
+  public boolean hasCondition(CqlRequest request) {
+    return statementsOf(request).map(RequestStatements::parts).orElse(List.of()).stream()
+        .map(part ->
+            request.prepared().map(PreparedStatements.Entry::text).orElseGet(() -> textOf(part)))
+        .anyMatch(
+            text -> text.isEmpty() || CqlTokenizer.tokens(text, Integer.MAX_VALUE).contains("if"));
   }
 
   private boolean hasLaterLwt(RequestStatements statements, CqlRequest request) {

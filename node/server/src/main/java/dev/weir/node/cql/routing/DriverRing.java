@@ -97,6 +97,11 @@ public final class DriverRing implements Ring {
     return ring == null ? List.of() : ring.partitionKey(table);
   }
 
+  @Override
+  public Optional<TableColumns> columns(String keyspace, String table) {
+    return Optional.ofNullable(keyspace(keyspace)).flatMap(ring -> ring.columns(table));
+  }
+
   static Optional<RelationMetadata> relationOf(KeyspaceMetadata keyspace, CqlIdentifier name) {
     return keyspace
         .getTable(name)

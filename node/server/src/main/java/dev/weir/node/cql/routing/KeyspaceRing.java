@@ -28,6 +28,7 @@ final class KeyspaceRing {
   private final String datacenter;
   private final AtomicReferenceArray<@Nullable List<UUID>> replicas;
   private final Map<String, List<ColumnMetadata>> partitionKeys = new ConcurrentHashMap<>();
+  private final Map<String, TableColumns> columns = new ConcurrentHashMap<>();
 
   /**
    * Creates the view.
@@ -63,6 +64,13 @@ final class KeyspaceRing {
       replicas.set(range, known);
     }
     return known;
+  }
+
+  Optional<TableColumns> columns(String table) {
+    return Optional.ofNullable(columns.get(table))
+        .or(() ->
+            DriverRing.relationOf(keyspace, CqlIdentifier.fromInternal(table))
+                .map(found -> columns.computeIfAbsent(table, _ -> TableColumns.of(found))));
   }
 
   List<ColumnMetadata> partitionKey(String table) {

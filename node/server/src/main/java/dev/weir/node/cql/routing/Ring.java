@@ -22,6 +22,11 @@ public interface Ring {
     return List.of();
   }
 
+  /** Returns the columns of a table or view; empty if it is unknown. */
+  default Optional<TableColumns> columns(String keyspace, String table) {
+    return Optional.empty();
+  }
+
   /** Returns a keyspace's replication options; empty if it is unknown. */
   default Map<String, String> replication(String keyspace) {
     return Map.of();

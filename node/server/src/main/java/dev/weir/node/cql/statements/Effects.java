@@ -15,10 +15,16 @@ import java.util.regex.Pattern;
  *     not understood
  * @param idempotent whether a second run with the same timestamp provably ends in the same cells
  * @param single whether it is one statement, on named rows of one partition at most
+ * @param editsElements see {@link RowAccess.Clauses}
  */
-public record Effects(Set<String> tables, boolean conditional, boolean idempotent, boolean single) {
+public record Effects(
+    Set<String> tables,
+    boolean conditional,
+    boolean idempotent,
+    boolean single,
+    boolean editsElements) {
 
-  public static final Effects UNKNOWN = new Effects(Set.of(), true, false, false);
+  public static final Effects UNKNOWN = new Effects(Set.of(), true, false, false, false);
 
   /** A number, UUID, blob, boolean or null. A counter's {@code n-1} starts with a name. */
   private static final Pattern SCALAR =
@@ -44,7 +50,8 @@ public record Effects(Set<String> tables, boolean conditional, boolean idempoten
                 each.clauses().conditional(),
                 isIdempotent(each, plainMarkers),
                 each.fixed().values().stream()
-                    .noneMatch(term -> term instanceof Term.AnyOf || term instanceof Term.AnyIn)))
+                    .noneMatch(term -> term instanceof Term.AnyOf || term instanceof Term.AnyIn),
+                each.clauses().editsElements()))
         .reduce(Effects::and)
         .orElse(UNKNOWN);
   }
@@ -79,6 +86,10 @@ public record Effects(Set<String> tables, boolean conditional, boolean idempoten
     Set<String> both = new HashSet<>(tables);
     both.addAll(other.tables);
     return new Effects(
-        both, conditional || other.conditional, idempotent && other.idempotent, false);
+        both,
+        conditional || other.conditional,
+        idempotent && other.idempotent,
+        false,
+        editsElements || other.editsElements);
   }
 }

@@ -49,6 +49,8 @@ public record RowAccess(
    * @param timestamp that of {@code USING}, in the statement or in its textual batch
    * @param conditional whether it has {@code IF}, or is part of a {@code transaction}
    * @param pure false if it calls a function not known to be pure
+   * @param editsElements whether it subtracts from a column, or names an element of one. For a
+   *     list, the database then reads the row first
    */
   public record Clauses(
       Optional<Term> json,
@@ -56,7 +58,8 @@ public record RowAccess(
       Optional<Term> ttl,
       boolean conditional,
       boolean transaction,
-      boolean pure) {}
+      boolean pure,
+      boolean editsElements) {}
 
   /**
    * Reads a statement, or each statement of a textual batch or a transaction.

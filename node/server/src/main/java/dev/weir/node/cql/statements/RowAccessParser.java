@@ -178,7 +178,10 @@ final class RowAccessParser {
             using(rest, "ttl"),
             transaction || rest.contains("if"),
             transaction,
-            isPure(rest) && isPure(selectors));
+            isPure(rest) && isPure(selectors),
+            selectors.contains("[")
+                || split(assignments, ",").stream()
+                    .anyMatch(each -> subtracts(each) || before(each, Set.of("=")).contains("[")));
     return Optional.of(
         new RowAccess(
             table,
@@ -267,12 +270,15 @@ final class RowAccessParser {
   private List<Term> replacements(List<String> assignments) {
     List<Term> terms = new ArrayList<>();
     for (List<String> each : split(assignments, ",")) {
-      List<String> right = after(each, "=");
-      boolean subtracts =
-          before(each, Set.of("=")).contains("-") || (right.size() > 2 && right.get(1).equals("-"));
-      terms.add(subtracts ? NULL : term(right));
+      terms.add(subtracts(each) ? NULL : term(after(each, "=")));
     }
     return terms;
+  }
+
+  private static boolean subtracts(List<String> assignment) {
+    List<String> right = after(assignment, "=");
+    return before(assignment, Set.of("=")).contains("-")
+        || (right.size() > 2 && right.get(1).equals("-"));
   }
 
   private static Map<String, Term> deleted(List<String> selectors) {

@@ -6,13 +6,13 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.ResultKind;
 import dev.weir.node.admission.Batch;
 import dev.weir.node.admission.GateKey;
 import dev.weir.node.cql.config.CqlConfig;
+import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.FallbackMark;
 import dev.weir.node.cql.protocol.ForwardFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.request.CqlRequest;
-import dev.weir.node.cql.request.Partitions;
 import dev.weir.node.cql.statements.Effects;
 import dev.weir.node.cql.upstream.OtherRegions;
 import dev.weir.node.cql.upstream.OtherRegions.Replicas;
@@ -22,12 +22,12 @@ import dev.weir.node.foundation.eventloops.EventLoops;
 import dev.weir.node.foundation.requests.Callback;
 import dev.weir.node.foundation.requests.Outcome;
 import dev.weir.topology.Region;
-import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +41,7 @@ public final class RegionalStatement extends CqlWork implements RegionalWork<Fra
   private static final Pattern RAISED_LEVEL = Pattern.compile("\\b(EACH_QUORUM|ALL)\\b");
 
   private final OtherRegions regions;
+  private final Effects effects;
   private final List<String> keyspaces;
   private final boolean mayRunTwice;
   private final Reach reach;
@@ -51,10 +52,17 @@ public final class RegionalStatement extends CqlWork implements RegionalWork<Fra
 
   private volatile boolean raisedAtLocal;
 
+  /** Null until it is needed. A waiting statement is asked often, and its text may be long. */
+  private volatile @Nullable Boolean readsRows;
+
+  /** Null until {@link #isComparable} has been true. */
+  private volatile @Nullable ComparableRead comparable;
+
   private RegionalStatement(
       Origin origin, CqlRequest request, boolean forwarded, Effects effects, Reach reach) {
     super(origin, request, forwarded);
     this.regions = origin.context().regions();
+    this.effects = effects;
     this.keyspaces = effects.keyspaces();
     this.mayRunTwice = origin.context().pools().writePolicy().mayRunTwice(request);
     this.reach = reach;
@@ -181,38 +189,16 @@ public final class RegionalStatement extends CqlWork implements RegionalWork<Fra
     return raisedAtLocal ? ofRaised(atLocal) : atLocal;
   }
 
-  /**
-   * A guardrail against the raised level is no fault of the statement. Its error is passed on only
-   * where no fallback can ever serve, because drivers do not repeat an invalid statement.
-   */
+  /** A guardrail against the raised level is no fault of the statement. */
   private Outcome<Frame> ofRaised(Outcome<Frame> outcome) {
     if (outcome instanceof Outcome.Answered<Frame>(Frame answer)
         && answer.errorCode() == ErrorCode.INVALID
         && RAISED_LEVEL.matcher(answer.errorText()).find()) {
-      boolean fallsBack =
-          origin.context().config().failover() == CqlConfig.Failover.AUTO && mayFallBack();
-      return new Outcome.NotRun<>(
-          Outcome.Cause.REFUSED,
-          answer.errorText(),
-          fallsBack ? Optional.empty() : Optional.of(answer));
+      String reason =
+          "the statement needs both regions now, and the database says: " + answer.errorText();
+      return new Outcome.NotRun<>(Outcome.Cause.REFUSED, reason, Optional.of(refusal(reason)));
     }
     return outcome;
-  }
-
-  @Override
-  public void hedgeAtLocal(Callback<Frame> reply) {
-    EventLoops.runOn(
-        origin.loop(),
-        () -> {
-          onSending();
-          try {
-            origin
-                .database()
-                .handle(request, (answer, failure) -> complete(reply, Outcome.of(answer, failure)));
-          } catch (RuntimeException e) {
-            reply.accept(null, e);
-          }
-        });
   }
 
   @Override
@@ -290,22 +276,53 @@ public final class RegionalStatement extends CqlWork implements RegionalWork<Fra
   }
 
   @Override
-  public Optional<List<JournalEntry>> journalEntries() {
-    return Optional.of(origin.context().pools().partitions().written(request, regions.keys()))
-        .filter(written -> !written.isEmpty())
-        .map(written -> written.stream().flatMap(RegionalStatement::entriesOf).toList());
-  }
-
-  private static Stream<JournalEntry> entriesOf(Partitions.Written written) {
-    return written
-        .tokens()
-        .map(tokens ->
-            tokens.stream().map(token -> new JournalEntry(written.table(), written.key(), token)))
-        .orElseGet(() -> Stream.of(JournalEntry.wholeTable(written.table())));
+  public Optional<List<JournalEntry>> partitions() {
+    return rows().partitions();
   }
 
   @Override
-  public Collection<String> keyspaces() {
-    return keyspaces;
+  public boolean readsRows() {
+    Boolean known = readsRows;
+    if (known == null) {
+      known = rows().areRead();
+      readsRows = known;
+    }
+    return known;
+  }
+
+  private StatementRows rows() {
+    return new StatementRows(origin.context(), request, effects);
+  }
+
+  @Override
+  public boolean isComparable() {
+    comparable = isPlainRead() ? rows().asComparableRead().orElse(null) : null;
+    return comparable != null;
+  }
+
+  private boolean isPlainRead() {
+    return reach == Reach.ROUTING_MODE && !isWrite();
+  }
+
+  @Override
+  public void confirmIn(Region region, Frame localAnswer, Consumer<Optional<Frame>> reply) {
+    Frame local = localAnswer.onHeap();
+    ComparableRead read = Objects.requireNonNull(comparable);
+    Callback<Frame> compared =
+        (other, _) ->
+            reply.accept(
+                Optional.of(local).filter(_ -> other != null && read.isConfirmed(local, other)));
+    EventLoops.runOn(origin.loop(), () -> origin.upstream().sendTo(region, request, compared));
+  }
+
+  /** ScyllaDB's paged reads at ALL skip rows, and a view has a grace period of its own. */
+  @Override
+  public boolean isExactWhenRaised() {
+    return isPlainRead() && !regions.isScylla() && !rows().areReadFromView();
+  }
+
+  @Override
+  public Frame refusal(String reason) {
+    return ErrorFrames.refused(request.frame(), reason);
   }
 }

@@ -44,6 +44,9 @@ final class CallQueue {
     private int unfinished;
     private boolean cancelled;
 
+    /** Null if failed calls are repeated. */
+    private @Nullable Consumer<String> onFailure;
+
     /** Runs a call until it succeeds. */
     <T> void add(Supplier<CompletionStage<T>> call, Consumer<T> then) {
       ready.addLast(count(new Call<>(this, call, then)));
@@ -132,6 +135,13 @@ final class CallQueue {
     return new Group();
   }
 
+  /** Returns a group that gives up at a failed call, and reports its error. */
+  Group newGroup(Consumer<String> onFailure) {
+    var group = new Group();
+    group.onFailure = onFailure;
+    return group;
+  }
+
   /** Halves the limit if the application's statements are delayed, and otherwise raises it. */
   void tick(boolean delayed) {
     int step = Math.max(1, maxRunning / STEPS);
@@ -213,9 +223,14 @@ final class CallQueue {
 
   private <T> void end(Call<T> call, boolean repeated, T answer, @Nullable Throwable failure) {
     if (failure != null) {
-      failures++;
-      Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
-      setAside(call, String.valueOf(cause.getMessage()));
+      String reason =
+          String.valueOf(Objects.requireNonNullElse(failure.getCause(), failure).getMessage());
+      if (call.group.onFailure == null) {
+        failures++;
+        setAside(call, reason);
+      } else {
+        call.group.onFailure.accept(reason);
+      }
       return;
     }
     failures = call.isLight() ? failures : 0;

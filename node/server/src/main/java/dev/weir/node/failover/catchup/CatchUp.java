@@ -3,11 +3,12 @@ package dev.weir.node.failover.catchup;
 import dev.weir.node.failover.Clocks;
 import dev.weir.node.failover.decision.Claims;
 import dev.weir.node.failover.decision.JournalTable;
+import dev.weir.node.failover.decision.KnownStaleRows;
 import dev.weir.node.failover.decision.RegionLock;
+import dev.weir.node.failover.decision.StaleRows;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -33,7 +34,7 @@ public final class CatchUp {
   /**
    * What a catch-up works with.
    *
-   * @param concurrency the most reads in flight
+   * @param concurrency the most reads in flight, and as many for the statements that wait
    * @param delayed whether the application's statements have been delayed since the previous call
    * @param thread the one that calls {@link #tick}
    */
@@ -94,22 +95,20 @@ public final class CatchUp {
       progress = Optional.empty();
     }
     if (!due) {
-      // Without journals, only the operator knows the outage's length.
-      lock.setExpiredKeyspaces(manual ? Optional.of(Set.of()) : Optional.empty());
-      if (claims.outage().isEmpty()) {
-        lock.setKnownExpired(Set.of());
-      }
+      lock.setStaleRows(
+          reasonForFullRepair(status)
+              .map(reason -> StaleRows.all("the region needs a full repair, because " + reason))
+              .map(rows -> new KnownStaleRows(claims.outage(), rows))
+              .orElse(KnownStaleRows.NONE));
       return;
     }
     if (scan == null) {
       int outage = claims.outage().getAsInt();
       log.info("catching up with outage {}", outage);
       var journals = new Journals(dependencies.journal(), outage, claims.unrepaired());
-      scan = new JournalScan(node, journals, shares, dependencies);
+      scan = new JournalScan(node, journals, shares, dependencies, lock::setStaleRows);
     }
     scan.tick(shares);
-    lock.setExpiredKeyspaces(scan.expiredKeyspaces());
-    lock.setKnownExpired(scan.knownExpiredKeyspaces());
     CatchUpProgress now = scan.progress();
     if (now.hasEnded() && progress.filter(CatchUpProgress::hasEnded).isEmpty()) {
       log.info("the catch-up has ended: {}", now.describe());

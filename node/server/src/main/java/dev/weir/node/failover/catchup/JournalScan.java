@@ -1,6 +1,7 @@
 package dev.weir.node.failover.catchup;
 
 import dev.weir.node.failover.decision.JournalNote;
+import dev.weir.node.failover.decision.KnownStaleRows;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -13,9 +14,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -50,6 +51,7 @@ final class JournalScan {
   private final CallQueue control;
 
   private final Survey survey;
+  private final Consumer<KnownStaleRows> publish;
   private final CallQueue.Group noting;
   private final Map<JournaledTable, Long> describedNanos = new HashMap<>();
   private final Map<JournaledTable, CallQueue.Group> describing = new HashMap<>();
@@ -59,6 +61,9 @@ final class JournalScan {
   /** When the first segment began. */
   private OptionalLong startNanos = OptionalLong.empty();
 
+  /** Empty until the survey is complete. */
+  private Optional<StalePartitions> stale = Optional.empty();
+
   private Shares shares;
   private long polledNanos;
 
@@ -67,7 +72,14 @@ final class JournalScan {
 
   private boolean stopped;
 
-  JournalScan(String node, Journals journals, Shares shares, CatchUp.Dependencies dependencies) {
+  /** {@code publish} gets the stale rows, once the journals' tables are known. */
+  JournalScan(
+      String node,
+      Journals journals,
+      Shares shares,
+      CatchUp.Dependencies dependencies,
+      Consumer<KnownStaleRows> publish) {
+    this.publish = publish;
     this.node = node;
     this.journals = journals;
     this.shares = shares;
@@ -91,7 +103,10 @@ final class JournalScan {
   /** Follows the other nodes, and repeats failed calls. */
   void tick(Shares latest) {
     shares = latest;
-    queue.tick(dependencies.delayed().getAsBoolean());
+    stale.ifPresent(StalePartitions::tick);
+    queue.tick(
+        dependencies.delayed().getAsBoolean()
+            || stale.filter(StalePartitions::hasQueue).isPresent());
     control.tick(/* delayed= */ false);
     if (nanos() - polledNanos >= POLL_PER_NOTE.toNanos() * survey.noteCount()) {
       polledNanos = nanos();
@@ -125,7 +140,7 @@ final class JournalScan {
       store(new JournalNote.Expired(table.name, journals.keeper().outage()));
     } else if (hasPassed(table.deadline(survey.assumedSince()))) {
       // Only the operator knows, so this is no final verdict.
-      table.refuse(JournaledTable.UNDATED);
+      table.forbid(JournaledTable.UNDATED);
     }
   }
 
@@ -165,8 +180,14 @@ final class JournalScan {
     if (stopped) {
       return;
     }
-    // Before any read starts, and before any segment counts.
+    if (stale.isEmpty() && survey.isComplete()) {
+      stale = Optional.of(new StalePartitions(survey, dependencies, this::advance));
+      publish.accept(new KnownStaleRows(OptionalInt.of(outage()), stale.orElseThrow()));
+      survey.tables().forEach(this::describeIfDue);
+    }
+    // Before any read starts, and before any repair counts.
     survey.tables().forEach(this::expireIfDue);
+    stale.ifPresent(StalePartitions::advance);
     open.values().removeIf(this::close);
     control.advance();
     queue.advance();
@@ -209,26 +230,6 @@ final class JournalScan {
   /** Whether every journaled partition has been repaired. */
   boolean isFinished() {
     return survey.isComplete() && survey.tables().stream().allMatch(JournaledTable::isRepaired);
-  }
-
-  /**
-   * Those with a table whose grace period has ended or is unknown; empty before the survey's end.
-   */
-  Optional<Set<String>> expiredKeyspaces() {
-    return Optional.of(survey)
-        .filter(Survey::isComplete)
-        .map(_ -> keyspacesOf(JournaledTable::mayHaveExpired));
-  }
-
-  Set<String> knownExpiredKeyspaces() {
-    return keyspacesOf(table -> table.state() instanceof JournaledTable.Expired);
-  }
-
-  private Set<String> keyspacesOf(Predicate<JournaledTable> wanted) {
-    return survey.tables().stream()
-        .filter(wanted)
-        .map(JournaledTable::keyspace)
-        .collect(Collectors.toUnmodifiableSet());
   }
 
   /** Takes the other nodes to have come as far as this one in their open segments. */

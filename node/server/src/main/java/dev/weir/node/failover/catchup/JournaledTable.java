@@ -47,12 +47,21 @@ final class JournaledTable {
   private final Set<String> keys;
   private final boolean hasUnknownTokens;
   private final double journaled;
-  private final BitSet repaired = new BitSet(Segment.SLICES);
+
+  /** Stays empty if the journals lack tokens, or have too many. */
+  final WrittenTokens written = new WrittenTokens();
+
+  /** The repaired slices. A change replaces the set, because any thread may read it. */
+  private volatile BitSet repaired = new BitSet(Segment.SLICES);
+
   private State state = new Unknown();
   private Optional<Duration> grace = Optional.empty();
 
   /** The first description that allowed a repair fixes these, so that the segments stay. */
   private Optional<Repairable> first = Optional.empty();
+
+  /** The latest description, while it allows the repair of single partitions. */
+  private Optional<Repairable> allowed = Optional.empty();
 
   private int slicesAtFirst;
 
@@ -76,13 +85,14 @@ final class JournaledTable {
     switch (description) {
       case ReadRepair.Dropped() -> {
         state = new Dropped();
-        repaired.set(0, Segment.SLICES);
+        onRepaired(0, Segment.SLICES);
       }
       case ReadRepair.Unrepairable(String reason, Duration period) -> {
         grace = Optional.of(period);
-        refuse(reason);
+        forbid(reason);
       }
       case Repairable repairable -> {
+        allowed = Optional.of(repairable);
         grace = Optional.of(repairable.grace());
         if (first.isEmpty()) {
           first = Optional.of(repairable);
@@ -93,6 +103,13 @@ final class JournaledTable {
     }
   }
 
+  /** No partition may be read. */
+  void forbid(String reason) {
+    allowed = Optional.empty();
+    refuse(reason);
+  }
+
+  /** The segments stop, but statements may still have their own partitions repaired. */
   void refuse(String reason) {
     state = state instanceof Expired ? state : new Refused(reason);
   }
@@ -105,7 +122,9 @@ final class JournaledTable {
     if (!isRepaired(from, to) && state instanceof Open(Repairable description, _)) {
       state = new Open(description, Optional.empty());
     }
-    repaired.set(from, to);
+    var more = (BitSet) repaired.clone();
+    more.set(from, to);
+    repaired = more;
   }
 
   boolean isRepaired(int from, int to) {
@@ -133,14 +152,25 @@ final class JournaledTable {
         : grace.map(period -> outageStart.plus(period).minus(GRACE_MARGIN));
   }
 
-  /** Whether its tombstones may be gone before its repair. */
-  boolean mayHaveExpired() {
-    return !isRepaired()
-        && (state instanceof Expired || grace.isEmpty() || refusal().equals(Optional.of(UNDATED)));
+  /** Whether the local database may lack writes to these rows. Any thread may call. */
+  boolean mayBeStale(JournalEntry rows) {
+    if (isRepaired(0, Segment.SLICES)) {
+      return false;
+    }
+    // Tokens of different partition keys say nothing about each other.
+    return rows.isWholeTable()
+        || !keys.stream().allMatch(rows.key()::equals)
+        || (!repaired.get(Segment.sliceOf(rows.token())) && written.mayContain(rows.token()));
   }
 
-  String keyspace() {
-    return name.substring(0, name.indexOf('.'));
+  /** Why reads must not repair this partition now; empty if they may. */
+  Optional<String> obstacleFor(JournalEntry partition) {
+    if (state instanceof Expired || allowed.isEmpty()) {
+      return refusal().or(() -> Optional.of("this node does not know its latest schema"));
+    }
+    return allowed
+        .filter(description -> !description.key().equals(partition.key()))
+        .map(_ -> "this node knows another partition key");
   }
 
   /** Whether the journals lack the tokens of some write. */

@@ -51,12 +51,14 @@ final class RangeRepair {
   interface Listener {
 
     /** A part with this many rows is equal in both regions. */
-    void onPartRepaired(int rows);
+    default void onPartRepaired(int rows) {}
 
-    void onFinished();
+    default void onFinished() {}
 
     /** Returns whether to go on with smaller parts. */
-    boolean onReadFailed();
+    default boolean onReadFailed() {
+      return true;
+    }
 
     /** The repair has ended, because the table needs an operator. */
     void onImpossible(String reason);

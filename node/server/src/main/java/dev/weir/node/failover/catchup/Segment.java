@@ -25,6 +25,10 @@ record Segment(JournaledTable table, int from, int to) {
     return startOf(to) - 1;
   }
 
+  static int sliceOf(long token) {
+    return (int) ((token - Long.MIN_VALUE) >>> SLICE_BITS);
+  }
+
   private static long startOf(int slice) {
     return Long.MIN_VALUE + ((long) slice << SLICE_BITS);
   }

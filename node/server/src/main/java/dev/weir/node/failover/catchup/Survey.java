@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the tables in an outage's journals, and follows the other nodes' progress in the notes.
- * Runs on the catch-up's thread.
+ * Finds the tables and tokens in an outage's journals, and follows the other nodes' progress in the
+ * notes. Runs on the catch-up's thread.
  */
 final class Survey {
 
@@ -32,15 +32,22 @@ final class Survey {
   /** The key of the note that stores this assumption. */
   private static final String ASSUMED = "?";
 
+  /** About 32 MB. Statements take each partition of a further table for written. */
+  private static final int MAX_LOADED_TOKENS = 4_000_000;
+
   private final Journals journals;
   private final Instant begun;
   private final CallQueue.Group listing;
   private final CallQueue.Group polling;
+  private final CallQueue.Group loading;
   private final Map<Claim, List<JournalNote>> notes = new HashMap<>();
   private final Set<String> names = new HashSet<>();
   private final SortedMap<String, JournaledTable> tables = new TreeMap<>();
   private Instant since;
   private Instant assumedSince;
+
+  /** Estimates the tokens in memory, once all are read. */
+  private double loaded;
 
   Survey(Journals journals, CallQueue queue, Instant now) {
     this.journals = journals;
@@ -49,6 +56,7 @@ final class Survey {
     this.assumedSince = now;
     this.listing = queue.newGroup();
     this.polling = queue.newGroup();
+    this.loading = queue.newGroup();
     for (Claim claim : journals.claims()) {
       listing.add(() -> journals.table().notes(claim.holder()), read -> onNotes(claim, read));
     }
@@ -153,6 +161,18 @@ final class Survey {
     var table = new JournaledTable(name, sample, keys);
     tables.put(name, table);
     journals.claims().forEach(claim -> apply(claim, Map.of(name, table)));
+    if (!table.isWhole() && loaded + table.partitions() <= MAX_LOADED_TOKENS) {
+      loaded += table.partitions();
+      load(table, sample);
+    }
+  }
+
+  private void load(JournaledTable table, JournalTable.Page page) {
+    table.written.add(page);
+    if (page.last() < Long.MAX_VALUE) {
+      journals.read(
+          loading, table.name, page.last() + 1, Long.MAX_VALUE, next -> load(table, next));
+    }
   }
 
   /** Reads the catch-up's notes again, unless a read of them is unfinished. */

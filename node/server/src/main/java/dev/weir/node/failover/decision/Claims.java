@@ -57,8 +57,17 @@ public record Claims(List<Claim> all) {
     return new Claims(all.stream().filter(claim -> claim.holder() != holder).toList());
   }
 
+  /** Whether the local database has all writes, and no node is about to change that. */
   boolean allowLocal() {
     return !has(RoutingMode.AWAY) && !needsRepair();
+  }
+
+  /**
+   * Whether a process may take HOME. Its writes would escape a node that is AWAY, or whose LWTs and
+   * reads run in the failover region.
+   */
+  boolean allowHome(long holder) {
+    return !without(holder).has(RoutingMode.AWAY) && !haveMovedLwt() && allowLwt(LwtRegion.HOME);
   }
 
   /**
@@ -79,7 +88,7 @@ public record Claims(List<Claim> all) {
     return all.stream().anyMatch(claim -> claim.moved() > claim.repaired());
   }
 
-  private boolean has(RoutingMode routingMode) {
+  boolean has(RoutingMode routingMode) {
     return all.stream().anyMatch(claim -> claim.routingMode() == routingMode);
   }
 }

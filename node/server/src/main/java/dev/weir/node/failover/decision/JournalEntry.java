@@ -2,7 +2,8 @@ package dev.weir.node.failover.decision;
 
 /**
  * A partition that was written in the failover region during an outage, and so needs repair in the
- * local region. The entry holds the partition's token, and no user data.
+ * local region. The entry holds the partition's token, and no user data. A statement names the rows
+ * that it reads in the same way.
  *
  * @param table {@code keyspace.table}, without quotes
  * @param key the columns from which the node has computed the token, such as {@code id bigint}. The

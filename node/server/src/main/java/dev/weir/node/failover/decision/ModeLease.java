@@ -1,6 +1,7 @@
 package dev.weir.node.failover.decision;
 
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -26,44 +27,73 @@ public final class ModeLease {
     default void flush() {}
   }
 
-  private final RoutingMode routingMode;
-  private final LwtRegion lwtRegion;
-  private final boolean needsRepair;
+  /**
+   * What holds throughout a mode lease.
+   *
+   * @param holdsHome whether the node's claim keeps all others from the mode AWAY. It does so in
+   *     the mode HOME, and usually in the mode BOTH
+   * @param outage the number of the outage to repair, if the node holds HOME
+   */
+  public record Terms(
+      RoutingMode routingMode,
+      boolean holdsHome,
+      LwtRegion lwtRegion,
+      boolean needsRepair,
+      OptionalInt outage) {
+
+    /** Whether other nodes must respect the node's claim, which then needs a valid lease. */
+    boolean needsLock() {
+      return holdsHome || routingMode == RoutingMode.AWAY;
+    }
+  }
+
+  private final Terms terms;
   private final BooleanSupplier lease;
   private final Journal journal;
   private final AtomicInteger statements = new AtomicInteger();
   private volatile boolean written;
   private volatile boolean revoked;
 
+  /** Creates one that never lapses, and that holds HOME only in that mode. */
   public ModeLease(RoutingMode routingMode, LwtRegion lwtRegion, boolean needsRepair) {
-    this(routingMode, lwtRegion, needsRepair, () -> true, Journal.NONE);
+    this(
+        new Terms(
+            routingMode,
+            routingMode == RoutingMode.HOME,
+            lwtRegion,
+            needsRepair,
+            OptionalInt.empty()),
+        () -> true,
+        Journal.NONE);
   }
 
-  public ModeLease(
-      RoutingMode routingMode,
-      LwtRegion lwtRegion,
-      boolean needsRepair,
-      BooleanSupplier lease,
-      Journal journal) {
+  public ModeLease(Terms terms, BooleanSupplier lease, Journal journal) {
+    this.terms = terms;
     this.lease = lease;
     this.journal = journal;
-    this.routingMode = routingMode;
-    this.lwtRegion = lwtRegion;
-    this.needsRepair = needsRepair;
+  }
+
+  Terms terms() {
+    return terms;
+  }
+
+  /** Whether no node of the region can write in the failover region alone. */
+  public boolean holdsHome() {
+    return terms.holdsHome;
   }
 
   public RoutingMode routingMode() {
-    return routingMode;
+    return terms.routingMode;
   }
 
-  /** Unless the routing mode names the same region, an LWT must commit in every region. */
+  /** An LWT in the failover region must commit in every region, except in the mode AWAY. */
   public LwtRegion lwtRegion() {
-    return lwtRegion;
+    return terms.lwtRegion;
   }
 
   /** Whether the local database may lack writes that the region acknowledged. */
   public boolean needsRepair() {
-    return needsRepair;
+    return terms.needsRepair;
   }
 
   /** Whether an answer must be discarded. Ask after it has arrived, and before {@link #leave}. */
@@ -110,7 +140,8 @@ public final class ModeLease {
 
   /** Whether a node with these rights may pass the mode lease's answers on. */
   boolean isCoveredBy(Rights rights) {
-    return (routingMode == rights.routingMode() || !routingMode.needsLock() || hasLapsed())
-        && (lwtRegion == rights.lwtRegion() || lwtRegion == LwtRegion.NOWHERE);
+    RoutingMode held = terms.holdsHome ? RoutingMode.HOME : terms.routingMode;
+    return (held == rights.routingMode() || !terms.needsLock() || hasLapsed())
+        && (lwtRegion() == rights.lwtRegion() || lwtRegion() == LwtRegion.NOWHERE);
   }
 }

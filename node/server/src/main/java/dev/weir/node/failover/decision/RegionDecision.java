@@ -33,18 +33,9 @@ public interface RegionDecision {
     return false;
   }
 
-  /**
-   * Whether the outage may have outlasted the {@code gc_grace_seconds} of a keyspace's table. A
-   * read of that table or its views in both regions would then return deleted rows, and repair them
-   * into the failover region. Ask only while the region needs repair.
-   */
-  default boolean mayHaveExpired(String keyspace) {
-    return false;
-  }
-
-  /** Like {@link #mayHaveExpired}, but only if this node has seen the grace period end. */
-  default boolean isKnownExpired(String keyspace) {
-    return false;
+  /** Returns the rows that a statement must not read from the local database unchecked. */
+  default StaleRows staleRows(ModeLease modeLease) {
+    return KnownStaleRows.NONE.under(modeLease);
   }
 
   /** Whether a tick every 250 ms is enough. */

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -67,6 +66,7 @@ public final class RegionLock implements RegionDecision {
   private final String node;
   private final boolean leased;
   private final ClaimExpiry expiry = new ClaimExpiry();
+  private final PeerHealth peers = new PeerHealth();
   private final Supplier<Orders> overrides;
   private final Ticker ticker;
   private final RandomGenerator random;
@@ -74,8 +74,7 @@ public final class RegionLock implements RegionDecision {
 
   private Optional<Tables> tables = Optional.empty();
   private volatile Orders orders = Orders.NONE;
-  private volatile Optional<Set<String>> expiredKeyspaces = Optional.empty();
-  private volatile Set<String> knownExpired = Set.of();
+  private volatile KnownStaleRows staleRows = KnownStaleRows.NONE;
   private boolean healthy;
   private boolean stopped;
 
@@ -99,6 +98,9 @@ public final class RegionLock implements RegionDecision {
   private Rights claimed = Rights.NONE;
 
   private Rights held = Rights.NONE;
+
+  /** Whether the region has needed no repair since the node won HOME, whatever is claimed later. */
+  private boolean whole;
 
   /** Whether the latest write is acknowledged. */
   private boolean stored;
@@ -160,23 +162,13 @@ public final class RegionLock implements RegionDecision {
   }
 
   @Override
-  public boolean mayHaveExpired(String keyspace) {
-    return expiredKeyspaces.map(known -> known.contains(keyspace)).orElse(true);
+  public StaleRows staleRows(ModeLease modeLease) {
+    return staleRows.under(modeLease);
   }
 
-  @Override
-  public boolean isKnownExpired(String keyspace) {
-    return knownExpired.contains(keyspace);
-  }
-
-  /** Takes the catch-up's answer to {@link #isKnownExpired}. */
-  public void setKnownExpired(Set<String> keyspaces) {
-    knownExpired = keyspaces;
-  }
-
-  /** Takes the catch-up's answer to {@link #mayHaveExpired}; empty while it has none. */
-  public void setExpiredKeyspaces(Optional<Set<String>> expired) {
-    expiredKeyspaces = expired;
+  /** Takes the catch-up's findings. */
+  public void setStaleRows(KnownStaleRows known) {
+    staleRows = known;
   }
 
   @Override
@@ -281,18 +273,19 @@ public final class RegionLock implements RegionDecision {
   private RoutingMode wantedMode() {
     // Regaining HOME needs the failover region, so the node keeps HOME until that region answers.
     if ((held.routingMode() == RoutingMode.HOME && !(leaving && fresh))
-        || (held.routingMode() == RoutingMode.AWAY && !healthy)) {
+        || (held.routingMode() == RoutingMode.AWAY && !healthy && !peers.provesDatabase())) {
       return held.routingMode();
     }
     if (leaving) {
-      return claims.without(holder).allowAway() ? RoutingMode.AWAY : RoutingMode.WAITING;
+      boolean free = claims.without(holder).allowAway() && !peers.provesDatabase();
+      return free ? RoutingMode.AWAY : RoutingMode.WAITING;
     }
-    if (claims.allowLocal()) {
-      return RoutingMode.HOME;
+    boolean serves = claimed.routingMode() == RoutingMode.BOTH || claims.has(RoutingMode.HOME);
+    if (!healthy && !serves && !claims.allowLocal()) {
+      return RoutingMode.WAITING;
     }
-    return healthy || claimed.routingMode() == RoutingMode.BOTH
-        ? RoutingMode.BOTH
-        : RoutingMode.WAITING;
+    boolean mayBeEmpty = orders.lost() && claims.needsRepair();
+    return claims.allowHome(holder) && !mayBeEmpty ? RoutingMode.HOME : RoutingMode.BOTH;
   }
 
   private LwtRegion wantedLwtRegion(boolean away) {
@@ -306,25 +299,17 @@ public final class RegionLock implements RegionDecision {
 
   /** Begins a new mode lease, unless the current one fits these rights. */
   private void serveWith(Rights rights) {
-    RoutingMode routingMode = modeWith(rights);
-    boolean unmarked =
-        routingMode == RoutingMode.AWAY
-            && rights.lwtRegion() == LwtRegion.REFUGE
-            && !rights.moved();
-    LwtRegion lwtRegion = unmarked ? LwtRegion.NOWHERE : rights.lwtRegion();
-    boolean needsRepair = routingMode != RoutingMode.HOME && claims.needsRepair();
+    ModeLease.Terms terms = termsWith(rights);
+    RoutingMode routingMode = terms.routingMode();
+    ClaimLease needed =
+        terms.needsLock() && !orders.failoverRegionLost() ? lease : ClaimLease.ENDLESS;
     ModeLease old = modeLeases.current();
-    if (old.routingMode() == routingMode
-        && old.lwtRegion() == lwtRegion
-        && old.needsRepair() == needsRepair
-        && leaseFor(routingMode).equals(leaseOfMode)) {
+    if (old.terms().equals(terms) && needed.equals(leaseOfMode)) {
       return;
     }
-    leaseOfMode = leaseFor(routingMode);
+    leaseOfMode = needed;
     modeLeases.begin(
-        new ModeLease(
-            routingMode, lwtRegion, needsRepair, leaseOfMode::isValid, journalFor(routingMode)),
-        ticker.nanos());
+        new ModeLease(terms, needed::isValid, journalFor(routingMode)), ticker.nanos());
     // A database that was declared lost may return empty, so it needs a repair even without writes.
     if (old.routingMode() == RoutingMode.AWAY
         && (old.hadWrites() || orders.lost() || old.lwtRegion() == LwtRegion.REFUGE)) {
@@ -339,13 +324,26 @@ public final class RegionLock implements RegionDecision {
       log.info(
           "CQL routing mode {}, LWT region {}{}",
           Metric.labelValue(routingMode),
-          Metric.labelValue(lwtRegion),
-          needsRepair ? "; the region needs repair" : "");
+          Metric.labelValue(terms.lwtRegion()),
+          terms.needsRepair() ? "; the region needs repair" : "");
     }
   }
 
-  private ClaimLease leaseFor(RoutingMode routingMode) {
-    return routingMode.needsLock() && !orders.failoverRegionLost() ? lease : ClaimLease.ENDLESS;
+  private ModeLease.Terms termsWith(Rights rights) {
+    RoutingMode mode = modeWith(rights);
+    boolean home = mode == RoutingMode.HOME;
+    boolean trusted = home && (whole || orders.failoverRegionLost());
+    boolean needsRepair = claims.needsRepair() && !trusted;
+    boolean showsBoth =
+        home && (needsRepair || (orders.evacuated() && !orders.failoverRegionLost()));
+    boolean unmarked =
+        mode == RoutingMode.AWAY && rights.lwtRegion() == LwtRegion.REFUGE && !rights.moved();
+    return new ModeLease.Terms(
+        showsBoth ? RoutingMode.BOTH : mode,
+        home,
+        unmarked ? LwtRegion.NOWHERE : rights.lwtRegion(),
+        needsRepair,
+        home && needsRepair ? claims.outage() : OptionalInt.empty());
   }
 
   private ModeLease.Journal journalFor(RoutingMode routingMode) {
@@ -365,9 +363,7 @@ public final class RegionLock implements RegionDecision {
     if (isWaiting() && (rights.routingMode() != RoutingMode.HOME || problem.isEmpty())) {
       return RoutingMode.WAITING;
     }
-    return rights.routingMode() == RoutingMode.HOME && !orders.evacuated()
-        ? RoutingMode.HOME
-        : RoutingMode.BOTH;
+    return rights.routingMode() == RoutingMode.HOME ? RoutingMode.HOME : RoutingMode.BOTH;
   }
 
   /**
@@ -419,6 +415,7 @@ public final class RegionLock implements RegionDecision {
 
   private void learn(Claims seen, long startNanos) {
     claims = withExpiry(seen, startNanos);
+    peers.onRead(claims.without(holder), ticker.nanos());
     fresh = true;
     Optional<Claim> own = seen.activeOf(holder);
     if (own.isEmpty() && (stored || !held.equals(Rights.NONE))) {
@@ -429,8 +426,10 @@ public final class RegionLock implements RegionDecision {
       if (leased) {
         renewLease();
       }
+      whole &= held.routingMode() == RoutingMode.HOME;
       held = granted();
     }
+    whole |= held.routingMode() == RoutingMode.HOME && !claims.needsRepair();
     if (own.isPresent() && own.get().repaired() >= outage) {
       outage = 0;
       moved = 0;

@@ -13,8 +13,9 @@ public enum RoutingMode {
   /** Statements run in the failover region, at their own consistency level. */
   AWAY,
   /**
-   * Statements run on a quorum of every region, which is safe whatever the other nodes do. {@code
-   * LOCAL_ONE} reads keep their level.
+   * The local database works, but may lack an outage's writes, or the region is evacuated. A
+   * statement asks the other region too where its guarantee needs that. In a {@link Claim}, this
+   * value means that the node reaches its database, and cannot claim HOME.
    */
   BOTH,
 
@@ -23,9 +24,5 @@ public enum RoutingMode {
    * answers carry the fallback mark, which says that another region may disagree. No claim has this
    * value.
    */
-  FALLBACK;
-
-  boolean needsLock() {
-    return this == HOME || this == AWAY;
-  }
+  FALLBACK
 }

@@ -109,7 +109,8 @@ class EffectsTest {
         """;
     Fingerprint fingerprint = Statement.of(text, "shop").fingerprint();
 
-    assertThat(of(text)).isEqualTo(new Effects(Set.of("shop.seats", "b.sold"), true, false, false));
+    assertThat(of(text))
+        .isEqualTo(new Effects(Set.of("shop.seats", "b.sold"), true, false, false, false));
     assertThat(fingerprint.tables()).containsExactly("shop.seats", "b.sold");
     assertThat(fingerprint.text()).contains("FROM shop.seats WHERE id = ?", "SET holder = ?");
     assertThat(
