@@ -95,8 +95,9 @@ public record FailoverSettings(
       KEYS.number("failover.catch-up-reads", 32, 1, 1_000, "reads")
           .help(
               "The most reads at ALL that each node has in flight to repair the partitions written"
-                  + " during an outage. It uses fewer while statements are delayed. Raise it if"
-                  + " the catch-up is slow while the databases have spare capacity.");
+                  + " during an outage. Waiting statements get as many again. It uses fewer while"
+                  + " statements are delayed. Raise it if the catch-up is slow while the"
+                  + " databases have spare capacity.");
 
   public static final FailoverSettings DEFAULT = read(Settings.defaults(), Durability.REGION);
 
