@@ -31,6 +31,7 @@ final class StaleRowCheck {
   private static final String SLOW =
       "the repair of the statement's partitions has not ended in time";
 
+  /** What the statement does next. */
   enum Step {
     RUN,
     COMPARE,
