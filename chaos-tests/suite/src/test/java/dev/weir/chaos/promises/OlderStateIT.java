@@ -6,8 +6,10 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -94,6 +96,10 @@ class OlderStateIT {
     try (CqlSession replica = OlderRegions.connectDirectly(OlderRegions.EU);
         CqlSession shop = OlderRegions.connectThroughWeir("shop")) {
       assertThat(replica.execute(ORDER + 1).all()).as("the outage's write in eu").isEmpty();
+      // The outage's length is unknown, so Weir must not repair by itself.
+      assertThatThrownBy(() -> shop.execute(ORDER + 1)).hasMessageContaining("kept no journal");
+      replica.execute(
+          SimpleStatement.newInstance(ORDER + 1).setConsistencyLevel(ConsistencyLevel.ALL));
       assertThat(shop.execute(ORDER + 1).all()).as("the outage's write through Weir").hasSize(1);
     }
 
