@@ -10,13 +10,13 @@ import dev.weir.client.WeirClient;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.node.store.lease.LeaseSlots;
+import dev.weir.node.store.lease.WorkerLeases;
 import dev.weir.topology.NodeAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -77,8 +77,9 @@ class OlderDataIT {
     await()
         .atMost(SOON)
         .untilAsserted(() -> assertThat(OlderDataText.orders(database.admin())).isEqualTo(orders));
-    assertThat(Arrays.asList(starting(lines, FREE).getFirst().split(" ")))
-        .containsAll(numbersOfFourClients(database));
+    List<Integer> free =
+        Stream.of(starting(lines, FREE).getFirst().split(" ")).map(Integer::valueOf).toList();
+    assertThat(free).containsAll(numbersOfFourClients(database, free));
   }
 
   private static void writeOn(Channel channel) {
@@ -95,10 +96,19 @@ class OlderDataIT {
         .doesNotContain(before.getFirst());
   }
 
-  /** The worker numbers in the ids of four clients, once each has a lease. */
-  private static Set<String> numbersOfFourClients(OlderDatabase database) {
+  /**
+   * The worker numbers in the ids of four clients, once each has a lease. The node draws its own
+   * number at random. If that was the last one for clients, the node names all their messages.
+   */
+  private static Set<Integer> numbersOfFourClients(OlderDatabase database, List<Integer> free) {
     List<WeirClient> clients = Stream.generate(() -> connect(database)).limit(4).toList();
     try {
+      // A client asks for a lease only after several messages.
+      int ofNode = clients.getFirst().nameMessage().toCompletableFuture().join().worker();
+      assertThat(free).contains(ofNode);
+      if (free.stream().allMatch(each -> each == ofNode || each >= WorkerLeases.FOR_CLIENTS)) {
+        return Set.of(ofNode);
+      }
       return await()
           .atMost(SOON)
           .until(
@@ -109,7 +119,7 @@ class OlderDataIT {
                       .collect(Collectors.toSet()),
               eighths -> eighths.size() == clients.size())
           .stream()
-          .map(slot -> Integer.toString(LeaseSlots.worker(slot)))
+          .map(LeaseSlots::worker)
           .collect(Collectors.toSet());
     } finally {
       clients.forEach(WeirClient::close);
