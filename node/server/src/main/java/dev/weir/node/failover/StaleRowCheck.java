@@ -5,6 +5,7 @@ import dev.weir.node.failover.decision.StaleRows;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the next step of a statement that reads rows while the local database may lack an
@@ -45,7 +46,9 @@ final class StaleRowCheck {
   /** Empty if they are unknown. */
   private final Optional<List<JournalEntry>> rows;
 
-  private final boolean comparable;
+  /** Null until a row is in doubt, because the answer takes a parse of the statement. */
+  private @Nullable Boolean comparable;
+
   private int comparisons;
   private long comparedNanos;
   private boolean waiting;
@@ -55,7 +58,6 @@ final class StaleRowCheck {
   StaleRowCheck(RegionalWork<?> work) {
     this.work = work;
     this.rows = work.partitions();
-    this.comparable = work.isComparable();
   }
 
   /**
@@ -69,7 +71,7 @@ final class StaleRowCheck {
     if (doubtful.isEmpty() && rows.isPresent()) {
       return Step.RUN;
     }
-    boolean compares = canCompare && comparable;
+    boolean compares = canCompare && isComparable();
     if (compares && comparisons == 0) {
       return Step.COMPARE;
     }
@@ -87,6 +89,11 @@ final class StaleRowCheck {
     boolean due =
         compares && nowNanos - comparedNanos >= FIRST_PAUSE.toNanos() << (comparisons - 1);
     return due && !obstacles.isEmpty() ? Step.COMPARE : Step.WAIT;
+  }
+
+  private boolean isComparable() {
+    comparable = comparable == null ? work.isComparable() : comparable;
+    return comparable;
   }
 
   private boolean mayBeRaised(StaleRows stale) {

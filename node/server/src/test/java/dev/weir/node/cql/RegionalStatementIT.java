@@ -184,6 +184,10 @@ class RegionalStatementIT {
         "DELETE FROM regional.t WHERE k = 1 IF EXISTS; 1; true",
         "SELECT v FROM regional.t WHERE k = 1; 1; true",
         "DELETE FROM regional.t WHERE k = 'if'; 70000; false",
+        "UPDATE regional.t SET l = l + [-1] WHERE k = -1; 70000; false",
+        "UPDATE regional.t SET l = l - [1] WHERE k = 1; 70000; true",
+        "UPDATE regional.t SET l -= [1] WHERE k = 1; 70000; true",
+        "DELETE l[0] FROM regional.t WHERE k = 1; 70000; true",
         "DELETE FROM regional.t WHERE k = 1 IF EXISTS; 70000; true"
       })
   void statement_tellsWhetherItReadsRows(String text, int blanks, boolean reads)

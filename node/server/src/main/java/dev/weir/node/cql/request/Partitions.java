@@ -14,6 +14,7 @@ import dev.weir.node.cql.statements.CqlTokenizer;
 import dev.weir.node.cql.statements.Effects;
 import dev.weir.node.cql.statements.Partition;
 import dev.weir.node.cql.statements.PreparedStatements;
+import dev.weir.node.cql.statements.RowAccess;
 import dev.weir.node.store.driver.DriverInternals;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
@@ -240,13 +241,12 @@ public final class Partitions {
     return level == ConsistencyLevel.SERIAL || level == ConsistencyLevel.LOCAL_SERIAL;
   }
 
-  /** Whether a request has the reserved word IF, however long or unusual its texts are. */
-  public boolean hasCondition(CqlRequest request) {
+  /** Whether a write {@linkplain RowAccess#mayReadRows may read rows}, or has an unknown text. */
+  public boolean mayReadRows(CqlRequest request) {
     return statementsOf(request).map(RequestStatements::parts).orElse(List.of()).stream()
         .map(part ->
             request.prepared().map(PreparedStatements.Entry::text).orElseGet(() -> textOf(part)))
-        .anyMatch(
-            text -> text.isEmpty() || CqlTokenizer.tokens(text, Integer.MAX_VALUE).contains("if"));
+        .anyMatch(text -> text.isEmpty() || RowAccess.mayReadRows(text));
   }
 
   private boolean hasLaterLwt(RequestStatements statements, CqlRequest request) {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * The rows and columns that one SELECT, INSERT, UPDATE or DELETE names. Routing finds the partition
@@ -69,6 +70,31 @@ public record RowAccess(
    */
   public static Optional<List<RowAccess>> of(String text, String keyspace) {
     return new RowAccessParser(text, keyspace).parse();
+  }
+
+  /**
+   * Whether a write has an IF, names an element or subtracts from a column, however long or unusual
+   * its text is.
+   */
+  public static boolean mayReadRows(String text) {
+    List<String> tokens = CqlTokenizer.tokens(text, Integer.MAX_VALUE);
+    return tokens.contains("if")
+        || IntStream.range(1, tokens.size() - 1).anyMatch(at -> editsElements(tokens, at));
+  }
+
+  /** Finds {@code l[}, {@code l -=} and {@code l = l -}, but not the hyphens of a UUID. */
+  private static boolean editsElements(List<String> tokens, int at) {
+    String before = tokens.get(at - 1);
+    return switch (tokens.get(at)) {
+      case "[" -> CqlTokenizer.isName(before);
+      case "-" ->
+          tokens.get(at + 1).equals("=")
+              || (at >= 3
+                  && CqlTokenizer.isName(before)
+                  && CqlTokenizer.name(before).equals(CqlTokenizer.name(tokens.get(at - 3)))
+                  && tokens.get(at - 2).equals("="));
+      default -> false;
+    };
   }
 
   /**

@@ -36,7 +36,7 @@ record StatementRows(EndpointContext context, CqlRequest request, Effects effect
       return true;
     }
     if (effects.equals(Effects.UNKNOWN)) {
-      return context.pools().partitions().hasCondition(request);
+      return context.pools().partitions().mayReadRows(request);
     }
     return effects.conditional()
         || (effects.editsElements() && effects.tables().stream().anyMatch(this::mayHaveList));
