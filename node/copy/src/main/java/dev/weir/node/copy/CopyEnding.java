@@ -38,7 +38,6 @@ record CopyEnding(CopyHost host, CopyTables tables, CopyStatus status) {
                 + " run weir copy finish, or drop them with weir copy stop --force");
       }
     }
-    shiftReadsBack(record);
     return tables.control().update(record.id(), now -> now.in(State.STOPPED));
   }
 
@@ -59,7 +58,6 @@ record CopyEnding(CopyHost host, CopyTables tables, CopyStatus status) {
           .control()
           .update(record.id(), now -> now.with(new Finish(host.millis(), false)));
     }
-    shiftReadsBack(record);
     await(record, newerThanNow(record));
     Verdict last = status.verdict(record);
     if (!reasons.apply(last).isEmpty()) {
@@ -113,15 +111,6 @@ record CopyEnding(CopyHost host, CopyTables tables, CopyStatus status) {
   }
 
   /**
-   * Shifts all reads back to the source, and waits for the nodes. This precedes the stop. Otherwise
-   * one node could read the target while another has stopped mirroring.
-   */
-  private void shiftReadsBack(CopyRecord record) {
-    tables.control().update(record.id(), now -> now.shifted(0));
-    await(record, roster -> roster.effectivePercent(0) == 0);
-  }
-
-  /**
    * Returns a test of whether every participating node has built a heartbeat after this call. It
    * requires two more heartbeats, because the first may already be on its way.
    */
@@ -136,11 +125,11 @@ record CopyEnding(CopyHost host, CopyTables tables, CopyStatus status) {
   }
 
   /**
-   * Waits for the condition, at most {@link ReadShifter#MAX_POLL_AGE}, and returns the nodes'
-   * latest heartbeats. A node that cannot poll for so long shifts its reads back by itself.
+   * Waits for the condition, at most {@link Lease#MAX_POLL_AGE}, and returns the nodes'
+   * latest heartbeats.
    */
   private Roster await(CopyRecord record, Predicate<Roster> condition) {
-    return await(record.id(), ReadShifter.MAX_POLL_AGE, condition);
+    return await(record.id(), Lease.MAX_POLL_AGE, condition);
   }
 
   private Roster await(UUID rows, Duration limit, Predicate<Roster> condition) {

@@ -24,7 +24,7 @@ final class CopyEvents {
       String tables = Problems.shortened(String.join(", ", after.plan().tableNames()));
       events.add(new CopyEvent("the copy " + verb(before, after), tables));
     } else if (before.readPercent() != after.readPercent()) {
-      String text = "the copy's target answers %d %% of the reads".formatted(after.readPercent());
+      String text = "the copy's target gets %d %% of the reads".formatted(after.readPercent());
       events.add(new CopyEvent(text, ""));
     }
     Proof old = before.proof();

@@ -38,11 +38,11 @@ public final class CopyMetrics {
       METRICS
           .counter("weir.copy.reads")
           .label("outcome", "target", "fallback")
-          .help("Shifted reads that the target answered, or that fell back to the source.");
+          .help("Shifted reads that the target answered in time, or else failed (fallback).");
   private static final Metric SHIFTED =
       METRICS
           .gauge("weir.copy.reads.turned.ratio")
-          .help("The fraction of the partitions that the node reads from the target, 0 to 1.");
+          .help("The fraction of the partitions whose reads the node repeats on the target, 0 to 1.");
   private static final Metric PROVEN =
       METRICS
           .gauge("weir.copy.proven")

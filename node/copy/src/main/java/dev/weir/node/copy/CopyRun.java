@@ -40,10 +40,8 @@ final class CopyRun implements CopyPart {
   private final CopyHost host;
   private final CopyTables tables;
   private final CopySessions sessions;
-  private final Set<String> copiedTables;
   private final RunParts run;
   private final MirrorPlans mirrorPlans;
-  private final ReadShifter reads;
   private final Repairs repairs;
   private final RunCounts counts;
   private final GapRecorder gaps;
@@ -54,7 +52,7 @@ final class CopyRun implements CopyPart {
   private Optional<CopyRecord.Finish> servedFinish = Optional.empty();
   private long beats;
   private int acknowledgedRound;
-  private ReadShifter.Share reported = new ReadShifter.Share(0, Optional.empty());
+  private Optional<String> held = Optional.empty();
 
   /** Connects to the source, and starts to mirror. The first {@link #poll} must follow at once. */
   CopyRun(CopyRecord record, CopyHost host, CopyTables tables, CopyMetrics metrics) {
@@ -63,14 +61,12 @@ final class CopyRun implements CopyPart {
     this.host = host;
     this.tables = tables;
     this.sessions = new CopySessions(spec, host);
-    this.copiedTables = Set.copyOf(spec.tables());
     var lease = new Lease(record, host::nanos);
     var keys = new KeyRanges(record.plan(), sessions.source());
     var missed = new MissedKeys(host, tables, keys, record.id(), incarnation);
     var copiers = new Copiers(lease, sessions, missed, host);
     this.run =
         new RunParts(host, tables, metrics, record.id(), incarnation, lease, copiers, keys, missed);
-    this.reads = new ReadShifter(run);
     this.repairs = new Repairs(run);
     this.gaps = new GapRecorder(run, new DatabaseCrashes(sessions, tables.keyspace(), spec, host));
     this.counts = new RunCounts(host, metrics);
@@ -88,7 +84,6 @@ final class CopyRun implements CopyPart {
   private void startLoops() {
     loops.add(Loop.every(SCHEMA_CHECK, "schemas", host.clock(), this::followDatabases));
     loops.add(Loop.every(OFTEN, "missed", host.clock(), run.missed()::flush));
-    loops.add(Loop.every(OFTEN, "reads", host.clock(), reads::apply));
     loops.add(Loop.start("repairs", host.clock(), repairs::step));
     RangeWork work = new RangeWork(run);
     for (int worker = 1; worker <= host.config().workers(); worker++) {
@@ -140,34 +135,27 @@ final class CopyRun implements CopyPart {
     if (acknowledges) {
       acknowledgedRound = found.proof().latest().round();
     }
+    shiftReads(record, roster);
     beat();
-    // Before the lease is renewed, because its record starts the shift.
-    keepMaskedReadsAtSource(record);
     run.lease().renew(record, beganNanos);
-    reads.onPoll(roster, gaps.recordedOwn());
-    if (!reads.apply().equals(reported)) {
-      // The operator waits for this change.
-      beat();
-    }
     run.metrics().proven = record.proof().proven();
     run.metrics().missedKeys = roster.backlog();
     return true;
   }
 
-  /**
-   * The target sees only the copy's login, so it would show a masked column's values to every
-   * driver. ALTER can add a mask at any time, so each poll looks again.
-   */
-  private void keepMaskedReadsAtSource(CopyRecord record) {
-    Set<String> kept = copiedTables;
-    try {
-      if (record.readPercent() > 0) {
-        kept = MaskedTables.in(sessions.source());
-      }
-    } catch (DriverException e) {
-      log.warn("no read shifts, because the source's masks are unknown: {}", Problems.describe(e));
-    }
-    host.mirror().keepReadsAtSource(kept);
+  /** Spares the target the shifted reads while it lags or is unverified. */
+  private void shiftReads(CopyRecord record, Roster roster) {
+    held =
+        roster
+            .whyReadsStay(record, host.millis())
+            .or(run.copiers()::problem)
+            .filter(_ -> record.readPercent() > 0);
+    shiftReads(held.isPresent() ? 0 : record.readPercent());
+  }
+
+  private void shiftReads(int percent) {
+    host.mirror().shiftReads(percent);
+    run.metrics().shiftedPercent = percent;
   }
 
   /**
@@ -238,7 +226,6 @@ final class CopyRun implements CopyPart {
   }
 
   private void beat() {
-    reported = reads.apply();
     Optional<String> problem =
         run.copiers()
             .problem()
@@ -262,8 +249,8 @@ final class CopyRun implements CopyPart {
             host.node(),
             ++beats,
             acknowledgedRound,
-            reported.percent(),
-            reported.held(),
+            host.mirror().shiftedPercent(),
+            held,
             problem,
             repairs.repairedUpToMillis(),
             counts.next(),
@@ -324,7 +311,7 @@ final class CopyRun implements CopyPart {
   }
 
   private void stopWork() {
-    reads.close();
+    shiftReads(0);
     run.lease().end();
     loops.forEach(Loop::stop);
     mirrorPlans.close();

@@ -15,6 +15,9 @@ final class Lease {
 
   static final Duration TERM = Duration.ofSeconds(10);
 
+  /** An older poll or heartbeat may have missed a change, and so proves nothing. */
+  static final Duration MAX_POLL_AGE = Duration.ofSeconds(5);
+
   /** {@code lapses} counts how often the lease had run out before it was renewed. */
   private record Grant(CopyRecord record, long sinceNanos, long lapses) {}
 

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  */
 record Roster(List<Participant> all) {
 
-  /** The target answers no reads while a missed write is older than this. */
+  /** The target gets no reads while a missed write is older than this. */
   static final Duration MAX_REPAIR_LAG = Duration.ofSeconds(10);
 
   List<Participant> open() {

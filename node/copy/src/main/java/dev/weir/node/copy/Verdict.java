@@ -145,7 +145,7 @@ record Verdict(
 
   private boolean isFresh(Participant node) {
     return reports(List.of(node))
-        .anyMatch(it -> Math.abs(nowMillis - it.atMillis()) < ReadShifter.MAX_POLL_AGE.toMillis());
+        .anyMatch(it -> Math.abs(nowMillis - it.atMillis()) < Lease.MAX_POLL_AGE.toMillis());
   }
 
   private void addWrites(List<String> reasons) {

@@ -18,14 +18,14 @@ final class WeakWrites {
    * The time from announcing writes below a quorum until every node knows of them. It covers the
    * change of the record, and the age of every node's poll.
    */
-  private static final Duration NOTICE = ReadShifter.MAX_POLL_AGE.multipliedBy(2);
+  private static final Duration NOTICE = Lease.MAX_POLL_AGE.multipliedBy(2);
 
   private volatile boolean seen;
   private volatile boolean admitted;
 
   /** Whether a quorum of the source has every write that was mirrored up to now. */
   static boolean areAbsent(Lease lease) {
-    return lease.isYoungerThan(ReadShifter.MAX_POLL_AGE)
+    return lease.isYoungerThan(Lease.MAX_POLL_AGE)
         && lease.record().weakSinceMillis().isEmpty();
   }
 

@@ -163,8 +163,7 @@ class CopyControlIT {
     target.execute("UPDATE " + TABLE + " SET text = 'target' WHERE id = 5");
     assertThat(plan(targetAddress, "eu").obstacles()).as("the rows are the copy's own").isEmpty();
     post("/copy/turn?reads=100");
-    await().until(() -> textOf(5).equals("target"));
-    maskedTable_isReadAtTheSource(targetAddress);
+    awaitStatus(view -> textOf(5).equals("note 5") && view.reads().fromTarget() > 0);
 
     startNode("b").close();
     assertThat(tables.participants().read(record().id()))
@@ -176,19 +175,7 @@ class CopyControlIT {
     plantRowOfKilled("b");
     startNode("b");
     assertThat(status().reads().held().orElseThrow()).contains("b ended without a clean stop");
-    await().until(() -> textOf(5).equals("note 5"));
-  }
-
-  private void maskedTable_isReadAtTheSource(InetSocketAddress targetAddress) {
-    source.execute("ALTER TABLE " + TABLE + " ALTER text MASKED WITH DEFAULT");
-    await().until(() -> textOf(5).equals("note 5"));
-    assertThat(plan(targetAddress, "eu").tables().getFirst().notKept())
-        .anyMatch(note -> note.contains("its reads never shift"));
-    assertThat(status().reads().held()).isEmpty();
-    assertThat(textOf(5)).isEqualTo("note 5");
-
-    source.execute("ALTER TABLE " + TABLE + " ALTER text DROP MASKED");
-    await().until(() -> textOf(5).equals("target"));
+    awaitStatus(view -> view.reads().effectivePercent() == 0);
   }
 
   /** An index makes the target refuse long texts, while it still answers reads. */

@@ -118,9 +118,9 @@ public record CopyView(
    *
    * @param percent the percentage that the operator has shifted to the target
    * @param effectivePercent the nodes' percentage that is farthest from {@code percent}
-   * @param held why the nodes send all reads to the source, although {@code percent} is above 0
-   * @param fromTarget the reads that the target has answered
-   * @param fallbacks the shifted reads that the source has answered instead
+   * @param held why the nodes shift no reads, although {@code percent} is above 0
+   * @param fromTarget the shifted reads that the target has answered in time
+   * @param fallbacks those that it has failed, or answered late
    */
   public record Reads(
       int percent, int effectivePercent, Optional<String> held, long fromTarget, long fallbacks) {}

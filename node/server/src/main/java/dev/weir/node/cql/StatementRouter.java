@@ -81,7 +81,7 @@ final class StatementRouter {
             preparation::askForAlterableColumns,
             // Coalesces identical reads, so the steps below run once for all of them.
             this::coalesceRead,
-            // Picks the database of a copy when the query starts, so it sees all earlier writes.
+            // Repeats a shifted read on a copy's target, once the source has answered it.
             shiftedReads::read,
             // Tells a copy of ALTER, DROP and TRUNCATE, which run on its source only.
             mirror::administer,
@@ -175,7 +175,7 @@ final class StatementRouter {
     this.preparation = new Preparation(context.prepared(), upstream);
     this.systemTables = new SystemTables(context.topology(), context.database(), upstream, loop);
     this.mirror = new MirroredWrites(context.mirror(), context.pools().writePolicy());
-    this.shiftedReads = new ShiftedReads(context.mirror(), loop, session::hasLogin);
+    this.shiftedReads = new ShiftedReads(context.mirror(), loop);
     this.clock = new WriteClock(context);
     this.origin = new CqlWork.Origin(context, upstream, loop, clock, preparation, this::attempt);
     this.ownReads = new CoalescingStep.Origin(loop, session, context.hotPartitions());

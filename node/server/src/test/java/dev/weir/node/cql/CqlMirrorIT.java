@@ -88,7 +88,6 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
       second.query(statement);
       direct(statement);
     }
-    second.query("CREATE ROLE guest WITH LOGIN = true AND PASSWORD = 'guest'");
   }
 
   @AfterAll
@@ -423,54 +422,45 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
   }
 
   @Test
-  void shiftedReads_comeFromTheTarget_unlessItLagsOrIsSlow() throws IOException {
-    try (var weir = new TestEndpoint(Map.of());
-        var target = new DatabaseRelay(SECOND)) {
-      direct(insert(60, "source"), insert(61, "source"));
-      second.query(insert(60, "target"));
-      second.query(insert(61, "target"));
-      Mirror mirror = mirror(weir, target.address());
-      RawDriver driver = weir.connect();
-      Execute read = driver.prepare("SELECT v FROM mirrored.t WHERE k = ?", number(60));
-      assertThat(cell(driver.call(read))).isEqualTo("source");
+  void shiftedRead_seesAnotherNodesWrite_thatTheTargetLacks() throws IOException {
+    try (var writing = new TestEndpoint(Map.of());
+        var reading = new TestEndpoint(Map.of());
+        var lagging = new DatabaseRelay(SECOND)) {
+      Mirror writes = mirror(writing, lagging.address());
+      Mirror reads = mirror(reading, SECOND);
+      RawDriver writer = writing.connect();
+      RawDriver reader = reading.connect();
+      writer.query(insert(60, "old"));
+      eventually(() -> writes.counts().mirrored() == 1);
+      reads.shiftReads(100);
 
-      mirror.shiftReads(100);
-      eventually(() -> cell(driver.call(read)).equals("target"));
-      driver.query("UPDATE mirrored.t SET v = 'own write' WHERE k = 61 IF EXISTS");
-      assertThat(cell(driver.query(select(61)))).isEqualTo("own write");
+      lagging.hold();
+      writer.query(insert(60, "new"));
 
-      second.query(insert(62, "target"));
-      driver.query("DELETE v FROM mirrored.t WHERE k = 62");
-      eventually(() -> mirror.counts().mirrored() == 1 && mirror.counts().queued() == 0);
-      assertThat(RawDriver.rows(driver.query(select(62)))).as("the target's bare key").isEmpty();
-
-      target.hold();
-      long before = mirror.counts().fallbackReads();
-      assertThat(cell(driver.call(read))).isEqualTo("source");
-      driver.query(insert(60, "queued"));
-      assertThat(cell(driver.call(read))).isEqualTo("queued");
-      assertThat(mirror.counts().fallbackReads()).isEqualTo(before + 1);
+      eventually(() -> {
+        assertThat(cell(reader.query(select(60)))).isEqualTo("new");
+        return reads.counts().targetReads() > 0;
+      });
+      assertThat(cell(second.query(select(60)))).isEqualTo("old");
     }
   }
 
   @Test
-  void shiftedReads_needTheDriversOwnPermission() throws IOException {
-    try (var weir = new TestEndpoint(SECOND, Map.of())) {
-      direct(insert(70, "target"));
-      second.query(insert(70, "source"));
-      mirror(weir, SharedCassandra.get().contactPoint(), Optional.empty()).shiftReads(100);
-      RawDriver owner = weir.open();
-      RawDriver guest = weir.open();
-      for (RawDriver driver : List.of(owner, guest)) {
-        driver.call(new Startup());
-        driver.call(new AuthResponse(token(driver == owner ? "cassandra" : "guest")));
-      }
+  void shiftedRead_countsAsFailed_ifOnlyTheTargetIsSilent() throws IOException {
+    try (var weir = new TestEndpoint(Map.of());
+        var target = new DatabaseRelay(SECOND)) {
+      direct(insert(61, "source"));
+      Mirror mirror = mirror(weir, target.address());
+      mirror.shiftReads(100);
+      RawDriver driver = weir.connect();
+      target.hold();
 
-      assertThat(cell(owner.query(select(70)))).isEqualTo("source");
-      eventually(() -> cell(owner.query(select(70))).equals("target"));
-      for (int i = 0; i < 2; i++) {
-        assertThat(guest.call(new Query(select(70))).errorCode()).isEqualTo(ErrorCode.UNAUTHORIZED);
-      }
+      Query invalid = new Query("SELECT missing FROM mirrored.t WHERE k = 61");
+      assertThat(driver.call(invalid).errorCode()).isEqualTo(ErrorCode.INVALID);
+      assertThat(cell(driver.query(select(61)))).isEqualTo("source");
+
+      eventually(() -> mirror.counts().fallbackReads() == 1);
+      assertThat(mirror.counts().targetReads()).isZero();
     }
   }
 }

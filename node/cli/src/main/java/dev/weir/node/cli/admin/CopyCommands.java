@@ -177,11 +177,11 @@ public final class CopyCommands extends CommandGroup {
   /** Shifts reads step by step. */
   @Command(
       name = "turn",
-      header = "Shifts a percentage of the reads to the target; --reads 0 shifts them back.",
+      header = "Repeats a percentage of the reads on the target; --reads 0 ends that.",
       description =
           "Needs a comparison that found the databases equal. Watches each step, and returns to 0"
               + " with exit code 1 if the target fails more than a tenth of its reads or falls"
-              + " behind. After Ctrl-C the current step stays. Writes go to both databases.",
+              + " behind. After Ctrl-C the current step stays. Drivers get the source's answers.",
       footer = {
         "  weir copy turn --reads 1,25,100",
         "  weir copy turn --reads 50,100 --every 10m",

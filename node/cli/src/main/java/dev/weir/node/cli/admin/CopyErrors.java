@@ -34,7 +34,7 @@ final class CopyErrors {
           "%,d keys wait for a repair, the oldest for %,d s"
               .formatted(view.writes().missedKeys(), view.writes().oldestMissedSeconds()));
     }
-    view.reads().held().ifPresent(why -> lines.add("the source answers all reads: " + why));
+    view.reads().held().ifPresent(why -> lines.add("the target gets no reads: " + why));
     return lines;
   }
 

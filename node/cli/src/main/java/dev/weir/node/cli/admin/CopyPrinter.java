@@ -207,13 +207,13 @@ final class CopyPrinter {
     errorsFirst(List.of(), view);
     int percent = view.reads().percent();
     if (percent == 0) {
-      output.line("  0 %: the source answers all reads");
+      output.line("  0 %: the target gets no reads");
     } else if (fromTarget == 0) {
       output.line(
           "%3d %%: no read was shifted, so this step has tested nothing".formatted(percent));
     } else {
       output.line(
-          "%3d %%: the target answered %,d reads, and %,d fell back to the source"
+          "%3d %%: the target answered %,d reads, and failed %,d"
               .formatted(percent, fromTarget, fallbacks));
     }
     output.flush();
@@ -260,7 +260,7 @@ final class CopyPrinter {
             : " (set: %d %%)".formatted(reads.percent());
     field(
         "reads",
-        "%d %% to the target%s; %,d answered there, %,d fell back"
+        "%d %% to the target%s; %,d answered there, %,d failed"
             .formatted(reads.effectivePercent(), wanted, reads.fromTarget(), reads.fallbacks()));
   }
 

@@ -16,7 +16,7 @@ import java.util.Optional;
 /**
  * Runs {@code weir copy turn}: shifts reads step by step to the database that the tables were
  * copied to, and back to the source if a step goes wrong. A fallback is a shifted read that the
- * source had to answer.
+ * target has failed.
  */
 final class ReadShift {
 

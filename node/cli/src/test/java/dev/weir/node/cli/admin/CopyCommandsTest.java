@@ -185,7 +185,7 @@ class CopyCommandsTest {
     answer(proven(reads(25, 900, 100)));
 
     assertThat(fixture.run("copy", "turn", "--reads", "25,25", "--every", "200ms")).isZero();
-    assertThat(fixture.out()).startsWith(" 25 %: the target answered 900 reads, and 100 fell back");
+    assertThat(fixture.out()).startsWith(" 25 %: the target answered 900 reads, and failed 100");
     assertThat(posts).containsExactly("/copy/turn?reads=25", "/copy/turn?reads=25");
   }
 

@@ -88,29 +88,6 @@ record CopiedWrite(List<Change> changes, boolean understood, boolean repeatable,
     return keyspaceOf(changes.getFirst().table());
   }
 
-  /** Returns the partitions' slots in {@link UnfinishedWrites}. */
-  int[] slots() {
-    IntStream.Builder slots = IntStream.builder();
-    if (!understood) {
-      slots.add(UnfinishedWrites.ANY_PARTITION);
-    }
-    for (Change change : changes) {
-      if (change.reach().isEmpty()) {
-        slots.add(UnfinishedWrites.ANY_PARTITION);
-      }
-      int columns = change.statement().table().partitionColumns();
-      for (List<ByteBuffer> key : change.keys()) {
-        slots.add(UnfinishedWrites.slotOf(StatementKeys.hashOf(key.subList(0, columns))));
-      }
-    }
-    return slots.build().toArray();
-  }
-
-  /** Returns the slots of the rows that {@link #reportKnownRowsTo} reports. */
-  int[] knownSlots() {
-    return IntStream.of(slots()).filter(slot -> slot != UnfinishedWrites.ANY_PARTITION).toArray();
-  }
-
   boolean mayEmptyRow() {
     return changes.stream().anyMatch(change -> change.statement().mayEmptyRow());
   }

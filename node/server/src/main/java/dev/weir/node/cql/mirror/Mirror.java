@@ -14,13 +14,11 @@ import dev.weir.node.foundation.eventloops.EventLoops;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Controls a node's part in a table copy: which writes it repeats on the target database, and which
- * reads it shifts there. Thread-safe.
+ * Controls a node's part in a table copy: which writes and reads it repeats on the target database. Thread-safe.
  */
 public final class Mirror {
   private static final DatabasePools.Limits TARGET_LIMITS =
@@ -38,7 +36,7 @@ public final class Mirror {
 
   private final PreparedStatements prepared;
   final Ticker ticker;
-  final UnfinishedWrites unfinished;
+  final TargetQueue queue = new TargetQueue();
   final LongAdder mirrored = new LongAdder();
   final LongAdder unrepeatable = new LongAdder();
   final LongAdder dropped = new LongAdder();
@@ -56,15 +54,12 @@ public final class Mirror {
       Caffeine.newBuilder().executor(Runnable::run).weakKeys().maximumSize(MAX_PARSED).build();
   private volatile Optional<Active> active = Optional.empty();
   private volatile int shiftedPercent;
-  private volatile Set<String> unshiftedTables = Set.of();
 
   /** Creates a mirror that does nothing until it is started. */
   public Mirror(PreparedStatements prepared, EventLoops loops, Ticker ticker) {
     this.prepared = prepared;
     this.loops = loops;
     this.ticker = ticker;
-
-    this.unfinished = new UnfinishedWrites(ticker);
   }
 
   /** Mirrors every write that the source answers from now on. Replaces an earlier plan. */
@@ -80,7 +75,7 @@ public final class Mirror {
   }
 
   /**
-   * Ends mirroring, and shifts all reads back to the source. Queued writes are reported as missed.
+   * Ends the repetition of writes and reads. Queued writes are reported as missed.
    */
   public void stop() {
     shiftedPercent = 0;
@@ -93,22 +88,9 @@ public final class Mirror {
     before.ifPresent(CopyTarget::close);
   }
 
-  /** Lets the target answer the reads of this percentage of the partitions, 0 to 100. */
+  /** Repeats the reads of this percentage of the partitions on the target, 0 to 100. */
   public void shiftReads(int percent) {
     shiftedPercent = percent;
-  }
-
-  /**
-   * Lets the source answer all reads of these tables, whatever the percentage.
-   *
-   * @param tables each as {@code keyspace.table}; they replace the earlier ones
-   */
-  public void keepReadsAtSource(Set<String> tables) {
-    unshiftedTables = Set.copyOf(tables);
-  }
-
-  boolean mayShift(String table) {
-    return shiftedPercent > 0 && !unshiftedTables.contains(table);
   }
 
   /**
@@ -120,11 +102,11 @@ public final class Mirror {
   public boolean awaitIdle(Duration limit) {
     // Read first: a write leaves the source only after it is queued or reported.
     boolean answered = underWay.get() == 0 && underWayElsewhere.get() == 0;
-    if (unfinished.awaitEmptyQueue(limit)) {
+    if (queue.awaitEmptyQueue(limit)) {
       return answered;
     }
     active.flatMap(Active::target).ifPresent(CopyTarget::close);
-    return unfinished.awaitEmptyQueue(CLOSING) && answered;
+    return queue.awaitEmptyQueue(CLOSING) && answered;
   }
 
   /**
@@ -152,7 +134,7 @@ public final class Mirror {
         mirrored.sum(),
         unrepeatable.sum(),
         dropped.sum(),
-        unfinished.queued(),
+        queue.queued(),
         targetReads.sum(),
         fallbackReads.sum(),
         underWay.get());

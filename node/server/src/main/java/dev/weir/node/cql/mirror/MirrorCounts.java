@@ -7,9 +7,8 @@ package dev.weir.node.cql.mirror;
  * @param unrepeatable the writes that were not sent, because a repetition could differ
  * @param dropped the writes that failed at either database, or met a full queue
  * @param queued the writes that await the target's answer
- * @param targetReads the reads that the target answered
- * @param fallbackReads the reads meant for the target that the source answered, because the target
- *     failed or was slow
+ * @param targetReads the shifted reads that the target answered in time
+ * @param fallbackReads those that it failed, or answered late
  * @param underWay the writes to copied tables that await the source's answer
  */
 public record MirrorCounts(

@@ -179,11 +179,8 @@ public final class MirroredWrites {
             .filter(_ -> admitted && write.repeatable() && answer.opcode() == Opcode.RESULT)
             // Both databases must order the write by the same timestamp.
             .filter(_ -> request.hasTimestamp() && policy.mayStamp(original));
-    int[] slots = write.slots();
     int bytes = request.frame().body().length;
-    // The write is on record before the driver hears of it, so that its next read finds it.
-    if (target.isEmpty() || !mirror.unfinished.tryEnqueue(slots, bytes)) {
-
+    if (target.isEmpty() || !mirror.queue.tryEnqueue(bytes)) {
       miss(active.plan(), write, request, answer, false);
       reply.answer(answer);
       return;
@@ -200,7 +197,6 @@ public final class MirroredWrites {
 
             mirror.mirrored.increment();
             if (write.mayEmptyRow() || mirror.ticker.nanos() - sentNanos > LATE.toNanos()) {
-              mirror.unfinished.miss(write.knownSlots());
               write.reportKnownRowsTo(active.plan().missed(), request, answer, false);
             }
           } else {
@@ -209,7 +205,7 @@ public final class MirroredWrites {
             boolean refused = ErrorFrames.deniesEffect(repeated) || code == ErrorCode.UNAVAILABLE;
             miss(active.plan(), write, request, answer, !refused);
           }
-          mirror.unfinished.dequeue(slots, bytes);
+          mirror.queue.dequeue(bytes);
         });
   }
 
@@ -220,7 +216,6 @@ public final class MirroredWrites {
       Frame answer,
       boolean mayArrive) {
     (write.repeatable() ? mirror.dropped : mirror.unrepeatable).increment();
-    mirror.unfinished.miss(write.slots());
     write.reportTo(plan.missed(), request, answer, mayArrive);
   }
 
@@ -253,7 +248,6 @@ public final class MirroredWrites {
             .map(CqlTokenizer::name)
             .toList();
     if (!words.isEmpty() && !ADMINISTRATIVE.contains(words.getFirst())) {
-      mirror.unfinished.miss(new int[] {UnfinishedWrites.ANY_PARTITION});
       plan.missed().onUnknownRows("a statement of an unknown form ran in the source only");
     }
     if (words.isEmpty()
@@ -265,7 +259,6 @@ public final class MirroredWrites {
     for (String table : plan.tables().keySet()) {
       int dot = table.indexOf('.');
       if (words.contains(wholeKeyspace ? table.substring(0, dot) : table.substring(dot + 1))) {
-        mirror.unfinished.miss(new int[] {UnfinishedWrites.ANY_PARTITION});
         plan.missed()
             .onUnknownRows(
                 table, "'%s' ran on %s, in the source only".formatted(words.getFirst(), table));

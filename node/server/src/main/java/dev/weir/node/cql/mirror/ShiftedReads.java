@@ -10,133 +10,89 @@ import dev.weir.node.cql.upstream.DatabaseCall;
 import dev.weir.node.foundation.requests.Callback;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /**
- * Lets the target database of {@code weir copy} answer one driver connection's reads, for the
- * percentage of partitions that the operator has shifted there. The source answers in every case of
- * doubt, so the driver never gets an error of the target. Runs on the connection's event loop.
+ * Repeats one driver connection's reads on the target database of {@code weir copy}, for the
+ * percentage of partitions that the operator has shifted there. The target thus gets their load.
+ * The driver always gets the source's answer, because the target may lack a write that another node
+ * has acknowledged. Runs on the connection's event loop.
  */
 public final class ShiftedReads {
-  /** After this time, the source answers a shifted read. */
+  /** After this time, the target has failed a read. */
   private static final Duration PATIENCE = Duration.ofMillis(250);
-
-  /** The target sees only the copy's login, so the source confirms a driver's right this often. */
-  private static final Duration PERMISSION_TIME = Duration.ofSeconds(10);
 
   private static final int PERCENT = 100;
 
   private final Mirror mirror;
   private final EventLoop loop;
-  private final BooleanSupplier hasLogin;
 
-  /** When the source last let this connection read each copied table. */
-  private final Map<String, Long> permittedAtNanos = new HashMap<>();
-
-  public ShiftedReads(Mirror mirror, EventLoop loop, BooleanSupplier hasLogin) {
+  public ShiftedReads(Mirror mirror, EventLoop loop) {
     this.mirror = mirror;
     this.loop = loop;
-    this.hasLogin = hasLogin;
   }
 
-  /** Answers a shifted read from the target, and passes any other request to the source. */
+  /** Runs a request on the source, and then on the target if it is a shifted read. */
   public void read(CqlRequest request, CqlHandler source, Callback<Frame> reply) {
-    if (!mirror.mayShift(request.statement().table())
+    // The target could not continue at the source's paging state.
+    if (mirror.shiftedPercent() == 0
         || !request.isCoalescable()
         || request.parameters().orElseThrow().hasPagingState()) {
       source.handle(request, reply);
       return;
     }
-    RequestStatements read = new RequestStatements(request.frame());
-    String table = request.statement().table();
-    Optional<CopyTarget> target =
-        mirror
-            .accesses(read.parts().getFirst(), request.keyspace())
-            .map(List::getFirst)
-            .flatMap(access -> mirror.active().flatMap(active -> targetFor(active, access, read)));
-    if (target.isEmpty()) {
-      source.handle(request, reply);
-    } else if (isPermitted(table)) {
-      readTarget(
-          target.orElseThrow().call(request, read, CopiedWrite.keyspaceOf(table)),
-          request,
-          source,
-          reply);
-    } else {
-      source.handle(
-          request, onResult(() -> permittedAtNanos.put(table, mirror.ticker.nanos()), reply));
-    }
+    source.handle(
+        request,
+        (answer, failure) -> {
+          // A read that the source refuses says nothing about the target.
+          if (answer != null && answer.opcode() == Opcode.RESULT) {
+            repeatIfShifted(request);
+          }
+          reply.accept(answer, failure);
+        });
   }
 
-  /**
-   * Returns the target if the read names one partition, which is shifted and has no write under
-   * way.
-   */
+  private void repeatIfShifted(CqlRequest request) {
+    RequestStatements read = new RequestStatements(request.frame());
+    String keyspace = CopiedWrite.keyspaceOf(request.statement().table());
+    mirror
+        .accesses(read.parts().getFirst(), request.keyspace())
+        .map(List::getFirst)
+        .flatMap(access -> mirror.active().flatMap(active -> targetFor(active, access, read)))
+        .ifPresent(target -> count(target.call(request, read, keyspace)));
+  }
+
+  /** Returns the target if the read names one partition, which is shifted. */
   private Optional<CopyTarget> targetFor(
       Mirror.Active active, RowAccess access, RequestStatements read) {
     return Optional.ofNullable(active.plan().tables().get(access.table()))
-        .filter(table -> !access.isVagueIn(table.ambiguous()))
         .flatMap(table ->
             new StatementKeys(access, table, read.parts().getFirst().values()).partitions())
         .filter(keys -> keys.size() == 1)
         .map(keys -> StatementKeys.hashOf(keys.getFirst()))
         .filter(hash -> Math.floorMod(hash, PERCENT) < mirror.shiftedPercent())
-        .filter(hash -> !mirror.unfinished.keepsAtSource(UnfinishedWrites.slotOf(hash)))
         .flatMap(_ -> active.target());
   }
 
-  private boolean isPermitted(String table) {
-    Long at = permittedAtNanos.get(table);
-    return !hasLogin.getAsBoolean()
-        || (at != null && mirror.ticker.nanos() - at < PERMISSION_TIME.toNanos());
-  }
-
-  private void readTarget(
-      DatabaseCall call, CqlRequest request, CqlHandler source, Callback<Frame> reply) {
-
-    // A read that fails on both databases says nothing about the target.
-    Runnable fallBack =
-        () ->
-            source.handle(
-                request,
-                onResult(
-                    () -> {
-                      call.blame();
-                      mirror.fallbackReads.increment();
-                    },
-                    reply));
-    Future<?> patience = loop.schedule(fallBack, PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
-    call.start((result, failure) -> {
+  private void count(DatabaseCall call) {
+    Runnable onFailure =
+        () -> {
+          call.blame();
+          mirror.fallbackReads.increment();
+        };
+    Future<?> patience = loop.schedule(onFailure, PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
+    call.start((answer, _) -> {
       if (!patience.cancel(false)) {
         return;
       }
-      Frame answer = request.answerOf(result, failure);
-      if (answer.isLastPage()) {
-
+      if (answer != null && answer.opcode() == Opcode.RESULT) {
         mirror.targetReads.increment();
-        reply.answer(answer);
-      } else if (answer.opcode() == Opcode.RESULT) {
-
-        // The source could not continue at the target's paging state.
-        source.handle(request, reply);
       } else {
-        fallBack.run();
+        onFailure.run();
       }
     });
-  }
-
-  private static Callback<Frame> onResult(Runnable action, Callback<Frame> reply) {
-    return (answer, failure) -> {
-      if (answer != null && answer.opcode() == Opcode.RESULT) {
-        action.run();
-      }
-      reply.accept(answer, failure);
-    };
   }
 }

@@ -181,7 +181,7 @@ public final class DatabaseCall extends DatabasePools.Running {
     pools.retries().deposit();
   }
 
-  /** Counts the request against its node, because another database had to answer it. */
+  /** Counts the request against its node, because it has failed or is late. */
   public void blame() {
     if (!state.hasEnded()) {
       attempts.getFirst().recordOutcome(Coordinator::onFailure);

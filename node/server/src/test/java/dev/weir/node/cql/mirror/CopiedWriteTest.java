@@ -234,15 +234,6 @@ class CopiedWriteTest implements MirrorPlan.MissedWrites {
     assertThat(mayEmptyRow("v = ?, m = ?", UNSET_VALUE, UNSET_VALUE)).isFalse();
   }
 
-  @Test
-  void mirroredWriteWithAnUnknownKey_holdsBackNoRead() {
-    CopiedWrite write =
-        analyse("UPDATE t SET v = :x, w = :x WHERE a = :a AND \"B\" = 2").orElseThrow();
-
-    assertThat(write.slots()).containsExactly(UnfinishedWrites.ANY_PARTITION);
-    assertThat(write.knownSlots()).isEmpty();
-  }
-
   private boolean mayEmptyRow(String assignments, @Nullable ByteBuffer... values) {
     String text = "UPDATE t SET " + assignments + " WHERE a = 1 AND \"B\" = 2";
     return analyse(text, Arrays.asList(values), Map.of()).orElseThrow().mayEmptyRow();
@@ -271,7 +262,7 @@ class CopiedWriteTest implements MirrorPlan.MissedWrites {
   }
 
   @Test
-  void damagedStatements_neverThrow_andUnknownRowsKeepAllReadsAtTheSource() {
+  void damagedStatements_neverThrow_andUnknownRowsAreReported() {
     List<String> words =
         Arrays.asList(
             ("BEGIN BATCH INSERT INTO t ( a , \"B\" , m ) VALUES ( ? , :b , { 1 : :c } ) ; UPDATE"
@@ -293,8 +284,8 @@ class CopiedWriteTest implements MirrorPlan.MissedWrites {
         report(write.orElseThrow());
         assertThat(reported.contains("unknown"))
             .isEqualTo(
-                Arrays.stream(write.orElseThrow().slots())
-                    .anyMatch(slot -> slot == UnfinishedWrites.ANY_PARTITION));
+                !write.orElseThrow().understood()
+                    || write.orElseThrow().changes().stream().anyMatch(it -> it.reach().isEmpty()));
         copied++;
       }
     }
