@@ -7,6 +7,7 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import dev.weir.chaos.cluster.NodeMetrics;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.node.cli.CommandsInProcess;
+import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.embedded.CassandraInstallation;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
@@ -64,6 +65,9 @@ class OtherRegionCopyIT {
       assertThat(copy(EU.getLast(), "finish"))
           .startsWith("0:")
           .contains("safe to leave the source");
+      assertThat(insert(US, 42).errorText()).contains("app.said has moved");
+      assertThat(copy(EU.getLast(), "reopen")).startsWith("0:").contains("source takes writes");
+      await().atMost(PATIENCE).until(() -> insert(US, 42).opcode() == Opcode.RESULT);
     }
   }
 
@@ -86,11 +90,15 @@ class OtherRegionCopyIT {
   }
 
   private static void write(NodePlan node, int channel) throws IOException {
+    assertThat(insert(node, channel).opcode()).isEqualTo(Opcode.RESULT);
+  }
+
+  private static Frame insert(NodePlan node, int channel) throws IOException {
     try (RawConnection connection = new RawConnection(ReplicatedRegion.endpoint(node))) {
       String insert =
           "INSERT INTO app.said (channel_id, message_id, author_id, content)"
               + " VALUES (%d, 1174109840998400001, 7, 'hello')".formatted(channel);
-      assertThat(connection.call(insert).opcode()).isEqualTo(Opcode.RESULT);
+      return connection.call(insert);
     }
   }
 

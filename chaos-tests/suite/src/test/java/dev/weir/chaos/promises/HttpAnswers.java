@@ -72,6 +72,7 @@ final class HttpAnswers implements AutoCloseable {
       POST /copy/compare
       POST /copy/finish
       POST /copy/finish?accept_hidden_ttls=true
+      POST /copy/reopen
       POST /copy/forget?node=dead
       POST /drain/absent?node=dead
       POST /copy/turn?reads=1

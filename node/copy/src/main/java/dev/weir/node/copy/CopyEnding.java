@@ -66,19 +66,26 @@ record CopyEnding(CopyHost host, CopyTables tables, CopyStatus status) {
     CopyRecord after =
         tables
             .control()
-            .update(
-                record.id(),
-                now ->
-                    now.equals(last.record())
-                        ? now.with(new Finish(last.nowMillis(), true)).in(State.STOPPED)
-                        : now);
-    // Each node's last heartbeat tells of a write that came at the last moment.
-    if (!after.active()) {
-      for (UUID rows : List.of(record.id(), ParticipantTable.watchersOf(record.id()))) {
-        await(rows, LAST_HEARTBEAT, roster -> roster.open().isEmpty());
-      }
+            .update(record.id(), now -> now.equals(last.record()) ? now.finished(last.nowMillis()) : now);
+    return after.active() ? after : awaitNodes(after, last.record().readOnly());
+  }
+
+  /**
+   * Waits for each node's last heartbeat, which follows its refusal of further writes. If one tells
+   * of a write at the last moment, the copy has failed, and the source takes writes again.
+   *
+   * @param readOnlyBefore the tables of earlier copies
+   */
+  private CopyRecord awaitNodes(CopyRecord stopped, List<String> readOnlyBefore) {
+    for (UUID rows : List.of(stopped.id(), ParticipantTable.watchersOf(stopped.id()))) {
+      await(rows, LAST_HEARTBEAT, roster -> roster.open().isEmpty());
     }
-    return after;
+    if (!status.verdict(stopped).hasLateWrite()) {
+      return stopped;
+    }
+    List<String> own =
+        stopped.readOnly().stream().filter(table -> !readOnlyBefore.contains(table)).toList();
+    return tables.control().replace(found -> found.orElseThrow().reopened(own));
   }
 
   /**

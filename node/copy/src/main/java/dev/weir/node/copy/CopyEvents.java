@@ -27,6 +27,12 @@ final class CopyEvents {
       String text = "the copy's target gets %d %% of the reads".formatted(after.readPercent());
       events.add(new CopyEvent(text, ""));
     }
+    List<String> reopened =
+        before.readOnly().stream().filter(table -> !after.readOnly().contains(table)).toList();
+    if (!reopened.isEmpty()) {
+      String tables = Problems.shortened(String.join(", ", reopened));
+      events.add(new CopyEvent("the copy's source takes writes again", tables));
+    }
     Proof old = before.proof();
     Proof proof = after.proof();
     if (!proof.history().equals(old.history())) {

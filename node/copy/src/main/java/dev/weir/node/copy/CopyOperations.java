@@ -6,6 +6,7 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.admin.AdminServer;
 import dev.weir.node.admin.CopyPlanView;
 import dev.weir.node.admin.CopyView;
+import dev.weir.node.copy.state.ControlTable;
 import dev.weir.node.copy.state.CopyRecord;
 import dev.weir.node.copy.state.CopyRecord.State;
 import dev.weir.node.copy.state.CopyTables;
@@ -14,6 +15,7 @@ import dev.weir.node.copy.state.Plan;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -51,6 +53,7 @@ public final class CopyOperations {
     addCommand(admin, "/copy/pause", () -> changeActive(record -> record.in(State.PAUSED)));
     admin.addChange("/copy/stop", query -> view(() -> stop(flag(query, "force"))));
     admin.addChange("/copy/finish", query -> view(() -> finish(flag(query, "accept_hidden_ttls"))));
+    admin.addChange("/copy/reopen", query -> view(() -> reopen(query.map(CopyOperations::table))));
     admin.addChange("/copy/forget", query -> view(() -> forget(node(query))));
     addCommand(admin, "/copy/compare", this::compare);
     admin.addChange("/copy/turn", query -> view(() -> shiftReads(percent(query))));
@@ -101,6 +104,13 @@ public final class CopyOperations {
         .orElseThrow(() -> WeirException.invalid("use /copy/forget?node=NAME"));
   }
 
+  private static String table(String query) {
+    if (!query.matches("table=" + CopySpec.TABLE)) {
+      throw WeirException.invalid("POST without parameters, or with table=KEYSPACE.TABLE");
+    }
+    return query.substring(query.indexOf('=') + 1);
+  }
+
   /**
    * Plans a copy, and saves the plan if it has no obstacles. An earlier plan that has not started
    * is withdrawn first, so that it cannot start after this one fails.
@@ -126,7 +136,7 @@ public final class CopyOperations {
         if (!active.map(CopyRecord::id).equals(running.map(CopyRecord::id))) {
           throw Problems.refused("a copy has started or stopped meanwhile; repeat the command");
         }
-        return active.map(record -> amended(record, plan)).orElseGet(() -> planned(plan));
+        return active.map(record -> amended(record, plan)).orElseGet(() -> planned(host.newId(), plan, found));
       });
     }
     return view;
@@ -156,17 +166,17 @@ public final class CopyOperations {
    * difference, and a node can serve only one copy.
    */
   private void requireNoOtherRegion() {
-    tables
-        .control()
-        .activeElsewhere()
+    ControlTable.active(tables.control().readOthers())
         .ifPresent(copy -> {
           throw Problems.refused(
               "region %s runs a copy; finish or stop it first".formatted(copy.getKey()));
         });
   }
 
-  private CopyRecord planned(Plan plan) {
-    return CopyRecord.planned(host.newId(), plan, host.millis());
+  /** The tables of earlier copies stay read-only. */
+  private CopyRecord planned(UUID id, Plan plan, Optional<CopyRecord> earlier) {
+    return CopyRecord.planned(id, plan, host.millis())
+        .withReadOnly(earlier.map(CopyRecord::readOnly).orElse(List.of()));
   }
 
   /**
@@ -189,7 +199,7 @@ public final class CopyOperations {
       }
       // The backfill's wait for the nodes counts from here.
       return (record.state() == State.PLANNED
-              ? CopyRecord.planned(record.id(), record.plan(), host.millis())
+              ? planned(record.id(), record.plan(), found)
               : record)
           .in(State.RUNNING);
     });
@@ -205,6 +215,24 @@ public final class CopyOperations {
   private CopyRecord finish(boolean acceptsHiddenTtls) {
     CopyRecord record = tables.control().read().orElseThrow(() -> Problems.refused(NO_PLAN));
     return record.active() ? ending.finish(record, acceptsHiddenTtls) : record;
+  }
+
+  /** Lets the source take writes to a table, to {@code KEYSPACE.*}, or to the latest copy's. */
+  private CopyRecord reopen(Optional<String> name) {
+    return replace(found -> {
+      CopyRecord record = found.orElseThrow(() -> Problems.refused(NO_PLAN));
+      List<String> names = name.map(List::of).orElseGet(record.plan()::tableNames);
+      List<String> named =
+          record.readOnly().stream()
+              .filter(it -> names.contains(it) || names.contains(CopySessions.keyspaceOf(it) + ".*"))
+              .toList();
+      if (named.isEmpty()) {
+        throw Problems.refused(
+            "region %s has not made %s read-only; name a table that weir copy status lists"
+                .formatted(host.region(), name.orElse("the latest copy's tables")));
+      }
+      return record.reopened(named);
+    });
   }
 
   private CopyRecord forget(String node) {

@@ -1,6 +1,7 @@
 package dev.weir.node.copy;
 
 import dev.weir.node.admin.AdminServer;
+import dev.weir.node.copy.state.ControlTable;
 import dev.weir.node.copy.state.CopyRecord;
 import dev.weir.node.copy.state.CopyTables;
 import dev.weir.node.copy.state.StateKeyspace;
@@ -11,15 +12,19 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Polls the database for an active table copy. The node then joins its own region's copy, or
- * reports its writes to another region's. Before the first plan the poller sends no statement, and
+ * reports its writes to another region's. After a finished copy, it refuses those writes. Before the first plan the poller sends no statement, and
  * without an active copy one a second. Thread-safe.
  */
 public final class CopyPoller implements CopyService.Worker {
@@ -38,6 +43,9 @@ public final class CopyPoller implements CopyService.Worker {
   private final BlockingQueue<CopyEvent> events = new ArrayBlockingQueue<>(MAX_EVENTS);
   private Optional<Loop> loop = Optional.empty();
   private Optional<CopyPart> run = Optional.empty();
+  private Optional<CopyRecord> own = Optional.empty();
+  private Map<String, CopyRecord> others = Map.of();
+  private volatile Optional<Set<String>> readOnly = Optional.empty();
   private long polls;
   private boolean closed;
 
@@ -70,24 +78,58 @@ public final class CopyPoller implements CopyService.Worker {
     if (closed) {
       return;
     }
+    boolean searches = polls++ % POLLS_PER_SEARCH == 0;
     if (run.isEmpty()) {
-      run = join();
+      run = join(searches);
     }
-    if (run.isPresent() && !run.orElseThrow().poll(serving)) {
+    if (run.isEmpty()) {
+      return;
+    }
+    boolean goesOn = run.orElseThrow().poll(serving);
+    // The endpoint refuses a finished copy's writes before its mirror stops, so it misses none.
+    readOwn();
+    if (searches || !goesOn) {
+      readOthers();
+    }
+    if (!goesOn) {
       run.orElseThrow().abandon();
       run = Optional.empty();
     }
   }
 
-  private Optional<CopyPart> join() {
-    Optional<CopyRecord> own = tables.control().read().filter(CopyRecord::active);
-    if (own.isPresent() || polls++ % POLLS_PER_SEARCH != 0) {
-      return own.map(record -> new CopyRun(record, host, tables, metrics));
+  private Optional<CopyPart> join(boolean searches) {
+    readOwn();
+    Optional<CopyRecord> active = own.filter(CopyRecord::active);
+    if (active.isPresent() || !searches) {
+      return active.map(record -> new CopyRun(record, host, tables, metrics));
     }
-    return tables
-        .control()
-        .activeElsewhere()
+    readOthers();
+    return ControlTable.active(others)
         .map(copy -> new RemoteCopyWatch(copy.getKey(), copy.getValue(), host, tables));
+  }
+
+  private void readOwn() {
+    own = tables.control().read();
+    refuseWrites();
+  }
+
+  private void readOthers() {
+    others = tables.control().readOthers();
+    refuseWrites();
+  }
+
+  private void refuseWrites() {
+    Set<String> all =
+        Stream.concat(own.stream(), others.values().stream())
+            .flatMap(record -> record.readOnly().stream())
+            .collect(Collectors.toUnmodifiableSet());
+    readOnly = Optional.of(all);
+    host.mirror().setReadOnly(all);
+  }
+
+  @Override
+  public Optional<Set<String>> readOnlyTables() {
+    return readOnly;
   }
 
   @Override

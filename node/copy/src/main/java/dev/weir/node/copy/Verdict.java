@@ -82,15 +82,27 @@ record Verdict(
     } else if (record.finish().filter(CopyRecord.Finish::isSafe).isEmpty()) {
       reasons.add("no copy is running, and none was finished");
     } else {
-      addEnd(reasons, record.finish().orElseThrow().atMillis());
+      addEnd(reasons);
     }
     return reasons;
   }
 
-  private void addEnd(List<String> reasons, long finishedMillis) {
-    if (lastWriteMillis() > finishedMillis - QUIET.toMillis()
-        || watchers.all().stream().anyMatch(Participant::hasUnrecordedWrites)) {
+  /** Whether a node has taken a write between the last comparison and the copy's finish. */
+  boolean hasLateWrite() {
+    return record
+        .finish()
+        .filter(CopyRecord.Finish::isSafe)
+        .filter(finish ->
+            lastWriteMillis() > finish.atMillis() - QUIET.toMillis()
+                || watchers.all().stream().anyMatch(Participant::hasUnrecordedWrites))
+        .isPresent();
+  }
+
+  private void addEnd(List<String> reasons) {
+    if (hasLateWrite()) {
       reasons.add("a write arrived while the copy stopped; only a new copy can bring it over");
+    } else if (!Set.copyOf(record.readOnly()).containsAll(record.plan().tableNames())) {
+      reasons.add("the source takes writes to copied tables; only a new copy can bring them over");
     }
     List<String> unheard =
         everyNode().filter(Participant::open).map(Participant::node).sorted().toList();

@@ -2,9 +2,12 @@ package dev.weir.node.copy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import com.datastax.oss.driver.api.core.servererrors.InvalidQueryException;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.History;
@@ -129,7 +132,7 @@ class MissingEvidenceIT {
     prove("\"row-ttl\": \"none\", " + to(startTarget(directory)));
     assertThat(reasons(status())).doesNotContain("hidden TTL");
 
-    application()
+    application(node)
         .execute(
             "UPDATE "
                 + table
@@ -151,11 +154,49 @@ class MissingEvidenceIT {
   }
 
   @Test
+  void finishedCopy_refusesWritesAtEachEndpoint_untilItIsReopened(@TempDir Path directory) {
+    String insert = "INSERT INTO " + table + " (channel_id, message_id) VALUES (2, 1)";
+    prove(to(startTarget(directory)));
+    await()
+        .atMost(PATIENCE)
+        .until(() -> post("/copy/finish"), view -> view.verdict().orElseThrow().safe() && view.readOnly().isPresent());
+    assertReadOnly(application(node), insert);
+    source.execute("CREATE TABLE " + name + "_app.other (k int PRIMARY KEY)");
+
+    node.close();
+    node = start("a", cluster(0));
+    Map<String, String> settings = cluster(1);
+    settings.putAll(Map.of("messages", "false", "region", "eu"));
+    List<CqlSession> applications = List.of(application(node), application(start("proxy", settings)));
+
+    for (CqlSession application : applications) {
+      String other = "INSERT INTO " + name + "_app.other (k) VALUES (1)";
+      assertReadOnly(application, insert);
+      assertReadOnly(application, "BEGIN BATCH " + other + "; " + insert + "; APPLY BATCH");
+      application.execute(other);
+      assertThat(application.execute("SELECT * FROM " + table).all()).hasSize(3);
+    }
+    assertThat(reasons(post("/copy/reopen"))).contains("the source takes writes");
+    applications.forEach(application ->
+        await()
+            .ignoreException(InvalidQueryException.class)
+            .until(() -> application.execute(insert).wasApplied()));
+  }
+
+  private void assertReadOnly(CqlSession application, String write) {
+    for (var endpoint : application.getMetadata().getNodes().values()) {
+      assertThatThrownBy(() -> application.execute(SimpleStatement.newInstance(write).setNode(endpoint)))
+          .isInstanceOf(InvalidQueryException.class)
+          .hasMessageContaining(table + " has moved");
+    }
+  }
+
+  @Test
   void rangeDeletionAfterATruncation_deletesNoMessage_untilTheOperatorAllowsIt() {
     prove("\"into\": {}");
     source.execute("TRUNCATE " + table);
 
-    application()
+    application(node)
         .execute("DELETE FROM " + table + " WHERE channel_id = 1 AND message_id < ?", OLD + 1);
 
     awaitStatus(view -> messages() < 3 || view.problems().toString().contains("still differ"));
@@ -266,8 +307,8 @@ class MissingEvidenceIT {
     return started;
   }
 
-  private CqlSession application() {
-    NodeAddress endpoint = node.cqlAddress().orElseThrow();
+  private CqlSession application(Node through) {
+    NodeAddress endpoint = through.cqlAddress().orElseThrow();
     return connect(new InetSocketAddress(endpoint.host(), endpoint.port()));
   }
 

@@ -99,6 +99,16 @@ class VerdictTest {
   }
 
   @Test
+  void finishedCopy_isSafeOnlyWhileItsTablesAreReadOnly() {
+    var plan = new Plan(Nodes.FILE, List.of(new Plan.Table("k.t", 1, 0)), Plan.REVISION);
+    CopyRecord finished = PROVEN.withPlan(plan).finished(NOW);
+
+    assertThat(reasons(finished, givenUp(CALM))).isEmpty();
+    assertThat(reasons(finished.reopened(List.of("k.t")), givenUp(CALM)))
+        .contains("the source takes writes");
+  }
+
+  @Test
   void stoppedCopy_isSafeOnlyIfItFinished_withoutALastWrite() {
     CopyRecord stopped = PROVEN.in(State.STOPPED);
     CopyRecord finished = stopped.with(new Finish(NOW, true));

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param gap the latest time at which writes may have been missed without a trace
  * @param unproven why the databases are not known to be equal; empty if they are
  * @param verdict empty in the answer of an older node
+ * @param readOnly the tables of finished copies, whose writes the endpoints refuse
  */
 public record CopyView(
     String node,
@@ -30,7 +31,8 @@ public record CopyView(
     Reads reads,
     Optional<Gap> gap,
     Optional<String> unproven,
-    Optional<Verdict> verdict) {
+    Optional<Verdict> verdict,
+    Optional<List<String>> readOnly) {
 
   public static final String NONE = "none";
   public static final String PLANNED = "planned";

@@ -89,7 +89,7 @@ final class StatementRouter {
             clock::stamp,
             // Waits for a permit under a rule's limit. A write keeps that timestamp meanwhile.
             rules::limit,
-            // Repeats a write on a copy's target, once the source has given its last answer.
+            // Repeats a write on a copy's target after the source, or refuses it after the copy.
             mirror::write,
             // Finds the partition once, for its gate and for the choice of a replica.
             this::findPartition,

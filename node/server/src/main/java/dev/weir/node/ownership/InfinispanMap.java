@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The {@link SharedMap} as a replicated Infinispan cache over JGroups. It has entries for the range
- * table, the statement rules, each member's record and the {@link ListenerDirectory}.
+ * table, the statement rules, the read-only tables, each member's record and the {@link ListenerDirectory}.
  *
  * <p>Both sides of a network partition may write. At a merge, the smaller side drops its copy for
  * the larger side's. That is safe, because all entries are published again. Denying writes would
@@ -58,6 +58,7 @@ final class InfinispanMap implements SharedMap {
 
   static final String RULES = "cql-rules";
 
+  private static final String READ_ONLY_TABLES = "read-only-tables";
   private static final String CACHE = "ownership";
   private static final String TABLE = "table";
   private static final String RECORD_PREFIX = "node/";
@@ -307,16 +308,25 @@ final class InfinispanMap implements SharedMap {
 
   @Override
   public Optional<SharedValue> rules() {
+    return value(RULES);
+  }
+
+  @Override
+  public Optional<SharedValue> readOnlyTables() {
+    return value(READ_ONLY_TABLES);
+  }
+
+  private Optional<SharedValue> value(String key) {
     return Optional.of(
         new SharedValue() {
           @Override
           public byte[] get() {
-            return Objects.requireNonNullElse(local.get(RULES), new byte[0]);
+            return Objects.requireNonNullElse(local.get(key), new byte[0]);
           }
 
           @Override
           public Future<?> put(byte[] value) {
-            return cache.putAsync(RULES, value);
+            return cache.putAsync(key, value);
           }
         });
   }

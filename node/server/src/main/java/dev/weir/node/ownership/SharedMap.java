@@ -78,6 +78,11 @@ public interface SharedMap extends AutoCloseable {
     return Optional.empty();
   }
 
+  /** Returns the entry for the tables of finished copies; empty without a cluster. */
+  default Optional<SharedValue> readOnlyTables() {
+    return Optional.empty();
+  }
+
   @Override
   void close();
 }

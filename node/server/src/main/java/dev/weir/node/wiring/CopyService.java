@@ -10,6 +10,7 @@ import dev.weir.node.store.CqlStore;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Lets a node take part in {@code weir copy}, which copies tables while applications write to them.
@@ -36,6 +37,9 @@ public interface CopyService {
      * @param serving whether the endpoint listens already, so that the copy has missed writes
      */
     void start(boolean serving);
+
+    /** Returns the tables of all regions' finished copies, once they are read. Does not block. */
+    Optional<Set<String>> readOnlyTables();
 
     /** Adds the routes under {@code /copy}. */
     void serve(AdminServer admin);

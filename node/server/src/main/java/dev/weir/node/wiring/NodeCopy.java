@@ -7,7 +7,9 @@ import dev.weir.node.admin.AdminServer;
 import dev.weir.node.config.NodeConfig;
 import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.failover.bridge.RegionBridge;
+import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.operations.telemetry.CopyEvent;
+import dev.weir.node.ownership.SharedMap;
 import dev.weir.node.store.ActiveCopies;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
@@ -22,16 +24,19 @@ public final class NodeCopy implements AutoCloseable {
   private static final String NO_JAR = "the jar weir-copy is not on the class path";
 
   /** The running parts of the node that a copy uses. */
-  public record Parts(NodeCore core, DatabaseWait database, Optional<RegionBridge> bridge) {}
+  public record Parts(NodeCore core, DatabaseWait database, SharedMap map, Optional<RegionBridge> bridge) {}
 
   private final String node;
   private final DatabaseWait database;
   private final boolean hasEndpoint;
+  private final Optional<ReadOnlyTableExchange> exchange;
   private final Optional<CopyService> service =
       ServiceLoader.load(CopyService.class, CopyService.class.getClassLoader()).findFirst();
 
   /** Empty until the store has opened. */
   private volatile Optional<CopyService.Worker> worker = Optional.empty();
+
+  private volatile Optional<PeriodicTask> exchanging = Optional.empty();
 
   public NodeCopy(
       NodeConfig config,
@@ -42,6 +47,11 @@ public final class NodeCopy implements AutoCloseable {
     this.node = config.identity().node().name();
     this.database = parts.database();
     this.hasEndpoint = cql.isPresent();
+    this.exchange =
+        cql.flatMap(endpoint ->
+            parts.map().readOnlyTables().map(shared ->
+                new ReadOnlyTableExchange(
+                    shared, () -> worker.flatMap(CopyService.Worker::readOnlyTables), endpoint.mirror())));
     database.whenOpen(store ->
         worker =
             cql.map(endpoint ->
@@ -55,11 +65,12 @@ public final class NodeCopy implements AutoCloseable {
     if (service.isEmpty() && database.store().opened().filter(ActiveCopies::existIn).isPresent()) {
       throw new WeirException(
               ErrorCode.COPY_REFUSED,
-              "a copy is active, and its target would miss this node's writes: " + NO_JAR)
-          .withAdvice("Put the jar back into lib, or stop the copy at another node.");
+              "a copy is active or has finished, and its target would miss this node's writes: " + NO_JAR)
+          .withAdvice("Put the jar back into lib, or stop or reopen the copy at another node.");
     }
     boolean late = worker.isEmpty();
     database.whenOpen(_ -> worker.ifPresent(some -> some.start(late)));
+    exchanging = exchange.map(ReadOnlyTableExchange::start);
   }
 
   /** Adds the {@code /copy} routes, which refuse requests until a worker replaces them. */
@@ -69,7 +80,7 @@ public final class NodeCopy implements AutoCloseable {
           throw new WeirException(ErrorCode.COPY_REFUSED, whyNot());
         };
     admin.addJson("/copy", refusal);
-    Stream.of("plan", "start", "pause", "stop", "compare", "turn", "finish", "forget")
+    Stream.of("plan", "start", "pause", "stop", "compare", "turn", "finish", "reopen", "forget")
         .forEach(verb -> admin.addChange("/copy/" + verb, _ -> refusal.get()));
     database.whenOpen(_ -> worker.ifPresent(some -> some.serve(admin)));
   }
@@ -89,6 +100,7 @@ public final class NodeCopy implements AutoCloseable {
 
   @Override
   public void close() {
+    exchanging.ifPresent(PeriodicTask::close);
     worker.ifPresent(CopyService.Worker::close);
   }
 }

@@ -15,7 +15,7 @@ public final class ActiveCopies {
 
   private ActiveCopies() {}
 
-  /** Whether any region's copy mirrors writes. Blocks. */
+  /** Whether any region's copy mirrors or refuses writes. Blocks. */
   public static boolean existIn(CqlStore store) {
     CqlSession session = store.session();
     // The first plan of a copy creates the table.
@@ -28,7 +28,9 @@ public final class ActiveCopies {
     return planned
         && session.execute("SELECT record FROM copy_control").all().stream()
             .flatMap(row -> Stream.ofNullable(row.getString(0)))
-            .map(json -> JsonMapper.shared().readTree(json).path("state").asString(""))
-            .anyMatch(ACTIVE::contains);
+            .map(json -> JsonMapper.shared().readTree(json))
+            .anyMatch(record ->
+                ACTIVE.contains(record.path("state").asString(""))
+                    || !record.path("readOnly").isEmpty());
   }
 }

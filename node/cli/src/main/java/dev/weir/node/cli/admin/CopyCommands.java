@@ -1,5 +1,7 @@
 package dev.weir.node.cli.admin;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.CopyPlanView;
 import dev.weir.node.admin.CopyView;
@@ -9,6 +11,7 @@ import dev.weir.node.cli.command.CommandGroup;
 import dev.weir.node.cli.command.ExitStatus;
 import dev.weir.node.cli.command.WatchOption;
 import dev.weir.topology.NodeId;
+import java.net.URLEncoder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -33,6 +36,7 @@ import picocli.CommandLine.Parameters;
       CopyCommands.CompareCommand.class,
       CopyCommands.TurnCommand.class,
       CopyCommands.FinishCommand.class,
+      CopyCommands.ReopenCommand.class,
       CopyCommands.ForgetCommand.class,
       CopyCommands.PauseCommand.class,
       CopyCommands.StopCommand.class
@@ -224,6 +228,7 @@ public final class CopyCommands extends CommandGroup {
       description =
           "Stop the application's writes first. Waits until no write has come for 20 s and none is"
               + " queued or waiting. Then compares the latest writes once more, and stops the copy."
+              + " The endpoints then refuse writes to its tables."
               + " Exits with 1, and leaves the copy running, if it is not proven or the time is"
               + " up.",
       footer = {"  weir copy finish", "  weir copy finish --within 30m"})
@@ -275,6 +280,31 @@ public final class CopyCommands extends CommandGroup {
 
     private static boolean needsConsent(CopyView view) {
       return view.verdict().flatMap(CopyView.Verdict::hiddenTtls).isPresent();
+    }
+  }
+
+  /** Returns to the source. */
+  @Command(
+      name = "reopen",
+      header = "Returns to the source: lets it take writes to a finished copy's tables again.",
+      description =
+          "The nodes follow within five seconds. The source lacks the writes that the target has"
+              + " taken since the finish, unless a reverse copy has brought them back.",
+      footer = {"  weir copy reopen", "  weir copy reopen chat.messages"})
+  static final class ReopenCommand implements CliCommand {
+
+    @Parameters(
+        paramLabel = "TABLE",
+        arity = "0..1",
+        description = "KEYSPACE.TABLE or KEYSPACE.* (default: the latest copy's tables).")
+    private @Nullable String table;
+
+    @Mixin private AdminOptions adminOptions = new AdminOptions();
+
+    @Override
+    public int run(CommandContext context) {
+      String query = table == null ? "" : "?table=" + URLEncoder.encode(table, UTF_8);
+      return change(context, adminOptions, "/copy/reopen" + query);
     }
   }
 

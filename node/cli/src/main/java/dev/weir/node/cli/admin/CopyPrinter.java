@@ -116,11 +116,9 @@ final class CopyPrinter {
     if (CopyErrors.isActive(view) || CopyErrors.ofVerdict(view).isEmpty()) {
       ruleNotes(view).forEach(note -> field("note", note));
     }
-    if (!CopyErrors.isActive(view) && CopyErrors.ofVerdict(view).isEmpty()) {
-      field(
-          "note",
-          "this verdict is from the copy's end; no later write to the source is copied or noticed");
-    }
+    view.readOnly()
+        .ifPresent(names ->
+            field("read-only", tables(names) + "; weir copy reopen returns to the source"));
     nextStep(view).ifPresent(this::next);
     if (!view.state().equals(CopyView.NONE) && !view.state().equals(CopyView.PLANNED)) {
       verdict(CopyErrors.ofVerdict(view));

@@ -340,7 +340,7 @@ class CopyCommandsTest {
         reads,
         Optional.empty(),
         why,
-        Optional.of(CopyView.Verdict.of(why.stream().toList())));
+        Optional.of(CopyView.Verdict.of(why.stream().toList())), Optional.empty());
   }
 
   private static Pass pass(

@@ -5,6 +5,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -39,19 +40,21 @@ public final class ControlTable {
     return row().flatMap(ControlTable::record);
   }
 
-  /** Returns another region and its active copy. It scans the table, so call it seldom. */
-  public Optional<Map.Entry<String, CopyRecord>> activeElsewhere() {
-    if (!keyspace.exists() || !keyspace.spansDatacenters()) {
-      return Optional.empty();
-    }
-    for (Row row : keyspace.run("SELECT region, record FROM copy_control")) {
-      String other = String.valueOf(row.getString("region"));
-      Optional<CopyRecord> active = record(row).filter(CopyRecord::active);
-      if (active.isPresent() && !other.equals(region)) {
-        return Optional.of(Map.entry(other, active.get()));
+  /** Returns the other regions' records, by region. It scans the table, so call it seldom. */
+  public Map<String, CopyRecord> readOthers() {
+    Map<String, CopyRecord> others = new TreeMap<>();
+    if (keyspace.exists() && keyspace.spansDatacenters()) {
+      for (Row row : keyspace.run("SELECT region, record FROM copy_control")) {
+        record(row).ifPresent(found -> others.put(String.valueOf(row.getString("region")), found));
       }
     }
-    return Optional.empty();
+    others.remove(region);
+    return others;
+  }
+
+  /** Returns the region whose copy is active, with that copy. */
+  public static Optional<Map.Entry<String, CopyRecord>> active(Map<String, CopyRecord> records) {
+    return records.entrySet().stream().filter(each -> each.getValue().active()).findFirst();
   }
 
   private Optional<Row> row() {

@@ -28,13 +28,14 @@ class OlderDocumentsTest {
 
     assertThat(record.plan()).isEqualTo(new Plan("{}", List.of(new Plan.Table("k.t", 32, 0)), 0));
     assertThat(record.finish()).isEmpty();
+    assertThat(record.readOnly()).isEmpty();
     Proof proof = record.proof().withGap("altered", Optional.of(RangeSet.of(0, 1)), 7).comparing(8);
     assertThat(proof.latest().number()).isEqualTo(3);
     CopyRecord next =
         record
             .withProof(_ -> proof.begun(3, 9))
             .withWeakWrites(9)
-            .with(new CopyRecord.Finish(9, true));
+            .finished(9);
     assertThat(StateKeyspace.document(StateKeyspace.json(next), CopyRecord.class)).isEqualTo(next);
   }
 

@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.weir.messages.Ticker;
 import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.request.CqlRequest;
+import dev.weir.node.cql.statements.Fingerprint;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.cql.statements.RowAccess;
 import dev.weir.node.cql.upstream.DatabasePools;
@@ -14,6 +15,7 @@ import dev.weir.node.foundation.eventloops.EventLoops;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -54,6 +56,7 @@ public final class Mirror {
       Caffeine.newBuilder().executor(Runnable::run).weakKeys().maximumSize(MAX_PARSED).build();
   private volatile Optional<Active> active = Optional.empty();
   private volatile int shiftedPercent;
+  private volatile Set<String> readOnly = Set.of();
 
   /** Creates a mirror that does nothing until it is started. */
   public Mirror(PreparedStatements prepared, EventLoops loops, Ticker ticker) {
@@ -91,6 +94,32 @@ public final class Mirror {
   /** Repeats the reads of this percentage of the partitions on the target, 0 to 100. */
   public void shiftReads(int percent) {
     shiftedPercent = percent;
+  }
+
+  /**
+   * Refuses writes to the tables of finished copies, because no target would get them. An earlier
+   * write that has not ended shows in the {@link #counts} that follow this call.
+   *
+   * @param tables each as {@code keyspace.table}; they replace the earlier ones
+   */
+  public void setReadOnly(Set<String> tables) {
+    readOnly = Set.copyOf(tables);
+  }
+
+  /** Says why a write must not run. */
+  Optional<String> whyReadOnly(Fingerprint write) {
+    Set<String> tables = readOnly;
+    if (tables.isEmpty()) {
+      return Optional.empty();
+    }
+    if (!write.complete() && !write.parts().isEmpty()) {
+      return Optional.of("the batch is too long to check for copied tables; split it");
+    }
+    return write.tables().stream()
+        .filter(tables::contains)
+        .findFirst()
+        .map(table ->
+            table + " has moved to another database; write there, or run weir copy reopen");
   }
 
   /**

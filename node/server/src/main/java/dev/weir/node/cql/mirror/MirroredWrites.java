@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * so that its rows are copied again (a repair). The driver never waits for the target's answer to a
  * write, and never gets one of its errors.
  *
- * <p>Without a copy, a request only runs on the source. Runs on the connection's event loop.
+ * <p>Without a copy, a request only runs on the source. A write to the table of a finished copy is refused. Runs on the connection's event loop.
  */
 public final class MirroredWrites {
   /**
@@ -124,15 +124,21 @@ public final class MirroredWrites {
     return ErrorFrames.deniesEffect(answer) || ErrorFrames.isShed(answer);
   }
 
-  private static void runCounted(
+  private void runCounted(
       AtomicInteger count, CqlHandler source, CqlRequest request, Callback<Frame> reply) {
+    // Counted first, so a copy that finishes meanwhile either refuses the write or sees it.
     count.incrementAndGet();
-    source.handle(
-        request,
+    Callback<Frame> counted =
         (answer, failure) -> {
           reply.accept(answer, failure);
           count.decrementAndGet();
-        });
+        };
+    Optional<String> refusal = mirror.whyReadOnly(request.statement().fingerprint());
+    if (refusal.isPresent()) {
+      counted.answer(ErrorFrames.readOnly(request.frame(), refusal.get()));
+    } else {
+      source.handle(request, counted);
+    }
   }
 
   private Optional<CopiedWrite> analyse(

@@ -104,6 +104,11 @@ public final class ErrorFrames {
     return error(request.version(), ErrorCode.INVALID, BLOCKED + rule);
   }
 
+  /** Like {@link #blocked}, for a write to a table that has moved to another database. */
+  public static Frame readOnly(Frame request, String reason) {
+    return error(request.version(), ErrorCode.INVALID, PREFIX + "read-only: " + reason);
+  }
+
   /**
    * Like {@link #shed}, at a rule's limit.
    *
