@@ -31,12 +31,14 @@ final class Copiers {
   private final MissedKeys missed;
   private final CopyHost host;
   private final Pacer pacer;
+  private final MaskCheck masks;
 
   private CopySpec spec;
   private List<?> builtFor = List.of();
   private volatile Map<String, TableCopier> copiers = Map.of();
   private volatile Map<String, Long> identities = Map.of();
   private volatile Optional<String> unplanned = Optional.empty();
+  private volatile Optional<String> maskedSource = Optional.empty();
   private volatile Optional<String> obstacle = Optional.of("the node is reading the schemas");
 
   Copiers(Lease lease, CopySessions sessions, MissedKeys missed, CopyHost host) {
@@ -46,6 +48,7 @@ final class Copiers {
     this.missed = missed;
     this.host = host;
     this.pacer = new Pacer(host.clock());
+    this.masks = new MaskCheck(sessions, host);
   }
 
   /**
@@ -63,7 +66,12 @@ final class Copiers {
 
   /** Says why no rows can move now. */
   Optional<String> problem() {
-    return sessions.targetProblem().or(() -> obstacle);
+    return maskedSource.or(sessions::targetProblem).or(() -> obstacle);
+  }
+
+  /** Whether the source answers with masks, so that work under way has to stop too. */
+  boolean readsMasks() {
+    return maskedSource.isPresent();
   }
 
   /** Returns a table's copier, or cancels the work while the schemas disagree. */
@@ -78,11 +86,19 @@ final class Copiers {
       builtFor = List.of();
     }
     followTables();
+    Map<String, List<String>> masked = followMasks();
     List<?> schemas = schemas();
-    if (sessions.targetProblem().isPresent() || schemas.equals(builtFor)) {
+    if (sessions.targetProblem().isPresent()) {
       return;
     }
+    List<String> unmasked = masks.ofTarget(spec, masked);
     try {
+      if (!unmasked.isEmpty()) {
+        throw Problems.refused(String.join("; ", unmasked));
+      }
+      if (schemas.equals(builtFor)) {
+        return;
+      }
       Map<String, TableCopier> built = new HashMap<>();
       spec.tables().forEach(table -> built.put(table, build(table)));
       copiers = built;
@@ -93,6 +109,20 @@ final class Copiers {
       copiers = Map.of();
       builtFor = List.of();
     }
+  }
+
+  /** Records a gap while values are hidden, because the target may have got masks already. */
+  private Map<String, List<String>> followMasks() {
+    Map<String, List<String>> masked = masks.columns(spec);
+    Map<String, String> hidden = masks.hiddenInSource(masked);
+    maskedSource = hidden.values().stream().findFirst();
+    hidden.keySet().forEach(table -> missed.onUnknownRows(table, maskedReads(table)));
+    return masked;
+  }
+
+  /** The reason of that gap. */
+  static String maskedReads(String table) {
+    return "the source showed masks in place of the values of " + table;
   }
 
   private void followTables() {

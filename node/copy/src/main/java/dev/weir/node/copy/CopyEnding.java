@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -63,6 +64,12 @@ record CopyEnding(CopyHost host, CopyTables tables, CopyStatus status) {
     if (!reasons.apply(last).isEmpty()) {
       return last.record();
     }
+    // The last comparison may have read masks before any node has noticed a withdrawn grant.
+    var masks = new Masks(tables.keyspace().session(), host.source().login());
+    Set<String> hidden = masks.hidden(masks.columns(record.plan().tableNames()), "source").keySet();
+    if (!hidden.isEmpty()) {
+      return withGap(record, Problems.shortened(Copiers.maskedReads(String.join(", ", hidden))));
+    }
     CopyRecord after =
         tables
             .control()
@@ -97,14 +104,7 @@ record CopyEnding(CopyHost host, CopyTables tables, CopyStatus status) {
     for (UUID rows : List.of(record.id(), ParticipantTable.watchersOf(record.id()))) {
       for (Participant silent : roster(rows).silent()) {
         if (silent.node().equals(node)) {
-          String reason = node + " was forgotten after its silence";
-          after =
-              tables
-                  .control()
-                  .update(
-                      record.id(),
-                      now ->
-                          now.withProof(it -> it.withGap(reason, Optional.empty(), host.millis())));
+          after = withGap(record, node + " was forgotten after its silence");
           tables.participants().end(rows, silent.incarnation());
         }
       }
@@ -115,6 +115,12 @@ record CopyEnding(CopyHost host, CopyTables tables, CopyStatus status) {
               .formatted(node, SilenceDetector.GIVE_UP.toSeconds()));
     }
     return after;
+  }
+
+  private CopyRecord withGap(CopyRecord record, String reason) {
+    return tables
+        .control()
+        .update(record.id(), now -> now.withProof(it -> it.withGap(reason, Optional.empty(), host.millis())));
   }
 
   /**

@@ -53,6 +53,8 @@ final class CopyPlanner {
 
   private final Set<String> printedKeyspaces = new HashSet<>();
 
+  private final Map<String, List<String>> maskStatements = new TreeMap<>();
+
   private CopyPlanner(CopySpec file, CopyHost host, CopySessions sessions) {
     this.host = host;
     this.sessions = sessions;
@@ -86,6 +88,7 @@ final class CopyPlanner {
     try (CopySessions sessions = new CopySessions(spec, host)) {
       CopyPlanner planner = new CopyPlanner(spec, host, sessions);
       planner.forEachTable(table -> table.check(planner.target, false));
+      planner.checkMasks();
       return planner.allObstacles();
     }
   }
@@ -144,6 +147,7 @@ final class CopyPlanner {
       table.check(target, isRunning);
       table.sample(host.nanos() + shareNanos);
     });
+    checkMasks();
     List<TablePlanner> found = tables.stream().filter(table -> table.inSource.isPresent()).toList();
     found.stream()
         .collect(
@@ -155,6 +159,16 @@ final class CopyPlanner {
     double readSeconds = found.stream().mapToDouble(table -> table.size.readSeconds()).sum();
     return new CopyPlanView(
         spec.target(), allObstacles(), views, (long) Math.ceil(readSeconds / nodes), nodes);
+  }
+
+  private void checkMasks() {
+    var check = new MaskCheck(sessions, host);
+    Map<String, List<String>> masked = check.columns(spec);
+    obstacles.addAll(check.hiddenInSource(masked).values());
+    if (target.isPresent() || spec.into().isPresent()) {
+      obstacles.addAll(check.ofTarget(spec, masked));
+      maskStatements.putAll(check.statements(spec, masked));
+    }
   }
 
   private void forEachTable(Consumer<TablePlanner> work) {
@@ -253,7 +267,8 @@ final class CopyPlanner {
         target.filter(_ -> table.inTarget.isEmpty()).stream()
             .flatMap(database -> statements(table.name, table.inSource.orElseThrow(), database))
             .filter(printed::add)
-            .toList();
+            .collect(Collectors.toCollection(ArrayList::new));
+    create.addAll(maskStatements.getOrDefault(table.name, List.of()));
     int ranges = table.size.ranges(spec.rangeBytes(), tables.size());
     return new CopyPlanView.Table(
         table.name, table.size.rows(), table.size.bytes(), ranges, table.notes, create);

@@ -26,6 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
  * @param rangeBytes the intended size of a token range, the copy's unit of work
  * @param overwrites whether the target's own rows may be overwritten and deleted
  * @param allowsMassDeletions whether Weir's messages follow a source that seems to be emptied
+ * @param dropsMasks whether the target may show the values that the source masks
  */
 record CopySpec(
     String json,
@@ -37,7 +38,8 @@ record CopySpec(
     TtlRule elementTtl,
     TtlRule rowTtl,
     boolean overwrites,
-    boolean allowsMassDeletions) {
+    boolean allowsMassDeletions,
+    boolean dropsMasks) {
 
   static final int MAX_TABLES = 1_000;
   static final String TABLE = "\\w{1,48}\\.(\\w{1,222}|\\*)";
@@ -60,7 +62,8 @@ record CopySpec(
         "element-ttl",
         "row-ttl",
         "overwrite",
-        "mass-deletions");
+        "mass-deletions",
+        "drop-masks");
     List<String> tables = file.list("tables", MAX_TABLES, CopySpec::table);
     List<String> whole =
         tables.stream().filter(name -> name.endsWith("*")).map(CopySessions::keyspaceOf).toList();
@@ -92,7 +95,8 @@ record CopySpec(
         TtlRule.parse(file, "element-ttl", tables),
         TtlRule.parse(file, "row-ttl", tables),
         file.flag("overwrite").orElse(false),
-        file.flag("mass-deletions").orElse(false));
+        file.flag("mass-deletions").orElse(false),
+        file.flag("drop-masks").orElse(false));
   }
 
   private static JsonNode tree(String json) {
@@ -139,7 +143,8 @@ record CopySpec(
         elementTtl,
         rowTtl,
         overwrites,
-        allowsMassDeletions);
+        allowsMassDeletions,
+        dropsMasks);
   }
 
   TableRules rules(String table) {
@@ -155,7 +160,7 @@ record CopySpec(
 
   /**
    * Whether a running copy may go on with {@code next}: it has the same target, and keeps each rule
-   * for this copy's tables. It may add rules, and allow or forbid overwriting and mass deletions.
+   * for this copy's tables. It may add rules, and allow or forbid overwriting, mass deletions and dropped masks.
    * The caller compares the tables.
    */
   boolean isAmendedBy(CopySpec next) {

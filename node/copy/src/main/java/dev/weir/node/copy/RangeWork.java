@@ -184,7 +184,7 @@ final class RangeWork {
   }
 
   private Duration finish(Task task) {
-    Runnable guard = run.lease().guard(record -> wants(record, task.pass()));
+    Runnable guard = run.guard(record -> wants(record, task.pass()));
     try {
       Job.Outcome outcome = workOrRelease(task, guard);
       record(task, outcome, guard);

@@ -104,7 +104,7 @@ final class Repairs {
 
   /** Runs one round, and returns the pause before the next. */
   Duration step() {
-    Runnable guard = run.lease().guard(Repairs::mayRepair);
+    Runnable guard = run.guard(Repairs::mayRepair);
     run.missed().flush();
     long began = host.millis();
     Roster roster = run.roster();

@@ -5,6 +5,7 @@ import dev.weir.node.copy.state.CopyTables;
 import dev.weir.node.copy.state.RangeSet;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /** What the threads of one {@link CopyRun} share. The methods block. */
@@ -21,6 +22,11 @@ record RunParts(
 
   Roster roster() {
     return new Roster(tables.participants().read(copy));
+  }
+
+  /** Like {@link Lease#guard}, but also cancels the work once the source answers with masks. */
+  Runnable guard(Predicate<CopyRecord> wanted) {
+    return lease.guard(record -> wanted.test(record) && !copiers.readsMasks());
   }
 
   CopyRecord update(UnaryOperator<CopyRecord> change) {

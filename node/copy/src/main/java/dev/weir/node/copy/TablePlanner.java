@@ -142,11 +142,6 @@ final class TablePlanner {
           obstacles.addAll(plan.obstacles());
           notes.addAll(plan.notKept());
         });
-    if (MaskedTables.in(source).contains(shape.keyspace() + "." + shape.name())) {
-      note(
-          "has masked columns; database.username needs UNMASK, its reads never shift, and you must"
-              + " create the masks in the target yourself");
-    }
     if (!shape.obstacles().isEmpty()) {
       return;
     }

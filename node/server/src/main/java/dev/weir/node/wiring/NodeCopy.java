@@ -65,7 +65,7 @@ public final class NodeCopy implements AutoCloseable {
     if (service.isEmpty() && database.store().opened().filter(ActiveCopies::existIn).isPresent()) {
       throw new WeirException(
               ErrorCode.COPY_REFUSED,
-              "a copy is active or has finished, and its target would miss this node's writes: " + NO_JAR)
+              "a copy is active, or has finished, and its target would miss this node's writes: " + NO_JAR)
           .withAdvice("Put the jar back into lib, or stop or reopen the copy at another node.");
     }
     boolean late = worker.isEmpty();

@@ -42,6 +42,11 @@ public final class StateKeyspace {
     this.session = session;
   }
 
+  /** Returns the session, which has the login of a copy's source. */
+  public CqlSession session() {
+    return session;
+  }
+
   /** Returns the driver's description of Weir's keyspace. It sends no statement. */
   public Optional<KeyspaceMetadata> metadata() {
     return session.getKeyspace().flatMap(session.getMetadata()::getKeyspace);
