@@ -15,6 +15,7 @@ import java.util.random.RandomGenerator;
  * What a table copy needs from its node.
  *
  * @param source the node's own database, from which the copy reads
+ * @param encrypts whether the source or the drivers use TLS
  * @param known what each new connection to the source is checked against
  * @param mirror repeats the application's writes on the target
  * @param messages copies rows into Weir's message tables, if those are the target
@@ -28,6 +29,7 @@ public record CopyHost(
     String region,
     CopyConfig config,
     StoreConnection source,
+    boolean encrypts,
     KnownDatabase known,
     Mirror mirror,
     MessageCopy messages,

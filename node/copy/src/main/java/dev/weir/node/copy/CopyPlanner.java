@@ -85,6 +85,7 @@ final class CopyPlanner {
     if (spec.to().isEmpty()) {
       return List.of();
     }
+    requireEncryption(spec, host);
     try (CopySessions sessions = new CopySessions(spec, host)) {
       CopyPlanner planner = new CopyPlanner(spec, host, sessions);
       planner.forEachTable(table -> table.check(planner.target, false));
@@ -99,8 +100,20 @@ final class CopyPlanner {
    * @param isRunning whether this copy has started, so that the target's rows are its own
    */
   static CopyPlanView plan(CopySpec spec, CopyHost host, boolean isRunning) {
+    if (!isRunning) {
+      requireEncryption(spec, host);
+    }
     try (CopySessions sessions = new CopySessions(spec, host)) {
       return new CopyPlanner(spec, host, sessions).view(isRunning);
+    }
+  }
+
+  /** Runs before the first connection, which would carry the target's password. */
+  private static void requireEncryption(CopySpec spec, CopyHost host) {
+    if (host.encrypts() && spec.to().filter(TargetSpec::lacksEncryption).isPresent()) {
+      throw Problems.refused(
+          "the source or its drivers use TLS, but the rows would reach the target unencrypted; set"
+              + " to.tls in the file, or to.plaintext: true");
     }
   }
 

@@ -31,6 +31,7 @@ public final class CopyProvider implements CopyService {
             config.identity().region().name(),
             config.copy(),
             node.store().connection(),
+            node.store().connection().tls().isPresent() || config.security().endpoint().tls().isPresent(),
             node.store().topology().known(),
             node.endpoint().mirror(),
             NodeMessageCopy.create(config, node.core(), node.store(), ground),

@@ -4,12 +4,14 @@ import dev.weir.client.tls.Tls;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.foundation.config.Settings;
+import dev.weir.node.store.driver.ContactPointResolver;
 import dev.weir.node.store.driver.DatabaseTls;
 import dev.weir.node.store.driver.KnownDatabase;
 import dev.weir.node.store.driver.StoreConnection;
 import dev.weir.node.store.driver.StoreConnection.Login;
 import dev.weir.topology.NodeAddress;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -21,12 +23,15 @@ import java.util.stream.Collectors;
  * How to connect to a copy's target database: the section {@code to} of the file of {@code weir
  * copy plan}. Password and TLS files are plain names in {@code copy.secrets}, so the admin API
  * cannot make a node read or send any other file.
+ *
+ * @param plaintext whether the operator has chosen to do without TLS
  */
 record TargetSpec(
     List<NodeAddress> contactPoints,
     String datacenter,
     Optional<User> user,
-    Optional<TlsFiles> tls) {
+    Optional<TlsFiles> tls,
+    boolean plaintext) {
 
   private static final int MAX_CONTACT_POINTS = 64;
   private static final Function<String, String> FILE =
@@ -43,7 +48,7 @@ record TargetSpec(
       boolean verifiesHosts) {}
 
   static TargetSpec parse(SpecFields to) {
-    to.allowing("contact-points", "local-datacenter", "username", "password-file", "tls");
+    to.allowing("contact-points", "local-datacenter", "username", "password-file", "tls", "plaintext");
     requireBoth(to, "username", "password-file");
     return new TargetSpec(
         to.list("contact-points", MAX_CONTACT_POINTS, StoreConnection::contactPoint),
@@ -52,7 +57,8 @@ record TargetSpec(
             SpecFields.matching(StoreConnection.DATACENTER_NAME.pattern(), "a data centre")),
         to.optional("username", SpecFields.matching("\\P{Cntrl}{1,256}", "a user's name"))
             .map(name -> new User(name, to.required("password-file", FILE))),
-        to.section("tls").map(TargetSpec::parseTls));
+        to.section("tls").map(TargetSpec::parseTls),
+        to.flag("plaintext").orElse(false));
   }
 
   private static TlsFiles parseTls(SpecFields tls) {
@@ -73,6 +79,14 @@ record TargetSpec(
 
   String addresses() {
     return contactPoints.stream().map(NodeAddress::toString).collect(Collectors.joining(", "));
+  }
+
+  /** Whether rows would cross a network unencrypted, without the operator's choice. Blocks. */
+  boolean lacksEncryption() {
+    return tls.isEmpty()
+        && !plaintext
+        && new ContactPointResolver(contactPoints, InetAddress::getAllByName)
+            .find().stream().anyMatch(point -> !point.getAddress().isLoopbackAddress());
   }
 
   /**

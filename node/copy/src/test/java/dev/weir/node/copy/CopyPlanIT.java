@@ -1,6 +1,7 @@
 package dev.weir.node.copy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import dev.weir.node.Node;
@@ -73,6 +74,7 @@ class CopyPlanIT {
             "eu",
             new CopyConfig(Optional.empty(), 2),
             connection,
+            true,
             new KnownDatabase(),
             null,
             null,
@@ -117,6 +119,17 @@ class CopyPlanIT {
 
   private static List<String> notes(CopyPlanView plan) {
     return plan.tables().stream().flatMap(table -> table.notKept().stream()).toList();
+  }
+
+  @Test
+  void unencryptedTargetBeyondLoopback_needsTheOperatorsChoice() {
+    // The wildcard is no loopback address, and yet no connection to it leaves this host.
+    CopySpec remote = file("planned.t", new NodeAddress("0.0.0.0", 1), "");
+    String chosen = remote.json().replace("\"eu\"", "\"eu\", \"plaintext\": true");
+
+    assertThat(remote.to().orElseThrow().lacksEncryption()).isTrue();
+    assertThatThrownBy(() -> CopyPlanner.plan(remote, host, false)).hasMessageContaining("to.tls");
+    assertThat(CopySpec.parse(chosen).to().orElseThrow().lacksEncryption()).isFalse();
   }
 
   @Test

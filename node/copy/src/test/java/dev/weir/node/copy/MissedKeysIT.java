@@ -76,6 +76,7 @@ class MissedKeysIT {
         "eu",
         null,
         null,
+        false,
         null,
         null,
         null,
