@@ -195,7 +195,9 @@ public final class Node implements AutoCloseable {
       admin.starting("warming up");
       new WarmUp(core.handler(), loops, ground.ticker()).read(config.warmUp());
     }
-    var copy = new NodeCopy(config, new NodeCopy.Parts(core, wait, platform.map(), bridge), cql, registry, ground);
+    var copy =
+        new NodeCopy(
+            config, new NodeCopy.Parts(core, wait, platform.map(), bridge), cql, registry, ground);
     cql.filter(_ -> bridge.isPresent() && store.topology().isEmpty())
         .ifPresent(this::awaitFailoverRegion);
     startRules(admin, cql, platform.map(), store, cancelled);

@@ -194,9 +194,7 @@ final class Migration {
                     && view.writes().oldestMissedSeconds() < 2));
   }
 
-  /**
-   * Shifts the reads in steps, takes the target away while it answers them all, and shifts back.
-   */
+  /** Shifts the reads in steps, takes the target away while it gets them all, and shifts back. */
   void turn(ApplicationLoad load, Fault ofTarget) {
     awaitRepairs();
     weir.must("turn", "--reads", "1,25,100", "--every", "1s");
@@ -204,8 +202,15 @@ final class Migration {
     assertThat(turned.effectivePercent()).isEqualTo(100);
     assertThat(turned.fromTarget()).isPositive();
 
-    inject(ofTarget, load);
-    assertThat(weir.status().reads().fallbacks()).isGreaterThan(turned.fallbacks());
+    if (ofTarget == Fault.TARGET_FROZEN) {
+      databases.freezeTarget();
+    } else {
+      databases.killTarget();
+    }
+    load.awaitCalls(CALLS_DURING_FAULT);
+    weir.awaitStatus(
+        "the target fails reads", view -> view.reads().fallbacks() > turned.fallbacks());
+    databases.restore();
 
     weir.must("turn", "--reads", "0");
     load.awaitCalls(CALLS_DURING_FAULT);

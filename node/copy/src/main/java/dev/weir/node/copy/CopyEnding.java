@@ -73,7 +73,9 @@ record CopyEnding(CopyHost host, CopyTables tables, CopyStatus status) {
     CopyRecord after =
         tables
             .control()
-            .update(record.id(), now -> now.equals(last.record()) ? now.finished(last.nowMillis()) : now);
+            .update(
+                record.id(),
+                now -> now.equals(last.record()) ? now.finished(last.nowMillis()) : now);
     return after.active() ? after : awaitNodes(after, last.record().readOnly());
   }
 
@@ -120,7 +122,9 @@ record CopyEnding(CopyHost host, CopyTables tables, CopyStatus status) {
   private CopyRecord withGap(CopyRecord record, String reason) {
     return tables
         .control()
-        .update(record.id(), now -> now.withProof(it -> it.withGap(reason, Optional.empty(), host.millis())));
+        .update(
+            record.id(),
+            now -> now.withProof(it -> it.withGap(reason, Optional.empty(), host.millis())));
   }
 
   /**
@@ -138,8 +142,8 @@ record CopyEnding(CopyHost host, CopyTables tables, CopyStatus status) {
   }
 
   /**
-   * Waits for the condition, at most {@link Lease#MAX_POLL_AGE}, and returns the nodes'
-   * latest heartbeats.
+   * Waits for the condition, at most {@link Lease#MAX_POLL_AGE}, and returns the nodes' latest
+   * heartbeats.
    */
   private Roster await(CopyRecord record, Predicate<Roster> condition) {
     return await(record.id(), Lease.MAX_POLL_AGE, condition);

@@ -42,7 +42,8 @@ public final class CopyMetrics {
   private static final Metric SHIFTED =
       METRICS
           .gauge("weir.copy.reads.turned.ratio")
-          .help("The fraction of the partitions whose reads the node repeats on the target, 0 to 1.");
+          .help(
+              "The fraction of the partitions whose reads the node repeats on the target, 0 to 1.");
   private static final Metric PROVEN =
       METRICS
           .gauge("weir.copy.proven")

@@ -136,7 +136,9 @@ public final class CopyOperations {
         if (!active.map(CopyRecord::id).equals(running.map(CopyRecord::id))) {
           throw Problems.refused("a copy has started or stopped meanwhile; repeat the command");
         }
-        return active.map(record -> amended(record, plan)).orElseGet(() -> planned(host.newId(), plan, found));
+        return active
+            .map(record -> amended(record, plan))
+            .orElseGet(() -> planned(host.newId(), plan, found));
       });
     }
     return view;
@@ -198,9 +200,7 @@ public final class CopyOperations {
         throw Problems.refused("the last plan was stopped or replaced; run weir copy plan FILE");
       }
       // The backfill's wait for the nodes counts from here.
-      return (record.state() == State.PLANNED
-              ? planned(record.id(), record.plan(), found)
-              : record)
+      return (record.state() == State.PLANNED ? planned(record.id(), record.plan(), found) : record)
           .in(State.RUNNING);
     });
   }
@@ -224,11 +224,12 @@ public final class CopyOperations {
       List<String> names = name.map(List::of).orElseGet(record.plan()::tableNames);
       List<String> named =
           record.readOnly().stream()
-              .filter(it -> names.contains(it) || names.contains(CopySessions.keyspaceOf(it) + ".*"))
+              .filter(
+                  it -> names.contains(it) || names.contains(CopySessions.keyspaceOf(it) + ".*"))
               .toList();
       if (named.isEmpty()) {
         throw Problems.refused(
-            "region %s has not made %s read-only; name a table that weir copy status lists"
+            "region %s has not made %s read-only; weir copy status -o json lists those that it has"
                 .formatted(host.region(), name.orElse("the latest copy's tables")));
       }
       return record.reopened(named);

@@ -24,8 +24,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Polls the database for an active table copy. The node then joins its own region's copy, or
- * reports its writes to another region's. After a finished copy, it refuses those writes. Before the first plan the poller sends no statement, and
- * without an active copy one a second. Thread-safe.
+ * reports its writes to another region's. After a finished copy, it refuses those writes. Before
+ * the first plan the poller sends no statement, and without an active copy one a second.
+ * Thread-safe.
  */
 public final class CopyPoller implements CopyService.Worker {
 
@@ -44,7 +45,10 @@ public final class CopyPoller implements CopyService.Worker {
   private Optional<Loop> loop = Optional.empty();
   private Optional<CopyPart> run = Optional.empty();
   private Optional<CopyRecord> own = Optional.empty();
-  private Map<String, CopyRecord> others = Map.of();
+
+  /** Empty until they are read. */
+  private Optional<Map<String, CopyRecord>> others = Optional.empty();
+
   private volatile Optional<Set<String>> readOnly = Optional.empty();
   private long polls;
   private boolean closed;
@@ -78,7 +82,7 @@ public final class CopyPoller implements CopyService.Worker {
     if (closed) {
       return;
     }
-    boolean searches = polls++ % POLLS_PER_SEARCH == 0;
+    boolean searches = polls++ % POLLS_PER_SEARCH == 0 || others.isEmpty();
     if (run.isEmpty()) {
       run = join(searches);
     }
@@ -104,7 +108,8 @@ public final class CopyPoller implements CopyService.Worker {
       return active.map(record -> new CopyRun(record, host, tables, metrics));
     }
     readOthers();
-    return ControlTable.active(others)
+    return others
+        .flatMap(ControlTable::active)
         .map(copy -> new RemoteCopyWatch(copy.getKey(), copy.getValue(), host, tables));
   }
 
@@ -114,13 +119,17 @@ public final class CopyPoller implements CopyService.Worker {
   }
 
   private void readOthers() {
-    others = tables.control().readOthers();
+    others = Optional.of(tables.control().readOthers());
     refuseWrites();
   }
 
   private void refuseWrites() {
+    if (others.isEmpty()) {
+      // A part of the tables must not replace those that the node has learnt from its peers.
+      return;
+    }
     Set<String> all =
-        Stream.concat(own.stream(), others.values().stream())
+        Stream.concat(own.stream(), others.get().values().stream())
             .flatMap(record -> record.readOnly().stream())
             .collect(Collectors.toUnmodifiableSet());
     readOnly = Optional.of(all);

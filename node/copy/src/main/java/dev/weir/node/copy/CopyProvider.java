@@ -31,7 +31,8 @@ public final class CopyProvider implements CopyService {
             config.identity().region().name(),
             config.copy(),
             node.store().connection(),
-            node.store().connection().tls().isPresent() || config.security().endpoint().tls().isPresent(),
+            node.store().connection().tls().isPresent()
+                || config.security().endpoint().tls().isPresent(),
             node.store().topology().known(),
             node.endpoint().mirror(),
             NodeMessageCopy.create(config, node.core(), node.store(), ground),

@@ -1,6 +1,5 @@
 package dev.weir.node.copy;
 
-import com.datastax.oss.driver.api.core.DriverException;
 import dev.weir.node.copy.state.CopyRecord;
 import dev.weir.node.copy.state.CopyTables;
 import dev.weir.node.copy.state.Participant;
@@ -10,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -160,8 +160,8 @@ record CopySpec(
 
   /**
    * Whether a running copy may go on with {@code next}: it has the same target, and keeps each rule
-   * for this copy's tables. It may add rules, and allow or forbid overwriting, mass deletions and dropped masks.
-   * The caller compares the tables.
+   * for this copy's tables. It may add rules, and allow or forbid overwriting, mass deletions and
+   * dropped masks. The caller compares the tables.
    */
   boolean isAmendedBy(CopySpec next) {
     return to.equals(next.to)

@@ -65,7 +65,8 @@ final class MaskCheck {
       target =
           sessions
               .targetAccess()
-              .flatMap(access -> sessions.target().map(session -> new Masks(session, access.login())));
+              .flatMap(
+                  access -> sessions.target().map(session -> new Masks(session, access.login())));
     }
     return target.map(masks -> masks.columns(spec.tables())).orElse(Map.of());
   }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The column masks of one database. A login without {@code UNMASK} reads {@code ****} in place of a
@@ -71,15 +72,19 @@ final class Masks {
     Map<String, String> hidden = new TreeMap<>();
     masked.forEach((table, columns) -> {
       Optional<Boolean> granted = isGranted(table);
-      boolean isSettled = granted.isPresent() && columns.equals(confirmed.get(table));
-      if (granted.orElse(true) && (isSettled || isInForce(table, columns))) {
+      boolean mayUnmask =
+          columns.equals(confirmed.get(table))
+              ? granted.orElseGet(() -> mayFilter(null, table, columns))
+              : granted.orElse(true) && isInForce(table, columns);
+      if (mayUnmask) {
         confirmed.put(table, columns);
       } else {
         confirmed.remove(table);
         hidden.put(
             table,
             "%s: the %s shows masks in place of values; run GRANT UNMASK ON %s TO %s there"
-                .formatted(table, side, quoted(table), role.map(Masks::name).orElse("Weir's role")));
+                .formatted(
+                    table, side, quoted(table), role.map(Masks::name).orElse("Weir's role")));
       }
     });
     return hidden;
@@ -88,10 +93,14 @@ final class Masks {
   /** Empty if the database lists no grants for the login, as without an authorizer. */
   private Optional<Boolean> isGranted(String table) {
     try {
-      return role.map(Masks::name)
-          .map(grantee ->
-              !run("LIST UNMASK ON TABLE %s OF %s".formatted(quoted(table), grantee)).isEmpty()
-                  || run("LIST ROLES OF " + grantee).stream().anyMatch(row -> row.getBoolean("super")));
+      // Without a name, as with a certificate, the database lists the login's own roles.
+      List<Row> roles = run("LIST ROLES" + role.map(own -> " OF " + name(own)).orElse(""));
+      String list = "LIST UNMASK ON TABLE " + quoted(table) + " OF ";
+      return Optional.of(
+          roles.stream()
+              .anyMatch(row ->
+                  row.getBoolean("super")
+                      || !run(list + name(String.valueOf(row.getString("role")))).isEmpty()));
     } catch (QueryValidationException _) {
       return Optional.empty();
     }
@@ -105,10 +114,15 @@ final class Masks {
   private boolean isInForce(String table, List<String> columns) {
     return database.getMetadata().getNodes().values().stream()
         .filter(node -> node.getOpenConnections() > 0)
-        .allMatch(node -> columns.stream().allMatch(column -> mayFilter(node, table, column)));
+        .allMatch(node -> mayFilter(node, table, columns));
   }
 
-  private boolean mayFilter(Node coordinator, String table, String column) {
+  /** Without a coordinator, the driver picks one. */
+  private boolean mayFilter(@Nullable Node coordinator, String table, List<String> columns) {
+    return columns.stream().allMatch(column -> mayFilterBy(coordinator, table, column));
+  }
+
+  private boolean mayFilterBy(@Nullable Node coordinator, String table, String column) {
     String cql =
         "SELECT %1$s FROM %2$s WHERE %1$s = null LIMIT 0 ALLOW FILTERING"
             .formatted(name(column), quoted(table));

@@ -48,7 +48,8 @@ record TargetSpec(
       boolean verifiesHosts) {}
 
   static TargetSpec parse(SpecFields to) {
-    to.allowing("contact-points", "local-datacenter", "username", "password-file", "tls", "plaintext");
+    to.allowing(
+        "contact-points", "local-datacenter", "username", "password-file", "tls", "plaintext");
     requireBoth(to, "username", "password-file");
     return new TargetSpec(
         to.list("contact-points", MAX_CONTACT_POINTS, StoreConnection::contactPoint),

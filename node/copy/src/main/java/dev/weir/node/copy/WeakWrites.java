@@ -25,8 +25,7 @@ final class WeakWrites {
 
   /** Whether a quorum of the source has every write that was mirrored up to now. */
   static boolean areAbsent(Lease lease) {
-    return lease.isYoungerThan(Lease.MAX_POLL_AGE)
-        && lease.record().weakSinceMillis().isEmpty();
+    return lease.isYoungerThan(Lease.MAX_POLL_AGE) && lease.record().weakSinceMillis().isEmpty();
   }
 
   /** Notes a write below a quorum, and says whether it may be mirrored. */

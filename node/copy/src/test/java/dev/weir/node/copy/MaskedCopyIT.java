@@ -50,7 +50,8 @@ class MaskedCopyIT {
 
   private final HttpClient http = HttpClient.newHttpClient();
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
-  private final CqlSession target = keep(TestSessions.at(SharedCassandra.get().contactPoint()).build());
+  private final CqlSession target =
+      keep(TestSessions.at(SharedCassandra.get().contactPoint()).build());
   private CqlSession source;
   private Node node;
 
@@ -100,7 +101,8 @@ class MaskedCopyIT {
     assertThat(rows(target)).hasSize(2).isEqualTo(rows(source));
 
     target.execute("ALTER TABLE " + TABLE + " ALTER pin DROP MASKED");
-    awaitStatus(view -> view.verdict().orElseThrow().reasons().toString().contains("values of pin"));
+    awaitStatus(
+        view -> view.verdict().orElseThrow().reasons().toString().contains("values of pin"));
   }
 
   /** The source asks for logins, and caches no permission. */
@@ -114,7 +116,9 @@ class MaskedCopyIT {
             .withYaml("dynamic_data_masking_enabled", "true");
     var member = new CassandraMember("source", TestAddresses.host(), "eu", "r1");
     var database =
-        keep(EmbeddedCassandra.start(new DatabaseSpec("masked", List.of(member), directory, tuning)));
+        keep(
+            EmbeddedCassandra.start(
+                new DatabaseSpec("masked", List.of(member), directory, tuning)));
     InetSocketAddress address = database.contactPoints().getFirst();
     // The database creates its superuser in the background.
     source = await().atMost(PATIENCE).ignoreExceptions().until(() -> connect(address), _ -> true);
@@ -137,7 +141,8 @@ class MaskedCopyIT {
                 Map.of(
                     "database.contact-points", address.getHostString() + ":" + address.getPort(),
                     "database.username", "weir",
-                    "database.password-file", Files.writeString(directory.resolve("pw"), "weir").toString(),
+                    "database.password-file",
+                        Files.writeString(directory.resolve("pw"), "weir").toString(),
                     "insecure", "true",
                     "cql.listen", "127.0.0.1:0",
                     "drain.timeout", "0s")));
@@ -158,7 +163,8 @@ class MaskedCopyIT {
 
   private static List<String> masksIn(CqlSession database) {
     return texts(
-        database, "SELECT JSON * FROM system_schema.column_masks WHERE keyspace_name = 'masked_app'");
+        database,
+        "SELECT JSON * FROM system_schema.column_masks WHERE keyspace_name = 'masked_app'");
   }
 
   private static List<String> texts(CqlSession database, String cql) {

@@ -159,7 +159,9 @@ class MissingEvidenceIT {
     prove(to(startTarget(directory)));
     await()
         .atMost(PATIENCE)
-        .until(() -> post("/copy/finish"), view -> view.verdict().orElseThrow().safe() && view.readOnly().isPresent());
+        .until(
+            () -> post("/copy/finish"),
+            view -> view.verdict().orElseThrow().safe() && view.readOnly().isPresent());
     assertReadOnly(application(node), insert);
     source.execute("CREATE TABLE " + name + "_app.other (k int PRIMARY KEY)");
 
@@ -167,7 +169,8 @@ class MissingEvidenceIT {
     node = start("a", cluster(0));
     Map<String, String> settings = cluster(1);
     settings.putAll(Map.of("messages", "false", "region", "eu"));
-    List<CqlSession> applications = List.of(application(node), application(start("proxy", settings)));
+    List<CqlSession> applications =
+        List.of(application(node), application(start("proxy", settings)));
 
     for (CqlSession application : applications) {
       String other = "INSERT INTO " + name + "_app.other (k) VALUES (1)";
@@ -185,7 +188,8 @@ class MissingEvidenceIT {
 
   private void assertReadOnly(CqlSession application, String write) {
     for (var endpoint : application.getMetadata().getNodes().values()) {
-      assertThatThrownBy(() -> application.execute(SimpleStatement.newInstance(write).setNode(endpoint)))
+      assertThatThrownBy(
+              () -> application.execute(SimpleStatement.newInstance(write).setNode(endpoint)))
           .isInstanceOf(InvalidQueryException.class)
           .hasMessageContaining(table + " has moved");
     }

@@ -15,7 +15,7 @@
  *   discovery    lists the Weir nodes in system.local and system.peers
  *   rules        finds the operator's rules, such as limits and blocks
  *   coalesce     lets identical reads wait for one query
- *   mirror       during a table copy, shifts reads to the target and repeats writes there
+ *   mirror       during a table copy, repeats writes and shifted reads on the target
  *   routing      knows partition keys, replicas and shards
  *   steps        takes the statement through owner routing, failover and admission control
  *   upstream     sends it to a database node, or forwards it to another Weir node

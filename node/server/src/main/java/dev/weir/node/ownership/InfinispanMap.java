@@ -48,7 +48,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The {@link SharedMap} as a replicated Infinispan cache over JGroups. It has entries for the range
- * table, the statement rules, the read-only tables, each member's record and the {@link ListenerDirectory}.
+ * table, the statement rules, the read-only tables, each member's record and the {@link
+ * ListenerDirectory}.
  *
  * <p>Both sides of a network partition may write. At a merge, the smaller side drops its copy for
  * the larger side's. That is safe, because all entries are published again. Denying writes would

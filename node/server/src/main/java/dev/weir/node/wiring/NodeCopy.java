@@ -24,7 +24,8 @@ public final class NodeCopy implements AutoCloseable {
   private static final String NO_JAR = "the jar weir-copy is not on the class path";
 
   /** The running parts of the node that a copy uses. */
-  public record Parts(NodeCore core, DatabaseWait database, SharedMap map, Optional<RegionBridge> bridge) {}
+  public record Parts(
+      NodeCore core, DatabaseWait database, SharedMap map, Optional<RegionBridge> bridge) {}
 
   private final String node;
   private final DatabaseWait database;
@@ -49,9 +50,14 @@ public final class NodeCopy implements AutoCloseable {
     this.hasEndpoint = cql.isPresent();
     this.exchange =
         cql.flatMap(endpoint ->
-            parts.map().readOnlyTables().map(shared ->
-                new ReadOnlyTableExchange(
-                    shared, () -> worker.flatMap(CopyService.Worker::readOnlyTables), endpoint.mirror())));
+            parts
+                .map()
+                .readOnlyTables()
+                .map(shared ->
+                    new ReadOnlyTableExchange(
+                        shared,
+                        () -> worker.flatMap(CopyService.Worker::readOnlyTables),
+                        endpoint.mirror())));
     database.whenOpen(store ->
         worker =
             cql.map(endpoint ->
@@ -65,7 +71,8 @@ public final class NodeCopy implements AutoCloseable {
     if (service.isEmpty() && database.store().opened().filter(ActiveCopies::existIn).isPresent()) {
       throw new WeirException(
               ErrorCode.COPY_REFUSED,
-              "a copy is active, or has finished, and its target would miss this node's writes: " + NO_JAR)
+              "a copy is active, or has finished, and its target would miss this node's writes: "
+                  + NO_JAR)
           .withAdvice("Put the jar back into lib, or stop or reopen the copy at another node.");
     }
     boolean late = worker.isEmpty();

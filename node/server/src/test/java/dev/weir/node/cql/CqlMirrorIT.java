@@ -289,7 +289,6 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
       var address = new InetSocketAddress(owner.address.host(), owner.address.port());
       entry.peers.add(PeerPools.node(TestEndpoint.OWNER, owner.address.host(), address));
       direct(insert(900, "source"));
-      second.query(insert(900, "target"));
       RawDriver driver = entry.connect();
       RawDriver local = owner.connect();
       Execute read = driver.prepare("SELECT v FROM mirrored.t WHERE k = ?", number(900));
@@ -297,8 +296,9 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
           RawDriver.cell(driver.call(read)).equals("source")
               && entry.routes.getLast() == RouteOutcome.SENT_ON);
 
-      eventually(() -> RawDriver.cell(local.call(read)).equals("target"));
-      assertThat(RawDriver.cell(driver.call(read))).isEqualTo("source");
+      assertThat(ofOwner.counts().targetReads() + ofOwner.counts().fallbackReads()).isZero();
+      eventually(
+          () -> cell(local.call(read)).equals("source") && ofOwner.counts().targetReads() > 0);
       driver.call(driver.prepare("UPDATE mirrored.t SET v = 'once' WHERE k = ?", number(901)));
       eventually(() -> ofEntry.counts().mirrored() == 1);
       assertThat(entry.routes.getLast()).isEqualTo(RouteOutcome.SENT_ON);
@@ -424,9 +424,8 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
   @Test
   void shiftedRead_seesAnotherNodesWrite_thatTheTargetLacks() throws IOException {
     try (var writing = new TestEndpoint(Map.of());
-        var reading = new TestEndpoint(Map.of());
-        var lagging = new DatabaseRelay(SECOND)) {
-      Mirror writes = mirror(writing, lagging.address());
+        var reading = new TestEndpoint(Map.of())) {
+      Mirror writes = mirror(writing, SECOND);
       Mirror reads = mirror(reading, SECOND);
       RawDriver writer = writing.connect();
       RawDriver reader = reading.connect();
@@ -434,8 +433,8 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
       eventually(() -> writes.counts().mirrored() == 1);
       reads.shiftReads(100);
 
-      lagging.hold();
-      writer.query(insert(60, "new"));
+      // Only a repair would bring this write to the target.
+      writer.query("UPDATE mirrored.t SET v = 'new' WHERE k = 60 IF EXISTS");
 
       eventually(() -> {
         assertThat(cell(reader.query(select(60)))).isEqualTo("new");

@@ -288,7 +288,7 @@ public final class CopyCommands extends CommandGroup {
       name = "reopen",
       header = "Returns to the source: lets it take writes to a finished copy's tables again.",
       description =
-          "The nodes follow within five seconds. The source lacks the writes that the target has"
+          "The nodes follow within a few seconds. The source lacks the writes that the target has"
               + " taken since the finish, unless a reverse copy has brought them back.",
       footer = {"  weir copy reopen", "  weir copy reopen chat.messages"})
   static final class ReopenCommand implements CliCommand {

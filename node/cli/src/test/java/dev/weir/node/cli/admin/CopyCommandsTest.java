@@ -340,7 +340,8 @@ class CopyCommandsTest {
         reads,
         Optional.empty(),
         why,
-        Optional.of(CopyView.Verdict.of(why.stream().toList())), Optional.empty());
+        Optional.of(CopyView.Verdict.of(why.stream().toList())),
+        Optional.empty());
   }
 
   private static Pass pass(

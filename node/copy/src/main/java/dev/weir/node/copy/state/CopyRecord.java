@@ -51,7 +51,15 @@ public record CopyRecord(
   public static CopyRecord planned(UUID id, Plan plan, long nowMillis) {
     Proof proof = Proof.starting(nowMillis);
     return new CopyRecord(
-        id, plan, State.PLANNED, proof, 0, Optional.empty(), Optional.empty(), Optional.empty(), List.of());
+        id,
+        plan,
+        State.PLANNED,
+        proof,
+        0,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        List.of());
   }
 
   /** Whether nodes mirror their writes. */
@@ -61,20 +69,24 @@ public record CopyRecord(
 
   public CopyRecord in(State next) {
     int percent = next == State.STOPPED ? 0 : readPercent;
-    return new CopyRecord(id, plan, next, proof, percent, repairer, weakSinceMillis, finish, readOnly);
+    return new CopyRecord(
+        id, plan, next, proof, percent, repairer, weakSinceMillis, finish, readOnly);
   }
 
   public CopyRecord withPlan(Plan next) {
-    return new CopyRecord(id, next, state, proof, readPercent, repairer, weakSinceMillis, finish, readOnly);
+    return new CopyRecord(
+        id, next, state, proof, readPercent, repairer, weakSinceMillis, finish, readOnly);
   }
 
   public CopyRecord withProof(UnaryOperator<Proof> change) {
     Proof next = change.apply(proof);
-    return new CopyRecord(id, plan, state, next, readPercent, repairer, weakSinceMillis, finish, readOnly);
+    return new CopyRecord(
+        id, plan, state, next, readPercent, repairer, weakSinceMillis, finish, readOnly);
   }
 
   public CopyRecord shifted(int percent) {
-    return new CopyRecord(id, plan, state, proof, percent, repairer, weakSinceMillis, finish, readOnly);
+    return new CopyRecord(
+        id, plan, state, proof, percent, repairer, weakSinceMillis, finish, readOnly);
   }
 
   /** Announces writes below a quorum. Before the backfill, no node needs time to learn of them. */
@@ -88,7 +100,8 @@ public record CopyRecord(
   public CopyRecord finished(long nowMillis) {
     return with(new Finish(nowMillis, true))
         .in(State.STOPPED)
-        .withReadOnly(Stream.concat(readOnly.stream(), plan.tableNames().stream()).distinct().toList());
+        .withReadOnly(
+            Stream.concat(readOnly.stream(), plan.tableNames().stream()).distinct().toList());
   }
 
   /** Lets the source take writes to these tables again. */
@@ -97,11 +110,20 @@ public record CopyRecord(
   }
 
   public CopyRecord withReadOnly(List<String> tables) {
-    return new CopyRecord(id, plan, state, proof, readPercent, repairer, weakSinceMillis, finish, tables);
+    return new CopyRecord(
+        id, plan, state, proof, readPercent, repairer, weakSinceMillis, finish, tables);
   }
 
   public CopyRecord with(Finish step) {
     return new CopyRecord(
-        id, plan, state, proof, readPercent, repairer, weakSinceMillis, Optional.of(step), readOnly);
+        id,
+        plan,
+        state,
+        proof,
+        readPercent,
+        repairer,
+        weakSinceMillis,
+        Optional.of(step),
+        readOnly);
   }
 }

@@ -31,11 +31,7 @@ class OlderDocumentsTest {
     assertThat(record.readOnly()).isEmpty();
     Proof proof = record.proof().withGap("altered", Optional.of(RangeSet.of(0, 1)), 7).comparing(8);
     assertThat(proof.latest().number()).isEqualTo(3);
-    CopyRecord next =
-        record
-            .withProof(_ -> proof.begun(3, 9))
-            .withWeakWrites(9)
-            .finished(9);
+    CopyRecord next = record.withProof(_ -> proof.begun(3, 9)).withWeakWrites(9).finished(9);
     assertThat(StateKeyspace.document(StateKeyspace.json(next), CopyRecord.class)).isEqualTo(next);
   }
 

@@ -20,7 +20,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Controls a node's part in a table copy: which writes and reads it repeats on the target database. Thread-safe.
+ * Controls a node's part in a table copy: which writes and reads it repeats on the target database.
+ * Thread-safe.
  */
 public final class Mirror {
   private static final DatabasePools.Limits TARGET_LIMITS =
@@ -77,9 +78,7 @@ public final class Mirror {
         target.saslToken());
   }
 
-  /**
-   * Ends the repetition of writes and reads. Queued writes are reported as missed.
-   */
+  /** Ends the repetition of writes and reads. Queued writes are reported as missed. */
   public void stop() {
     shiftedPercent = 0;
     replace(Optional.empty());
@@ -119,7 +118,9 @@ public final class Mirror {
         .filter(tables::contains)
         .findFirst()
         .map(table ->
-            table + " has moved to another database; write there, or run weir copy reopen");
+            table
+                + " has moved to another database; write there, or run weir copy reopen in the"
+                + " copy's region");
   }
 
   /**

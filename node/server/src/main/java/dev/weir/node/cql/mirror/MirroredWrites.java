@@ -27,7 +27,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * so that its rows are copied again (a repair). The driver never waits for the target's answer to a
  * write, and never gets one of its errors.
  *
- * <p>Without a copy, a request only runs on the source. A write to the table of a finished copy is refused. Runs on the connection's event loop.
+ * <p>Without a copy, a request only runs on the source. A write to the table of a finished copy is
+ * refused. Runs on the connection's event loop.
  */
 public final class MirroredWrites {
   /**

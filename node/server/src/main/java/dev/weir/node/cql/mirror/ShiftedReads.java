@@ -48,10 +48,11 @@ public final class ShiftedReads {
         request,
         (answer, failure) -> {
           // A read that the source refuses says nothing about the target.
-          if (answer != null && answer.opcode() == Opcode.RESULT) {
+          boolean isResult = answer != null && answer.opcode() == Opcode.RESULT;
+          reply.accept(answer, failure);
+          if (isResult) {
             repeatIfShifted(request);
           }
-          reply.accept(answer, failure);
         });
   }
 

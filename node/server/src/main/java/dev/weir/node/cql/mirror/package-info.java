@@ -1,7 +1,7 @@
 /**
- * The endpoint's part in a table copy: it repeats writes and shifted reads on the target
- * database. Start at {@link dev.weir.node.cql.mirror.MirroredWrites}. {@code docs/design/copy.md} states
- * the rules.
+ * The endpoint's part in a table copy: it repeats writes and shifted reads on the target database.
+ * Start at {@link dev.weir.node.cql.mirror.MirroredWrites}. {@code docs/design/copy.md} states the
+ * rules.
  *
  * <p>A request stays on the event loop of its driver connection.
  */

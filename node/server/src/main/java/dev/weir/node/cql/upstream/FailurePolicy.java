@@ -5,8 +5,8 @@ public enum FailurePolicy {
   /** A driver waits, and has no better answer than this database's. */
   PERSIST,
   /**
-   * The database is a table copy's target. The source answers a read that fails here, and the copy
-   * repairs a write, so an early failure costs less than a wait.
+   * The database is a table copy's target. No driver waits for a read here, and the copy repairs a
+   * write, so an early failure costs less than a wait.
    */
   FAIL_FAST;
 

@@ -61,7 +61,7 @@ public record SchemaComparison(List<String> obstacles, List<String> losses) {
         found.add(differs("the column " + column.name(), declared(column), declared(twin.get())));
       }
     }
-    // SELECT * would return other columns once reads are shifted.
+    // SELECT * would return other columns after the cut-over.
     target.columns().stream()
         .filter(column -> source.column(column.name()).isEmpty())
         .forEach(column -> found.add("only the target has the column " + column.name()));
