@@ -57,6 +57,9 @@ final class ImportRun {
       throws InterruptedException {
     long started = ticker.nanos();
     Optional<WeirException> readFailure = sorted.load(source);
+    if (!stopping.getAsBoolean()) {
+      sorted.requireNoGuess(source);
+    }
     WindowReader reader = new WindowReader(sorted);
     Checkpoint start = done;
     checkpoints = checkpointFile;

@@ -15,7 +15,8 @@ import java.util.random.RandomGenerator;
  * Imports messages in four steps. The last three work on one window of messages at a time.
  *
  * <ol>
- *   <li>Sort the source by channel and time, so that a channel's messages share requests.
+ *   <li>Sort the source by channel and time, so that a channel's messages share requests. Stop if
+ *       any part of it leaves a {@link Question} open.
  *   <li>Assign ids. The same source always gives the same ids; see {@link MessageIdAssigner}.
  *   <li>Compare with each channel's history to find the messages that are already stored.
  *   <li>Append the others in concurrent batches, then apply edits.
@@ -54,8 +55,8 @@ public final class Importer {
   /**
    * Imports a source. Blocks until all of it is acknowledged or {@link #stop} is called.
    *
-   * @throws WeirException if retries are exhausted, the source or checkpoint is inaccessible, or
-   *     another import conflicts; the checkpoint keeps the progress
+   * @throws WeirException if the source needs an option, retries are exhausted, the source or
+   *     checkpoint is inaccessible, or another import conflicts; the checkpoint keeps the progress
    */
   public ImportSummary run(MessageSource source, CheckpointFile checkpoints) {
     ThreadFactory virtual = Thread.ofVirtual().factory();

@@ -5,9 +5,11 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.WeirException;
 import java.io.IOException;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +63,24 @@ final class SortedSource implements MessageSource.Sink, AutoCloseable {
     }
     listener.sorted(entries);
     return failure;
+  }
+
+  /**
+   * Refuses a loaded source that leaves a {@link Question} open.
+   *
+   * @throws WeirException INVALID_ARGUMENT, naming all missing options
+   */
+  void requireNoGuess(MessageSource source) {
+    List<Question.Open> open = warnings.open();
+    if (!open.isEmpty()) {
+      String needs = open.stream().map(Question.Open::toString).collect(Collectors.joining("; "));
+      throw WeirException.invalid("nothing is stored; %s needs %s".formatted(source.name(), needs))
+          .withAdvice(
+              open.stream()
+                  .map(each -> each.question().advice())
+                  .distinct()
+                  .collect(Collectors.joining(" ")));
+    }
   }
 
   /**

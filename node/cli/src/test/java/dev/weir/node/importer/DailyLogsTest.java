@@ -45,14 +45,14 @@ class DailyLogsTest {
 
   @Test
   void folder_isOneChannel_withOneNoteForAllDays() throws IOException {
-    write("game/2019-03-28.log", LINE);
-    write("game/2019-03-29.log", "[00:00:01] *** Joins: bob");
-    write("game/2019-03-30.log", "[23:59:59] * bob waves");
+    write("#game/2019-03-28.log", LINE);
+    write("#game/2019-03-29.log", "[00:00:01] *** Joins: bob");
+    write("#game/2019-03-30.log", "[23:59:59] * bob waves");
 
     ImportSummary summary = run(folder);
 
     assertThat(fixture.rejections).isEmpty();
-    assertThat(times("game")).containsExactly("2019-03-28T09:17:00Z", "2019-03-30T23:59:59Z");
+    assertThat(times("#game")).containsExactly("2019-03-28T09:17:00Z", "2019-03-30T23:59:59Z");
     assertThat(summary.remarks().assumed())
         .containsEntry("a log without dates is of the day in its file's name", 2L);
     assertThat(run(folder).added()).isZero();
@@ -67,10 +67,9 @@ class DailyLogsTest {
   }
 
   @Test
-  void ambiguousDate_asksForItsOrder() throws IOException {
-    run(write("#game-03-04-2019.log", LINE));
-
-    assertThat(fixture.rejections).singleElement().asString().contains("--date-order");
+  void ambiguousDate_asksForItsOrder() {
+    assertThatThrownBy(() -> run(write("#game-03-04-2019.log", LINE)))
+        .hasMessageContaining("--date-order");
   }
 
   @ParameterizedTest
@@ -87,6 +86,7 @@ class DailyLogsTest {
   }
 
   private ImportSummary run(Path path) {
+    fixture.nameZone();
     return fixture.run(ImportSource.of(path), CheckpointFile.none());
   }
 

@@ -80,7 +80,10 @@ class DamagedSamplesTest {
       } catch (WeirException e) {
         assertThat(e.code())
             .as(text)
-            .isIn(ErrorCode.FILE_UNREADABLE, ErrorCode.FILE_FORMAT_UNKNOWN);
+            .isIn(
+                ErrorCode.FILE_UNREADABLE,
+                ErrorCode.FILE_FORMAT_UNKNOWN,
+                ErrorCode.INVALID_ARGUMENT);
         assertThat(e.getMessage()).as(text).doesNotContain("REDACTED", "jackson", "Feature");
       }
     }

@@ -5,18 +5,25 @@ import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.foundation.requests.RetryPolicy;
+import dev.weir.node.importer.format.Format;
 import dev.weir.node.importer.format.ImportSource;
+import dev.weir.node.importer.format.ReadOptions;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import java.util.zip.GZIPOutputStream;
 
 /** Imports into a fake node, without pauses. */
@@ -32,6 +39,7 @@ final class ImportFixture {
   ImportOptions options = ImportOptions.DEFAULT.withPatience(NO_PAUSES);
   long resumedAt;
   Runnable whenCompleted = () -> {};
+  private UnaryOperator<ImportSource> withOptions = source -> source;
 
   ImportFixture() {
     this(new FakeNode());
@@ -46,7 +54,30 @@ final class ImportFixture {
   }
 
   ImportSummary run(ImportSource source, CheckpointFile checkpoints) {
-    return importer().run(source, checkpoints);
+    return importer().run(withOptions.apply(source), checkpoints);
+  }
+
+  /** Reads further sources as with {@code --zone UTC}. */
+  void nameZone() {
+    name(Optional.empty(), Optional.of(ZoneOffset.UTC));
+  }
+
+  void nameFormat(Format format) {
+    name(Optional.of(format), Optional.empty());
+  }
+
+  private void name(Optional<Format> format, Optional<ZoneId> zone) {
+    ReadOptions named =
+        new ReadOptions(
+            format,
+            Map.of(),
+            Optional.empty(),
+            Optional.empty(),
+            zone,
+            Optional.empty(),
+            Optional.empty(),
+            Set.of());
+    withOptions = source -> source.with(named);
   }
 
   Importer importer() {

@@ -212,6 +212,7 @@ class SamplesTest {
 
   @Test
   void irssi() throws IOException {
+    fixture.nameZone();
     String day = "";
     for (String line : lines("irssi.log")) {
       if (line.startsWith("---")) {
@@ -231,6 +232,7 @@ class SamplesTest {
 
   @Test
   void logOfADay_belongsToItsFolder() throws IOException {
+    fixture.nameZone();
     expect("#weir", 1_700_000_000_000L, "jon", "hi", "");
     assertImported(
         zip(Map.of("#weir/2023-11-14.log", "2023-11-14 22:13:20\tjon\thi\n")).toString());
@@ -238,6 +240,7 @@ class SamplesTest {
 
   @Test
   void weeChat() throws IOException {
+    fixture.nameZone();
     for (String line : lines("weir.weechatlog").subList(1, 4)) {
       String[] words = line.split("[ \t@*]+", 4);
       expect(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.weir.messages.Message;
+import dev.weir.node.importer.format.Format;
 import dev.weir.node.importer.format.ImportSource;
 import dev.weir.topology.ChannelId;
 import java.io.ByteArrayInputStream;
@@ -52,6 +53,7 @@ class SpellingsTest {
         "'November 14, 2023 22:13:20'"
       })
   void time(String at) {
+    fixture.nameZone();
     assertThat(only(line("at", at)).id().unixMillis()).isEqualTo(1_700_000_000_000L);
   }
 
@@ -111,8 +113,7 @@ class SpellingsTest {
           at      | 'yesterday'             | is not a time
           at      | '2014-02-30T00:00:00Z'  | is not a time
           at      | '1.7E+12'               | is not a time
-          at      | '01/02/2024 10:00'      | --date-order
-          at      | '23/11/14 10:00'        | --date-order
+          at      | '13/13/2024 10:00'      | is not a time
           at      | '1969-12-31T23:59:59Z'  | not within
           at      | 4000000000000           | not within
           at      | 45244.93                | not within
@@ -190,22 +191,39 @@ class SpellingsTest {
           """
           Title¶¶Channel ID;AT;Author;Text¶¶42;1700000000;7;'a;''b''¶c'   | a;'b'¶c
           channel, at, author, text¶42, 1700000000, 7, 'a, b'             | a, b
-          channel,at,author,content¶42,2023-11-14 22:13+0000,7,C:\\new    | C:\\new
-          bucket,channel,at,author,text¶1,42,1700000000,7,\\'a\\\\nb\\\\\\\\n\\\\x1f. | 'a¶b\\n\037.
-          bucket,channel,at,author,text¶1,42,1700000000,7,'\\'a\\nb\\\\n' | 'a¶b\\n
-          channel,at,author,content¶42,1700000000,7,a\\\\nb               | a¶b
-          channel,at,author,content¶42,1700000000,7,C:\\\\\\\\new         | C:\\new
-          channel,at,author,content¶42,2023-11-14T22:13Z,7,\\\\nas        | \\\\nas
-          channel,at,author,content¶42,1700000000,7,\\\\nas\\reports      | \\\\nas\\reports
-          Channel,At,Author,Content¶42,1700000000,7,\\\\nas               | \\\\nas
           [¶{'Channel':42,¶'createdAt':1700000000,'user':7,'body':'x'}¶]  | x
           """)
   void table(String file, String content) {
     assertThat(only(quoted(file)).content()).isEqualTo(quoted(content));
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      quoteCharacter = '`',
+      delimiter = '|',
+      textBlock =
+          """
+          csv         | channel,at,author,content¶42,2023-11-14 22:13+0000,7,C:\\new    | C:\\new
+          cqlsh-csv   | bucket,channel,at,author,text¶1,42,1700000000,7,\\'a\\\\nb\\\\\\\\n\\\\x1f. | 'a¶b\\n\037.
+          escaped-csv | bucket,channel,at,author,text¶1,42,1700000000,7,'\\'a\\nb\\\\n' | 'a¶b\\n
+          cqlsh-csv   | channel,at,author,content¶42,1700000000,7,a\\\\nb               | a¶b
+          cqlsh-csv   | channel,at,author,content¶42,1700000000,7,C:\\\\\\\\new         | C:\\new
+          csv         | channel,at,author,content¶42,2023-11-14T22:13Z,7,\\\\nas        | \\\\nas
+          csv         | channel,at,author,content¶42,1700000000,7,\\\\nas\\reports      | \\\\nas\\reports
+          csv         | Channel,At,Author,Content¶42,1700000000,7,\\\\nas               | \\\\nas
+          """)
+  void tableWithEscapes_asksForItsDialect_andSuggestsOne(
+      String dialect, String file, String content) {
+    assertThatThrownBy(() -> fixture.run(quoted(file)))
+        .hasMessageEndingWith("resembles " + dialect);
+
+    fixture.nameFormat(Format.named(dialect));
+    assertThat(only(quoted(file)).content()).isEqualTo(quoted(content));
+  }
+
   @Test
   void weeChatNotice_shiftsNoIdOfItsSecond() {
+    fixture.nameZone();
     String joined = "2024-05-01 09:50:43\t-->\tjo (jo@host) has joined #tea";
     String said = "2024-05-01 09:50:44\tjo\thello";
     fixture.run(joined, said);
@@ -217,20 +235,10 @@ class SpellingsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"a\\\\nb", "say \\\"hi\\\""})
-  void firstEscapeAfterTheBeginning_asksForTheFormat(String cell) {
-    String plain = "42,1700000000,7,hello\n".repeat(4_000);
-
-    assertThatThrownBy(
-            () -> fixture.run("channel,at,author,content", plain + "42,1700000000,7," + cell))
-        .hasMessageContainingAll("line 4002", "--format cqlsh-csv");
-    assertThat(fixture.node.channelIds()).isEmpty();
-  }
-
-  @ParameterizedTest
   @ValueSource(
       strings = {"Notice(jo)", "Notice(jo) -> #tea", "Notice:@(jo) -> #tea", "PvNotice(jo)"})
   void weeChatNotice_isAMessage(String start) {
+    fixture.nameZone();
     fixture.run(
         "2024-05-01 09:50:43\t-->\tjo (jo@host) has joined #tea",
         "2024-05-01 09:50:44\t--\t" + start + ": tea: ready - now");

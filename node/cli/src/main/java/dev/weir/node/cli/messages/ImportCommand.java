@@ -41,12 +41,15 @@ import picocli.CommandLine.Parameters;
           + " source. No message is stored twice, and an interrupted import resumes. Invalid"
           + " lines are reported and skipped.",
       "",
+      "If the source leaves a zone, date order, CSV dialect, encoding or channel open, the import"
+          + " stores nothing and names the option.",
+      "",
       "A channel accepts one import at a time. Deleted messages stay deleted.",
     },
     exitCodeList = {
       " 0:every line is stored",
       " 1:failed, or some lines were rejected",
-      " 2:invalid command line",
+      " 2:the source needs an option, or the command line is invalid; nothing is stored",
       "69:the nodes were unavailable for too long; the same command resumes",
     },
     footer = {
@@ -72,7 +75,9 @@ public final class ImportCommand implements CliCommand {
 
   @Option(
       names = "--check",
-      description = "Report what the source holds and what would be lost. Needs no node.")
+      description =
+          "Report what the source holds, which options it needs and what would be lost. Needs no"
+              + " node.")
   private boolean check;
 
   @Mixin private ImportFormatOptions format = new ImportFormatOptions();

@@ -51,7 +51,7 @@ final class ImportFormatOptions {
   @Option(
       names = "--zone",
       paramLabel = "ZONE",
-      description = "Time zone for times without one, such as Europe/Paris (default: UTC).")
+      description = "Time zone for times without one, such as UTC or Europe/Paris.")
   private @Nullable String zone;
 
   @Option(
@@ -64,7 +64,7 @@ final class ImportFormatOptions {
       names = "--encoding",
       paramLabel = "NAME",
       description = "Encoding of files without a byte order mark (default: UTF-8).")
-  private String encoding = "UTF-8";
+  private @Nullable String encoding;
 
   @Option(
       names = "--omit",
@@ -82,7 +82,7 @@ final class ImportFormatOptions {
         Optional.ofNullable(author).map(ImportFormatOptions::author),
         Optional.ofNullable(zone).map(ImportFormatOptions::zone),
         Optional.ofNullable(dateOrder),
-        charset(),
+        Optional.ofNullable(encoding).map(ImportFormatOptions::charset),
         omitted);
   }
 
@@ -110,7 +110,7 @@ final class ImportFormatOptions {
     }
   }
 
-  private Charset charset() {
+  private static Charset charset(String encoding) {
     try {
       return Charset.forName(encoding);
     } catch (IllegalArgumentException _) {

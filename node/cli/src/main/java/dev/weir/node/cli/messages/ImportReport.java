@@ -8,6 +8,7 @@ import dev.weir.node.importer.DryRun;
 import dev.weir.node.importer.ImportListener;
 import dev.weir.node.importer.ImportSummary;
 import dev.weir.node.importer.ImportWarnings;
+import dev.weir.node.importer.Question;
 import dev.weir.node.importer.SourceLocation;
 import dev.weir.node.importer.format.Format;
 import dev.weir.node.importer.format.ImportSource;
@@ -77,13 +78,7 @@ final class ImportReport implements ImportListener, AutoCloseable {
     rejected++;
     if (rejections.size() < SHOWN_REJECTIONS) {
       String plain = TerminalEscaping.text(reason);
-      Map<String, Object> json = new LinkedHashMap<>();
-      if (!location.file().isEmpty()) {
-        json.put("file", location.file());
-      }
-      json.put("line", location.line());
-      json.put("reason", plain);
-      rejections.add(json);
+      rejections.add(json(location, plain));
       note(location + ": " + plain);
     } else if (rejected == SHOWN_REJECTIONS + 1) {
       note("more lines were rejected; the summary counts them");
@@ -134,6 +129,7 @@ final class ImportReport implements ImportListener, AutoCloseable {
         "authors   %,d%s"
             .formatted(result.authors(), result.authors() == DryRun.MAX_AUTHORS ? " or more" : ""));
     output.line("rejected  %,d".formatted(result.rejected()));
+    result.remarks().open().forEach(open -> output.line("needs     " + open));
     remarks(result.remarks(), output::line);
     if (result.messages() > 0) {
       list("CHANNEL", result.topChannels());
@@ -189,7 +185,24 @@ final class ImportReport implements ImportListener, AutoCloseable {
     json.put("largest_bytes", result.largestBytes());
     json.put("top_channels", result.topChannels().stream().map(ImportReport::json).toList());
     json.put("top_authors", result.topAuthors().stream().map(ImportReport::json).toList());
+    json.put("needs", result.remarks().open().stream().map(ImportReport::json).toList());
     return withFindings(json, result.remarks());
+  }
+
+  private static Map<String, Object> json(Question.Open open) {
+    Map<String, Object> json = json(open.location(), open.problem());
+    json.put("option", open.question().option());
+    return json;
+  }
+
+  private static Map<String, Object> json(SourceLocation location, String reason) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    if (!location.file().isEmpty()) {
+      json.put("file", location.file());
+    }
+    json.put("line", location.line());
+    json.put("reason", reason);
+    return json;
   }
 
   private static Map<String, Object> json(DryRun.Count count) {

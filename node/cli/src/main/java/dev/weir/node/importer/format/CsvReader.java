@@ -1,7 +1,10 @@
 package dev.weir.node.importer.format;
 
+import dev.weir.node.importer.Question;
 import dev.weir.node.importer.SourceLocation;
+import java.io.FilterReader;
 import java.io.IOException;
+import java.io.Reader;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -22,6 +25,10 @@ final class CsvReader {
   private static final int MAX_TITLE_LINES = 20;
   private static final int MAX_COLUMNS = 1_000;
   private static final String DELIMITERS = ",;\t|";
+
+  /** What a writer puts after an escaping backslash. Any other backslash is text, as in \o/. */
+  private static final String ESCAPED = DELIMITERS + "\\\"'\r\n0nrtx";
+
   private static final CsvMapper CSV =
       new CsvMapper(CsvFactory.builder().streamReadConstraints(Json.LIMITS).build());
   private static final Pattern BACKSLASHES = Pattern.compile("(\\\\++)(.)(?=(.?))");
@@ -127,19 +134,11 @@ final class CsvReader {
         || (CQL_HEADER.matcher(head).lookingAt() && !TIME_CELL.matcher(head).find());
   }
 
-  /** Whether the file is read as plain CSV only because its beginning has nothing to escape. */
-  private boolean isUndecided(String head) {
-    return dialect == Format.CSV
-        && converter.options().format().isEmpty()
-        && mayBeDump(head, converter.options())
-        && head.indexOf('\\') < 0
-        && !DOUBLED_QUOTE.matcher(head).find();
-  }
-
   /** Reads a table of messages. */
   void read(TextFile file) throws IOException {
     read(
         file,
+        converter.options().format().isEmpty() ? new EscapeFinder(file) : file,
         new Rows() {
           @Override
           public void header(List<String> header) throws UnknownFormatException {
@@ -162,7 +161,12 @@ final class CsvReader {
         });
   }
 
+  /** Reads a table whose dialect is certain. */
   void read(TextFile file, Rows rows) throws IOException {
+    read(file, file, rows);
+  }
+
+  private void read(TextFile file, Reader text, Rows rows) throws IOException {
     Header header = header(file.head(), converter.options());
     for (int i = 0; i < header.linesAbove; i++) {
       if (!file.readLine(TextFile.MAX_RECORD_CHARS).orElse("").isBlank()) {
@@ -173,19 +177,13 @@ final class CsvReader {
     CsvSchema schema = dialect == Format.CSV ? plain : plain.withEscapeChar('\\');
     ObjectReader reader =
         header.isPadded ? CSV.reader(schema).with(CsvReadFeature.TRIM_SPACES) : CSV.reader(schema);
-    try (JsonParser parser = reader.createParser(file)) {
+    try (JsonParser parser = reader.createParser(text)) {
       List<String> headerCells = List.of();
-      boolean isUndecided = isUndecided(file.head());
       while (parser.nextToken() == JsonToken.START_ARRAY) {
         SourceLocation location = file.location(parser.currentLocation().getLineNr());
         List<String> cells = cells(parser);
         if (cells.stream().allMatch(String::isBlank)) {
           continue;
-        }
-        if (isUndecided && cells.stream().anyMatch(CsvReader::mayHoldEscape)) {
-          throw new UnknownFormatException(
-              "CSV with what may be an escape of cqlsh in line " + location.line(),
-              "add --format cqlsh-csv if cqlsh wrote it, or else --format csv");
         }
         if (names.isEmpty()) {
           headerCells = isNumbered(converter.options()) ? List.of() : cells;
@@ -197,10 +195,6 @@ final class CsvReader {
         }
       }
     }
-  }
-
-  private static boolean mayHoldEscape(String cell) {
-    return cell.contains("\\\"") || ESCAPED_TWICE.matcher(cell).find();
   }
 
   private static List<String> cells(JsonParser parser) throws IOException {
@@ -238,9 +232,6 @@ final class CsvReader {
   }
 
   private String unescaped(String cell) {
-    if (dialect == Format.CSV && converter.options().format().isEmpty() && cell.contains("\\")) {
-      converter.warnings().assume("a backslash is text; --format cqlsh-csv reads it as an escape");
-    }
     if (dialect != Format.CQLSH_CSV || cell.indexOf('\\') < 0) {
       return cell;
     }
@@ -251,5 +242,34 @@ final class CsvReader {
                 escape.group(1).startsWith("x")
                     ? Character.toString(HexFormat.fromHexDigits(escape.group(1).substring(1)))
                     : escape.group().translateEscapes()));
+  }
+
+  /**
+   * Asks for {@code --format} at a backslash whose meaning depends on the dialect. It reads ahead
+   * of the parser, which drops escapes, or fails on those of another dialect.
+   */
+  private final class EscapeFinder extends FilterReader {
+    private final TextFile file;
+    private final String problem = "a backslash may be an escape; the file resembles " + dialect;
+    private long line = 1;
+    private boolean afterBackslash;
+
+    EscapeFinder(TextFile file) {
+      super(file);
+      this.file = file;
+    }
+
+    @Override
+    public int read(char[] target, int offset, int length) throws IOException {
+      int count = super.read(target, offset, length);
+      for (int i = offset; i < offset + count; i++) {
+        if (afterBackslash && (dialect != Format.CSV || ESCAPED.indexOf(target[i]) >= 0)) {
+          converter.warnings().ask(Question.DIALECT, file.location(line), problem);
+        }
+        afterBackslash = target[i] == '\\';
+        line += target[i] == '\n' ? 1 : 0;
+      }
+      return count;
+    }
   }
 }

@@ -5,6 +5,7 @@ import dev.weir.messages.MessageId;
 import dev.weir.node.importer.ImportWarnings;
 import dev.weir.node.importer.MessageSource;
 import dev.weir.node.importer.NumberOrName;
+import dev.weir.node.importer.Question;
 import dev.weir.node.importer.SourceLocation;
 import dev.weir.node.importer.SourceMessage;
 import dev.weir.topology.ChannelId;
@@ -46,13 +47,22 @@ final class DraftConverter {
   private final ReadOptions options;
   private final MessageSource.Sink sink;
   private final TimestampParser timestamps;
+  private final LogChannels logChannels;
   private final Map<String, NumberOrName> channels = new HashMap<>();
   private final Map<String, NumberOrName> authors = new HashMap<>();
+
+  /** The location of the draft that is being converted. */
+  private SourceLocation current = new SourceLocation("", 0);
 
   DraftConverter(ReadOptions options, MessageSource.Sink sink) {
     this.options = options;
     this.sink = sink;
     this.timestamps = new TimestampParser(options, sink.warnings());
+    this.logChannels = new LogChannels(sink.warnings());
+  }
+
+  LogChannels logChannels() {
+    return logChannels;
   }
 
   ReadOptions options() {
@@ -90,6 +100,7 @@ final class DraftConverter {
 
   /** Converts a draft and passes it to the sink, or rejects it. */
   void add(SourceLocation location, MessageDraft draft) {
+    current = location;
     read(location, draft, this::convert);
   }
 
@@ -214,7 +225,13 @@ final class DraftConverter {
 
   private long millis(MessageDraft draft, OptionalLong id) throws InvalidRecordException {
     if (!draft.at.isBlank()) {
-      return timestamps.micros("at", draft.at, draft.isBasic) / 1_000;
+      TimestampParser.Time at = timestamps.parse(current, "at", draft.at, draft.isBasic);
+      long millis = at.instant().toEpochMilli();
+      // A kept snowflake holds the time, so the zone decides nothing.
+      if (at.isZoneOpen() && !(isLarge(id) && skew(id, millis) <= MAX_SKEW_MILLIS)) {
+        warnings().ask(Question.ZONE, current, "the time has no zone");
+      }
+      return millis;
     }
     if (!isLarge(id)) {
       throw new InvalidRecordException(
@@ -231,12 +248,16 @@ final class DraftConverter {
     if (id.isEmpty()) {
       return false;
     }
-    long skew = Math.abs(new MessageId(id.getAsLong()).unixMillis() - millis);
+    long skew = skew(id, millis);
     boolean isSnowflake = skew == 0 || (isLarge(id) && skew <= MAX_SKEW_MILLIS);
     if (isSnowflake && skew > NOTED_SKEW_MILLIS) {
       warnings().assume("the time in the id holds where at differs from it");
     }
     return isSnowflake;
+  }
+
+  private static long skew(OptionalLong id, long millis) {
+    return Math.abs(new MessageId(id.orElseThrow()).unixMillis() - millis);
   }
 
   private static boolean isLarge(OptionalLong id) {
@@ -268,7 +289,11 @@ final class DraftConverter {
       return OptionalLong.empty();
     }
     try {
-      return OptionalLong.of(timestamps.micros("edited_at", draft.editedAt, false));
+      TimestampParser.Time edited = timestamps.parse(current, "edited_at", draft.editedAt, false);
+      if (edited.isZoneOpen()) {
+        warnings().ask(Question.ZONE, current, "the time of the edit has no zone");
+      }
+      return OptionalLong.of(edited.micros());
     } catch (InvalidRecordException e) {
       if (!draft.isBasic) {
         throw e;
@@ -284,6 +309,11 @@ final class DraftConverter {
     for (int i = 0; i < text.length(); ) {
       int point = text.codePointAt(i);
       if (point == TextFile.UNDECODABLE) {
+        // Text of another encoding can be valid UTF-8 by chance, so the other messages are in
+        // doubt.
+        if (options.encoding().isEmpty()) {
+          warnings().ask(Question.ENCODING, current, "the text is not UTF-8");
+        }
         throw new InvalidRecordException(
             "not %s; name the encoding, such as --encoding windows-1252"
                 .formatted(options.charset()));

@@ -98,11 +98,12 @@ public final class ImportSource implements MessageSource {
 
   @Override
   public void read(Sink sink) throws IOException {
+    DraftConverter converter = new DraftConverter(options, sink);
     try {
       if (stream != null) {
-        readStream(stream, LogName.OF_STREAM, sink);
+        readStream(stream, LogName.OF_STREAM, converter);
       } else {
-        readPath(Path.of(name), sink);
+        readPath(Path.of(name), converter, sink);
       }
     } catch (UnknownFormatException e) {
       throw new WeirException(ErrorCode.FILE_FORMAT_UNKNOWN, name + " " + e.getMessage(), e);
@@ -113,6 +114,8 @@ public final class ImportSource implements MessageSource {
       throw new Malformed(Json.problem(e) + line, e);
     } catch (IOException e) {
       throw new IOException(reason(e), e);
+    } finally {
+      converter.logChannels().finish(); // The messages before a failure are imported too.
     }
   }
 
@@ -122,18 +125,18 @@ public final class ImportSource implements MessageSource {
         : FileErrors.reason(e);
   }
 
-  private void readPath(Path path, Sink sink) throws IOException {
+  private void readPath(Path path, DraftConverter converter, Sink sink) throws IOException {
     if (Files.isDirectory(path)) {
-      readFolder(path, sink);
+      readFolder(path, converter, sink);
     } else if (Files.isRegularFile(path) && isZip(path)) {
       try (FileSystem zip = FileSystems.newFileSystem(path)) {
-        readFolder(zip.getPath("/"), sink);
+        readFolder(zip.getPath("/"), converter, sink);
       } catch (ProviderNotFoundException e) {
         throw new IOException("the zip archive is damaged", e);
       }
     } else {
       size = Files.isRegularFile(path) ? OptionalLong.of(Files.size(path)) : size;
-      readStream(Files.newInputStream(path), LogName.of(path), sink);
+      readStream(Files.newInputStream(path), LogName.of(path), converter);
     }
   }
 
@@ -143,10 +146,11 @@ public final class ImportSource implements MessageSource {
     }
   }
 
-  private void readStream(InputStream bytes, LogName fileName, Sink sink) throws IOException {
+  private void readStream(InputStream bytes, LogName fileName, DraftConverter converter)
+      throws IOException {
     try (bytes;
         TextFile file = new TextFile("", new MeteredInput(bytes), options.charset())) {
-      readFile(file, fileName, new DraftConverter(options, sink));
+      readFile(file, fileName, converter);
     }
   }
 
@@ -157,12 +161,6 @@ public final class ImportSource implements MessageSource {
             ? options.format().get()
             : FormatDetector.of(file, fileName, options);
     recordFormat(format);
-    if (options.format().isEmpty()
-        && (format == Format.CQLSH_CSV || format == Format.ESCAPED_CSV)) {
-      converter
-          .warnings()
-          .assume("a backslash is an escape of %s; --format csv keeps it".formatted(format));
-    }
     switch (format) {
       case NDJSON -> new JsonRecordReader(converter).readLines(file);
       case JSON -> new JsonRecordReader(converter).readElements(file);
@@ -188,11 +186,10 @@ public final class ImportSource implements MessageSource {
     formats.add(format);
   }
 
-  private void readFolder(Path top, Sink sink) throws IOException {
+  private void readFolder(Path top, DraftConverter converter, Sink sink) throws IOException {
     if (Files.exists(top.resolve("[Content_Types].xml"))) {
       throw new UnknownFormatException("an Office document", "save the table as CSV");
     }
-    DraftConverter converter = new DraftConverter(options, sink);
     SourceFolder folder =
         new SourceFolder(top, options.charset(), sink, bytes -> consumed += bytes);
     Path root = unwrapped(top);

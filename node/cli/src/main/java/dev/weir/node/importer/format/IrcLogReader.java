@@ -1,10 +1,12 @@
 package dev.weir.node.importer.format;
 
 import dev.weir.messages.MessageId;
+import dev.weir.node.importer.Question;
 import dev.weir.node.importer.SourceLocation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -49,36 +51,41 @@ final class IrcLogReader {
 
   private final DraftConverter converter;
   private final String channel;
+  private final String network;
+  private final boolean isChannelFromJoin;
   private String day;
   private boolean isDayAssumed;
 
   /** The channel is the one in the title, else the first one joined, else the title. */
-  private IrcLogReader(DraftConverter converter, TextFile file, String title, String assumedDay) {
+  private IrcLogReader(
+      DraftConverter converter, TextFile file, LogName name, Optional<LogName.Daily> daily) {
     this.converter = converter;
-    this.day = assumedDay;
-    this.isDayAssumed = !assumedDay.isEmpty();
+    this.day = daily.map(LogName.Daily::day).orElse("");
+    this.isDayAssumed = daily.isPresent();
+    String title = daily.map(LogName.Daily::title).orElse(name.title());
     String stem = SUFFIXES.matcher(title).replaceFirst("");
+    String titled = stem.contains("#") ? stem.substring(stem.indexOf('#')) : "";
     Matcher joined = JOINED.matcher(file.head());
-    if (stem.contains("#")) {
-      channel = stem.substring(stem.indexOf('#'));
+    this.isChannelFromJoin = titled.isEmpty() && joined.find();
+    if (isChannelFromJoin) {
+      this.channel = joined.group(1);
     } else {
-      channel = joined.find() ? joined.group(1) : stem;
+      this.channel = titled.isEmpty() ? stem : titled;
     }
+    this.network = name.network(titled);
   }
 
   static void readIrssi(DraftConverter converter, TextFile file, LogName name) throws IOException {
     // A log with dates of its own may span many days, and be named after the day of its rotation.
-    IrcLogReader reader =
-        name.daily()
-            .filter(_ -> file.head().lines().noneMatch(IRSSI_DAY.asMatchPredicate()))
-            .map(daily -> new IrcLogReader(converter, file, daily.title(), daily.day()))
-            .orElseGet(() -> new IrcLogReader(converter, file, name.title(), ""));
+    Optional<LogName.Daily> daily =
+        name.daily().filter(_ -> file.head().lines().noneMatch(IRSSI_DAY.asMatchPredicate()));
+    IrcLogReader reader = new IrcLogReader(converter, file, name, daily);
     converter.readLines(file, TextFile.MAX_RECORD_CHARS, reader::irssi);
   }
 
   static void readWeeChat(DraftConverter converter, TextFile file, LogName name)
       throws IOException {
-    IrcLogReader reader = new IrcLogReader(converter, file, name.title(), "");
+    IrcLogReader reader = new IrcLogReader(converter, file, name, Optional.empty());
     converter.readLines(file, TextFile.MAX_RECORD_CHARS, reader::weeChat);
     reader.addHeldNotices();
   }
@@ -111,7 +118,7 @@ final class IrcLogReader {
     }
     String text = timed.group(2);
     if (text.startsWith("-!-") || text.startsWith("*** ")) {
-      converter.warnings().lose(EVENTS);
+      skipEvent(location, line);
     } else {
       add(location, day + " " + timed.group(1), text);
     }
@@ -133,12 +140,24 @@ final class IrcLogReader {
       String text = "-%s:- %s".formatted(notice.group(1), notice.group(2));
       heldNotices.add(new Notice(location, cells.group(1), text));
     } else if (WEECHAT_EVENTS.contains(prefix)) {
-      converter.warnings().lose(EVENTS);
+      skipEvent(location, line);
     } else {
       add(
           location,
           cells.group(1),
           (prefix.equals("*") ? "* " : "<" + prefix + "> ") + cells.group(3));
+    }
+  }
+
+  private void skipEvent(SourceLocation location, String line) {
+    converter.warnings().lose(EVENTS);
+    if (isChannelFromJoin && converter.options().channel().isEmpty()) {
+      Matcher joined = JOINED.matcher(line);
+      if (joined.find() && !joined.group(1).equalsIgnoreCase(channel)) {
+        converter
+            .warnings()
+            .ask(Question.CHANNEL, location, "the log has join lines of several channels");
+      }
     }
   }
 
@@ -155,9 +174,6 @@ final class IrcLogReader {
     if (!message.matches()) {
       throw new InvalidRecordException("text", text, "is no message such as \"<nick> text\"");
     }
-    if (converter.options().channel().isEmpty() && !channel.isEmpty()) {
-      converter.warnings().assume("the log is of channel " + channel + "; --channel names another");
-    }
     if (isDayAssumed) {
       converter.warnings().assume("a log without dates is of the day in its file's name");
     }
@@ -165,6 +181,9 @@ final class IrcLogReader {
     draft.at = at;
     draft.author = message.group(1);
     draft.content = message.group(2);
+    if (converter.options().channel().isEmpty() && !channel.isEmpty()) {
+      converter.logChannels().add(location, draft, network);
+    }
     converter.add(location, draft);
   }
 }

@@ -2,18 +2,19 @@ package dev.weir.node.importer.format;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What the path of an IRC log says about its channel and its day.
+ * What the path of an IRC log says about its network, channel and day.
  *
  * @param title the file's name, or its folder's if the file is named after a date
  * @param daily present if the file's name holds exactly one date
  */
-record LogName(String title, Optional<Daily> daily) {
+record LogName(String path, String title, Optional<Daily> daily) {
 
   /**
    * The name of one day's log, split at its date.
@@ -23,7 +24,7 @@ record LogName(String title, Optional<Daily> daily) {
    */
   record Daily(String day, String title) {}
 
-  static final LogName OF_STREAM = new LogName("", Optional.empty());
+  static final LogName OF_STREAM = new LogName("", "", Optional.empty());
 
   private static final String YEAR = "((?:19|20)\\d\\d)";
   private static final String MONTH_NAME = "(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)";
@@ -38,12 +39,30 @@ record LogName(String title, Optional<Daily> daily) {
           .map(date -> Pattern.compile("(?i)(?<!\\d)" + date + "(?!\\d|.*/)"))
           .toList();
 
+  /** A year, month or day, or the extension of gzip. The logs of one network differ in these. */
+  private static final Pattern ROTATION =
+      Pattern.compile(
+          "(\\d\\d?[-_.]?(\\d\\d?|%s)[-_.]?)?%s([-_./]?\\d\\d?){0,2}|\\.gz$"
+              .formatted(MONTH_NAME, YEAR));
+
   static LogName of(Path file) {
     Path path = file.toAbsolutePath().normalize();
     Path folder = path.getParent();
     Path titled =
         folder != null && SourceFolder.name(file).matches("[\\d_-]+\\..*") ? folder : file;
-    return new LogName(SourceFolder.name(titled), daily(path.toString()));
+    return new LogName(path.toString(), SourceFolder.name(titled), daily(path.toString()));
+  }
+
+  /**
+   * Returns a text that is equal for logs of one network. Clients put the network before the
+   * channel, as in {@code irc.libera.#ops.weechatlog} or {@code libera/#ops.log}.
+   *
+   * @param channel the channel in the path, or empty if the path has none
+   */
+  String network(String channel) {
+    int end = path.lastIndexOf(channel);
+    String before = end < 0 ? path : path.substring(0, end);
+    return ROTATION.matcher(before.toLowerCase(Locale.ROOT)).replaceAll("");
   }
 
   private static Optional<Daily> daily(String path) {

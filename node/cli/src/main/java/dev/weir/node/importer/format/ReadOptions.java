@@ -15,9 +15,9 @@ import java.util.Set;
  * @param columns maps a Weir field to a column name, or a column number from 1
  * @param channel the channel for all messages
  * @param author the author of all messages
- * @param zone the zone of times without one; UTC by default
+ * @param zone the zone of times without one
  * @param dateOrder for dates such as 01/02/2024
- * @param charset for files without a byte order mark
+ * @param encoding for files without a byte order mark
  * @param omitted keys to leave out of the payload's {@code extra}
  */
 public record ReadOptions(
@@ -27,7 +27,7 @@ public record ReadOptions(
     Optional<String> author,
     Optional<ZoneId> zone,
     Optional<DateOrder> dateOrder,
-    Charset charset,
+    Optional<Charset> encoding,
     Set<String> omitted) {
 
   /** Day first, or month first. */
@@ -45,6 +45,10 @@ public record ReadOptions(
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
-          StandardCharsets.UTF_8,
+          Optional.empty(),
           Set.of());
+
+  Charset charset() {
+    return encoding.orElse(StandardCharsets.UTF_8);
+  }
 }

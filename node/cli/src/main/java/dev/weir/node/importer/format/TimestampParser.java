@@ -2,6 +2,8 @@ package dev.weir.node.importer.format;
 
 import dev.weir.messages.MessageId;
 import dev.weir.node.importer.ImportWarnings;
+import dev.weir.node.importer.Question;
+import dev.weir.node.importer.SourceLocation;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -46,6 +48,18 @@ final class TimestampParser {
       Pattern.compile(
           "\\d{4}-\\d\\d-\\d\\d[Tt]\\d\\d:\\d\\d[:.\\d]*([Zz]|[+-]\\d\\d(:\\d\\d){0,2})");
 
+  /**
+   * A parsed time.
+   *
+   * @param isZoneOpen whether neither the text nor an option has a zone; the time is then read as
+   *     UTC
+   */
+  record Time(Instant instant, boolean isZoneOpen) {
+    long micros() {
+      return ChronoUnit.MICROS.between(Instant.EPOCH, instant);
+    }
+  }
+
   private final ReadOptions options;
   private final ImportWarnings warnings;
 
@@ -60,21 +74,24 @@ final class TimestampParser {
   }
 
   /**
-   * Microseconds since 1970.
+   * Parses a field's time.
    *
    * @param isBasic whether an integer that fits no unit counts as milliseconds
    */
-  long micros(String field, String spelt, boolean isBasic) throws InvalidRecordException {
+  Time parse(SourceLocation location, String field, String spelt, boolean isBasic)
+      throws InvalidRecordException {
     String text = spelt.strip();
     if (text.length() > MAX_CHARS) {
       throw noTime(field, text);
     }
-    Instant time =
-        NUMBER.matcher(text).matches() ? number(field, text, isBasic) : date(field, text);
-    if (time.isBefore(Instant.EPOCH) || time.isAfter(END)) {
+    Time time =
+        NUMBER.matcher(text).matches()
+            ? new Time(number(field, text, isBasic), false)
+            : date(location, field, text);
+    if (time.instant.isBefore(Instant.EPOCH) || time.instant.isAfter(END)) {
       throw new InvalidRecordException(field, text, "is not within 1970 and 2084");
     }
-    return ChronoUnit.MICROS.between(Instant.EPOCH, time);
+    return time;
   }
 
   private Instant number(String field, String text, boolean isBasic) throws InvalidRecordException {
@@ -104,30 +121,35 @@ final class TimestampParser {
             + " 2014-12-25T09:14:00Z");
   }
 
-  private Instant date(String field, String text) throws InvalidRecordException {
+  private Time date(SourceLocation location, String field, String text)
+      throws InvalidRecordException {
     Matcher parts = TIME.matcher(text);
     if (!parts.matches()) {
       throw noTime(field, text);
     }
     try {
       LocalDateTime local = day(field, parts).atTime(timeOfDay(parts));
+      if (options.dateOrder().isEmpty()) {
+        askForOrder(location, parts);
+      }
       String zone = parts.group("zone");
       return zone == null
-          ? inZone(local)
-          : local.atZone(ZoneId.of(zone.toUpperCase(Locale.ROOT))).toInstant();
+          ? new Time(inZone(local, options.zone().orElse(ZoneOffset.UTC)), options.zone().isEmpty())
+          : new Time(inZone(local, ZoneId.of(zone.toUpperCase(Locale.ROOT))), false);
     } catch (DateTimeException | NumberFormatException _) {
       throw noTime(field, text);
     }
   }
 
-  private Instant inZone(LocalDateTime local) {
-    if (options.zone().isEmpty()) {
-      warnings.assume("times without a zone are UTC; --zone names another");
-    } else if (options.zone().get().getRules().getValidOffsets(local).size() > 1) {
+  private Instant inZone(LocalDateTime local, ZoneId zone) {
+    int offsets = zone.getRules().getValidOffsets(local).size();
+    if (offsets > 1) {
       warnings.assume(
           "a time in the hour that repeats at the end of summer time is the earlier one");
+    } else if (offsets == 0) {
+      warnings.assume("a time in the hour that summer time skips is still winter time");
     }
-    return local.atZone(options.zone().orElse(ZoneOffset.UTC)).toInstant();
+    return local.atZone(zone).toInstant();
   }
 
   private LocalDate day(String field, Matcher parts) throws InvalidRecordException {
@@ -138,46 +160,47 @@ final class TimestampParser {
       return LocalDate.of(Integer.parseInt(a), month(b), c);
     }
     int year = parts.group("c").length() == 4 ? c : shortYear(field, parts);
-    return isDayFirst(field, parts.group(), a, b)
+    return isDayFirst(a, b)
         ? LocalDate.of(year, month(b), Integer.parseInt(a))
         : LocalDate.of(year, month(a), Integer.parseInt(b));
   }
 
-  /**
-   * Expands a two-digit year to one from 1970 to 2069. A date without a month's name needs {@code
-   * --date-order}, because its first number may be the year too.
-   */
+  /** Expands a two-digit year to one from 1970 to 2069. */
   private int shortYear(String field, Matcher parts) throws InvalidRecordException {
     if (parts.group("c").length() != 2) {
       throw new InvalidRecordException(field, parts.group(), "needs a year of two or four digits");
-    }
-    if (!isWord(parts.group("a")) && !isWord(parts.group("b")) && options.dateOrder().isEmpty()) {
-      throw new InvalidRecordException(
-          field,
-          parts.group(),
-          "is ambiguous; if the year comes last, add --date-order dmy or --date-order mdy");
     }
     warnings.assume("a year of two digits comes last, and lies within 1970 and 2069");
     int first = LocalDate.EPOCH.getYear();
     return first + Math.floorMod(digits(parts, "c") - first, 100);
   }
 
-  private boolean isDayFirst(String field, String text, String a, String b)
-      throws InvalidRecordException {
+  private boolean isDayFirst(String a, String b) {
     if (isWord(a) || isWord(b)) {
       return isWord(b);
     }
-    if (options.dateOrder().isPresent()) {
-      return options.dateOrder().get() == ReadOptions.DateOrder.DMY;
+    return options.dateOrder().map(ReadOptions.DateOrder.DMY::equals).orElse(month(b) <= MONTHS);
+  }
+
+  /**
+   * Asks for {@code --date-order} if a date of three numbers has several readings. With a two-digit
+   * year it always has, because the first number may be the year too.
+   */
+  private void askForOrder(SourceLocation location, Matcher parts) {
+    String a = parts.group("a");
+    String b = parts.group("b");
+    if (isWord(a) || isWord(b) || a.length() == 4) {
+      return;
     }
-    if (text.startsWith(a + ".") || month(a) > MONTHS || month(a) == month(b)) {
-      return true;
+    boolean hasDots = parts.group().charAt(parts.end("a")) == '.';
+    String problem = "the order of day and month is unknown";
+    if (parts.group("c").length() == 2 || (hasDots && month(b) > MONTHS)) {
+      warnings.ask(Question.DATE_ORDER, location, problem);
+    } else if (hasDots && month(a) > MONTHS) {
+      warnings.settle(Question.DOTTED_DATE);
+    } else if (month(a) <= MONTHS && month(b) <= MONTHS && month(a) != month(b)) {
+      warnings.ask(hasDots ? Question.DOTTED_DATE : Question.DATE_ORDER, location, problem);
     }
-    if (month(b) > MONTHS) {
-      return false;
-    }
-    throw new InvalidRecordException(
-        field, text, "is ambiguous; add --date-order dmy or --date-order mdy");
   }
 
   private static boolean isWord(String part) {

@@ -68,7 +68,12 @@ class ImportCommandTest {
 
     assertThat(
             fixture.run(
-                "import", file.toString(), "--channel=#ubuntu", "--author=jo", "--date-order=dmy"))
+                "import",
+                file.toString(),
+                "--channel=#ubuntu",
+                "--author=jo",
+                "--date-order=dmy",
+                "--zone=UTC"))
         .isZero();
     var message = fixture.node.messages(UBUNTU).getFirst();
     assertThat(message.author()).isEqualTo(ChannelId.stableId("jo"));
@@ -213,7 +218,8 @@ class ImportCommandTest {
         "import - --format csv --map at=1,author=2,content=3 --channel #ubuntu --omit 4"
             + " --zone Europe/Paris --date-order dmy";
 
-    assertThat(fixture.run(command.split(" ", -1))).isEqualTo(ExitStatus.FAILED);
+    assertThat(fixture.run((command + " --encoding UTF-8").split(" ", -1)))
+        .isEqualTo(ExitStatus.FAILED);
     assertThat(fixture.err()).startsWith("line 1: not UTF-8; name the encoding");
     assertThat(fixture.run((command + " --encoding latin1").split(" ", -1))).isZero();
 
