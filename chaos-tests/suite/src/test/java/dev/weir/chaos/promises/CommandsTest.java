@@ -110,7 +110,11 @@ class CommandsTest {
           new Seal(
               "2027-01-04, status",
               1365,
-              "8b75659d566ab81f37566a385cc06f50e27ccbc859a563f9bc70610384d67f92"));
+              "8b75659d566ab81f37566a385cc06f50e27ccbc859a563f9bc70610384d67f92"),
+          new Seal(
+              "2027-01-05, reopen",
+              1381,
+              "e8126487065416deda565bdb8f5e6181278305b8882a65b79b7058afafa26c32"));
 
   private final Set<String> lines = new LinkedHashSet<>();
 

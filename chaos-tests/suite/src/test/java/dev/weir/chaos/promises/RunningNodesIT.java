@@ -178,7 +178,11 @@ class RunningNodesIT {
           new Seal(
               "2027-01-05",
               719,
-              "de3e1b88e8aedeaff1b4ce3f389046f9cd241f2d6bfeabde0ea4ab287a1ef8d7"));
+              "de3e1b88e8aedeaff1b4ce3f389046f9cd241f2d6bfeabde0ea4ab287a1ef8d7"),
+          new Seal(
+              "2027-01-05, reopen",
+              725,
+              "1418bae85b096dbf00747c74afd8c5c36b15dc0e81524f64e8f124b676d6198e"));
   private static final ReleasedList METRICS =
       ReleasedList.named(
           "metrics.txt",
