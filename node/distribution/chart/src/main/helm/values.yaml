@@ -82,6 +82,7 @@ cql:
     # A Secret with the endpoint's own tls.crt and tls.key. If empty, the endpoint presents those of tls.
     certificateSecretName: ""
     # A Secret with ca.crt, the authority of the drivers' certificates. No other port accepts them.
+    # Drivers need one with database.tls.clientCertificate, or with tls and without database.username.
     secretName: ""
   zones:
     # Whether a pod's zone is its rack, unless config.rack is set. The endpoint prefers replicas in its rack.

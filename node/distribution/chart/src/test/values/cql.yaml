@@ -1,6 +1,6 @@
 cql:
   enabled: true
-  tls: {secretName: certificates}
+  tls: {secretName: drivers}
 drainSeconds: 45
 config:
   cql: {share: "off", tables: [chat.messages, chat.users]}

@@ -37,6 +37,13 @@
   {{- if eq ((.Values.cql.tls).secretName | default "") (include "weir.tlsSecret" .) }}
     {{- fail "cql.tls.secretName names the nodes' Secret: give drivers an authority of their own" }}
   {{- end }}
+  {{- if and (include "weir.hasCql" .) (not (.Values.cql.tls).secretName) }}
+    {{- if and .Values.database.tls.clientCertificate (or .Values.cql.plaintext (not .Values.insecure)) }}
+      {{- fail "with database.tls.clientCertificate, drivers need a certificate too: serve them with TLS, and name their own authority in cql.tls.secretName" }}
+    {{- else if not (or .Values.database.username .Values.insecure .Values.cql.plaintext $secretFile) }}
+      {{- fail "without database.username, drivers need a certificate: name their own authority in cql.tls.secretName" }}
+    {{- end }}
+  {{- end }}
   {{- /* A release that runs stays upgradable. NOTES.txt warns it. */}}
   {{- with include "weir.memoryShortage" . }}
     {{- if $.Release.IsInstall }}

@@ -396,6 +396,8 @@ class GuardedPortsIT {
             "server.tls.certificate=" + own.certificate(),
             "server.tls.key=" + own.key(),
             "server.tls.authorities=" + authority.certificate(),
+            "cql.tls.authorities="
+                + new TestCertificateAuthority(directory, "drivers").certificate(),
             "auth.revoked=" + revoked),
         loaded(trusting.withCertificate(own.certificate(), own.key())),
         loaded(trusting),

@@ -60,6 +60,8 @@ final class FakeKubelet {
         Map.of(
             "certificates",
             tls,
+            "drivers",
+            Map.of("ca.crt", new TestCertificateAuthority(directory, "drivers").certificate()),
             "messages-tls",
             tls,
             "weir-eu-tls",

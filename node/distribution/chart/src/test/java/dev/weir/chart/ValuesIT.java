@@ -139,7 +139,9 @@ class ValuesIT {
   @Test
   void cqlEndpoint_getsItsOwnCertificate() throws IOException {
     Release release =
-        minimalWith("{proxy: true, cql: {tls: {certificateSecretName: certificates}}}");
+        minimalWith(
+            "{proxy: true, cql: {tls: {certificateSecretName: certificates, secretName:"
+                + " drivers}}}");
 
     assertThat(release.get(ConfigMap.class).getData().get("node.yaml"))
         .contains("cql-certificate/tls.crt", "cql-certificate/tls.key");
@@ -153,7 +155,10 @@ class ValuesIT {
     assertThat(config.rack()).hasValue(FakeKubelet.ZONE);
     assertThat(config.security().endpoint().tls().orElseThrow().authorities().orElseThrow())
         .endsWithRaw(Path.of("cql-tls/ca.crt"));
-    assertThat(kubelet.load(minimalWith("{cql: {enabled: true}, config: {rack: r}}")).rack())
+    assertThat(
+            kubelet
+                .load(minimalWith("{cql: {enabled: true, plaintext: true}, config: {rack: r}}"))
+                .rack())
         .hasValue("r");
   }
 
@@ -161,7 +166,8 @@ class ValuesIT {
   @CsvSource({"a, rack 1", "b, b", "'', ''"})
   void zoneOfTheInitContainer_becomesTheRack(String zone, String rack) throws IOException {
     Release release =
-        minimalWith("cql: {enabled: true, zones: {lookupImage: kubectl, racks: {a: rack 1}}}");
+        minimalWith(
+            "cql: {enabled: true, plaintext: true, zones: {lookupImage: k, racks: {a: rack 1}}}");
     String script =
         release
             .container()
@@ -279,6 +285,8 @@ class ValuesIT {
           database: {username: weir}                        | database.password.secretName
           database: {tls: {clientCertificate: true}}        | needs database.tls.secretName
           cql: {tls: {secretName: weir-eu-tls}}             | an authority of their own
+          cql: {enabled: true}                              | without database.username
+          {proxy: true, database: {tls: {secretName: a, clientCertificate: true}}} | a certificate too
           cql: {zones: {racks: {a: $b}}}                    | racks
           {proxy: true, secretFile: {secretName: a}}        | does not cover the CQL endpoint
           {secretFile: {secretName: a}, insecure: true}     | insecure turns tls and auth off

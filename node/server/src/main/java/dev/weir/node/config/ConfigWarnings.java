@@ -79,14 +79,6 @@ public final class ConfigWarnings {
     }
     if (config.cql().isPresent()) {
       CqlConfig cql = config.cql().get();
-      if (demandsUncheckableCertificates(config)) {
-        lines.add(
-            "database.tls.certificate: drivers need a client certificate too, so all are refused;"
-                + " set cql.tls.certificate and cql.tls.authorities");
-      }
-      nodeRightsOfDrivers(config)
-          .ifPresent(reason ->
-              lines.add("cql.tls.authorities: %s; name a separate authority".formatted(reason)));
       // This is valid for a sidecar, whose drivers run on the same host.
       if (NetworkConfigCheck.isHiddenFromMembers(
           cql.advertise().orElse(cql.listen()), config.cluster())) {
@@ -102,37 +94,6 @@ public final class ConfigWarnings {
       }
     }
     return List.copyOf(lines);
-  }
-
-  /** Returns why drivers need certificates, if those can only come from the nodes' authority. */
-  public static Optional<String> nodeRightsOfDrivers(NodeConfig config) {
-    boolean needCertificates =
-        showsCertificate(config) || config.store().connection().login().isEmpty();
-    return config
-        .security()
-        .endpoint()
-        .tls()
-        .filter(drivers ->
-            config.cql().isPresent() && needCertificates && drivers.usesNodeAuthorities())
-        .map(_ ->
-            "CQL drivers need a certificate of server.tls.authorities, which has all permissions on"
-                + " every port");
-  }
-
-  private static boolean showsCertificate(NodeConfig config) {
-    return config
-        .store()
-        .connection()
-        .tls()
-        .flatMap(database -> database.tls().expiry())
-        .isPresent();
-  }
-
-  private static boolean demandsUncheckableCertificates(NodeConfig config) {
-    EndpointSecurity endpoint = config.security().endpoint();
-    return showsCertificate(config)
-        && (config.isProtected() || endpoint.isExplicit())
-        && endpoint.tls().filter(drivers -> drivers.tls().hasAuthorities()).isEmpty();
   }
 
   private static Stream<String> ofFiles(NodeConfig config, Instant now) {

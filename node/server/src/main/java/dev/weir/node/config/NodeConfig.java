@@ -273,6 +273,7 @@ public record NodeConfig(
           "auto or region needs regions.peers and bridge.members: set both, or use safe");
     }
     new NetworkConfigCheck(settings, this).run();
+    new EndpointConfigCheck(settings, this).run();
     settings.check();
   }
 

@@ -3,13 +3,11 @@ package dev.weir.node.wiring;
 import dev.weir.client.Ground;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.AdminServer;
-import dev.weir.node.config.ConfigWarnings;
 import dev.weir.node.config.NodeConfig;
 import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.failover.BreakerState;
 import dev.weir.node.failover.RegionStatus;
 import dev.weir.node.failover.bridge.RegionBridge;
-import dev.weir.node.foundation.auth.DriverTls;
 import dev.weir.node.operations.DatabaseNodes;
 import dev.weir.node.operations.NodeStatusSampler;
 import dev.weir.node.operations.advice.Advice;
@@ -49,7 +47,6 @@ public final class NodeAdvice {
   private final NodeConfig config;
   private final NodeCore core;
   private final Ground ground;
-  private final Optional<String> nodeRightsByConfig;
   private final NodeFindings findings;
   private final Advisor advisor = new Advisor();
 
@@ -64,7 +61,6 @@ public final class NodeAdvice {
     this.config = config;
     this.core = core;
     this.ground = ground;
-    this.nodeRightsByConfig = ConfigWarnings.nodeRightsOfDrivers(config);
     long hotReads = config.hot().readsPerSecond() / SPREAD_MARGIN;
     var cursors = new CursorCounter(ground.wall());
     var routing =
@@ -166,17 +162,9 @@ public final class NodeAdvice {
   }
 
   private Stream<Advice> certificates() {
-    Optional<String> nodeRights =
-        core.security()
-            .endpoint()
-            .tls()
-            .flatMap(DriverTls::nodeRights)
-            .or(() -> nodeRightsByConfig);
-    return Stream.of(
-            HealthFindings.certificates(
-                reporter(), core.certificates().expiries(), ground.wall().instant()),
-            nodeRights.map(evidence -> HealthFindings.driversWithNodeRights(reporter(), evidence)))
-        .flatMap(Optional::stream);
+    return HealthFindings.certificates(
+        reporter(), core.certificates().expiries(), ground.wall().instant())
+        .stream();
   }
 
   /** Returns this node's own findings. One thread calls this for each sample. */

@@ -21,6 +21,7 @@ class NetworkConfigCheckTest {
   @BeforeAll
   static void create() {
     SecretFile.create(directory.resolve("secret"));
+    SecretFile.create(directory.resolve("drivers"));
   }
 
   private static NodeConfig read(String settings) {
@@ -33,11 +34,19 @@ class NetworkConfigCheckTest {
                 "CERTIFIED",
                 "cql.listen=127.0.0.1:9142 server.tls.certificate=PEM server.tls.key=PEM"
                     + " server.tls.authorities=PEM")
+            .replace(
+                "LENDING",
+                "database.tls.authorities=PEM database.tls.certificate=PEM database.tls.key=PEM")
+            .replace("LOGIN", "database.username=weir database.password-file=PEM")
             .replace("SECRET", "secret-file=PEM")
             .replace("HOST", "192.0.2.1");
     for (String setting : expanded.split(" ", -1)) {
       String[] parts = setting.split("=", 2);
-      flags.put(parts[0], parts[1].replace("PEM", directory.resolve("secret").toString()));
+      flags.put(
+          parts[0],
+          parts[1]
+              .replace("PEM", directory.resolve("secret").toString())
+              .replace("DRIVERS", directory.resolve("drivers").toString()));
     }
     return NodeConfig.read(Optional.empty(), Map.of(), flags);
   }
@@ -52,6 +61,11 @@ class NetworkConfigCheckTest {
     "secret-file=absent, secret-file, cannot be read",
     "TIER cluster.listen=127.0.0.1:7500, cluster.listen, set host",
     "TIER secret-file= insecure=true cql.listen=HOST:9142 cql.plaintext=true, secret-file, peers",
+    "CERTIFIED, cql.tls.authorities, without a database login",
+    "CERTIFIED cql.tls.certificate=PEM cql.tls.key=PEM, cql.tls.authorities, drivers need",
+    "CERTIFIED LOGIN LENDING, cql.tls.authorities, with database.tls.certificate",
+    "cql.listen=127.0.0.1:9142 SECRET LENDING, cql.tls.authorities, set cql.tls.certificate",
+    "CERTIFIED LOGIN cql.tls.authorities=PEM, cql.tls.authorities, a separate root",
   })
   void mistake_isOneProblemWithAdvice(String settings, String key, String advice) {
     assertThatThrownBy(() -> read(settings))
@@ -71,12 +85,10 @@ class NetworkConfigCheckTest {
     "cql.listen=HOST:9142 cql.tls.certificate=PEM cql.tls.key=PEM, ''",
     "SECRET cql.listen=127.0.0.1:9142, ''",
     "TIER listen=127.0.0.1:7400, listen admin.listen",
-    "cql.listen=127.0.0.1:9142 SECRET database.tls.authorities=PEM database.tls.certificate=PEM"
-        + " database.tls.key=PEM, database.tls.certificate",
     "TIER cql.listen=127.0.0.1:9142, admin.listen cql.listen",
-    "CERTIFIED, cql.tls.authorities",
-    "CERTIFIED cql.tls.authorities=PEM, ''",
-    "CERTIFIED database.username=weir database.password-file=PEM, ''",
+    "CERTIFIED cql.tls.authorities=DRIVERS, ''",
+    "CERTIFIED LENDING cql.tls.authorities=DRIVERS, ''",
+    "CERTIFIED LOGIN, ''",
   })
   void validPorts_mayHaveWarnings(String settings, String keys) {
     List<String> warned =

@@ -50,12 +50,16 @@ class CqlSecurityIT {
   @TempDir private static Path directory;
   private static TestCertificateAuthority authority;
   private static TestCertificateAuthority.Leaf leaf;
+  private static TestCertificateAuthority drivers;
+  private static TestCertificateAuthority.Leaf ofDriver;
   private static EmbeddedCassandra database;
 
   @BeforeAll
   static void start() throws Exception {
     authority = new TestCertificateAuthority(directory, "ca");
     leaf = authority.issue("node", true);
+    drivers = new TestCertificateAuthority(directory, "drivers");
+    ofDriver = drivers.issue("driver", true);
     Path keys =
         Files.writeString(
             directory.resolve("database.pem"),
@@ -244,6 +248,8 @@ class CqlSecurityIT {
         leaf.certificate().toString(),
         "server.tls.key",
         leaf.key().toString(),
+        "cql.tls.authorities",
+        drivers.certificate().toString(),
         "server.tls.authorities",
         authority.certificate().toString());
   }
@@ -258,7 +264,9 @@ class CqlSecurityIT {
   private static RawDriver open(TestEndpoint weir, boolean showsCertificate) throws IOException {
     Tls trusting = Tls.trusting(authority.certificate());
     Tls tls =
-        showsCertificate ? trusting.withCertificate(leaf.certificate(), leaf.key()) : trusting;
+        showsCertificate
+            ? trusting.withCertificate(ofDriver.certificate(), ofDriver.key())
+            : trusting;
     tls.refresh();
     return weir.open(tls.context().getSocketFactory());
   }

@@ -12,6 +12,7 @@ import dev.weir.node.foundation.auth.SecretFile;
 import dev.weir.node.foundation.auth.TestCertificateAuthority;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SNIHostName;
@@ -71,6 +72,24 @@ class EndpointSecurityIT {
       assertThatThrownBy(() -> greet(weir, Tls.ofSecret(secret), TLS_12, AS_PEER))
           .isInstanceOf(SSLException.class);
       assertThatThrownBy(weir::connect).isInstanceOf(IOException.class);
+    }
+  }
+
+  /** The node's own login lets it start, although this database asks for none. */
+  @Test
+  void nodesCertificate_isNoDriversIdentity() throws IOException {
+    var own = authority.issue("node", true);
+    var settings = new HashMap<>(TestEndpoint.secured(authority, authority));
+    settings.remove("cql.tls.authorities");
+    settings.put("database.username", "weir");
+    settings.put("database.password-file", secret.toString());
+    Tls driver =
+        Tls.trusting(authority.certificate()).withCertificate(own.certificate(), own.key());
+    try (var weir = new TestEndpoint(settings)) {
+      assertThat(greet(weir, driver, TLS_13, new Startup())).isEqualTo(Opcode.ERROR);
+      // A new context, because a resumed session keeps its server name.
+      Tls peer = driver.withCertificate(own.certificate(), own.key());
+      assertThat(greet(weir, peer, TLS_13, AS_PEER)).isEqualTo(Opcode.READY);
     }
   }
 

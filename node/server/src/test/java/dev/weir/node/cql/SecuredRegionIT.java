@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
-/** Two whole nodes. The first has a rack and an authority for drivers; the second has neither. */
+/** Two whole nodes. Only the first has a rack. */
 @Tag("drivers")
 @Isolated("It counts lines of the log, which the nodes of other classes write too.")
 class SecuredRegionIT {
@@ -73,8 +73,7 @@ class SecuredRegionIT {
     ofNode = nodes.issue("node", true);
     Files.setPosixFilePermissions(ofNode.key(), PosixFilePermissions.fromString("rw-r--r--"));
     revoked = Files.createFile(directory.resolve("revoked"));
-    first =
-        node(0, Map.of("rack", "attic", "cql.tls.authorities", drivers.certificate().toString()));
+    first = node(0, Map.of("rack", "attic"));
     second = node(1, Map.of());
   }
 
@@ -93,6 +92,7 @@ class SecuredRegionIT {
     flags.put("server.tls.certificate", ofNode.certificate().toString());
     flags.put("server.tls.key", ofNode.key().toString());
     flags.put("server.tls.authorities", nodes.certificate().toString());
+    flags.put("cql.tls.authorities", drivers.certificate().toString());
     flags.put("auth.revoked", revoked.toString());
     return Node.start(NodeConfig.read(Optional.empty(), Map.of(), flags));
   }
@@ -110,7 +110,7 @@ class SecuredRegionIT {
     String peers = "SELECT rack FROM system.peers";
     String ofDatabase = cell(TestEndpoint.direct(local));
     try (RawDriver one = open(first, drivers.issue("racks", true));
-        RawDriver other = open(second, ofNode)) {
+        RawDriver other = open(second, drivers.issue("peers", true))) {
       for (RawDriver driver : List.of(one, other)) {
         driver.call(new Startup());
         eventually(() -> !RawDriver.rows(driver.query(peers)).isEmpty());
@@ -139,19 +139,12 @@ class SecuredRegionIT {
   }
 
   @Test
-  void nodesAuthority_admitsDrivers_withOneWarning() throws IOException {
-    assertThat(List.of(admits(second, ofNode), admits(second, ofNode))).containsOnly(true);
-    assertThat(logged("set cql.tls.authorities")).isOne();
-  }
-
-  @Test
-  void startAndAdvice_nameDriversRights_readableKeys_andExpiries() {
-    assertThat(logged("CQL drivers need a certificate of server.tls.authorities")).isOne();
+  void startAndAdvice_nameReadableKeys_andExpiries() {
     assertThat(logged(ofNode.key() + " is readable by every user")).isEqualTo(2);
     eventually(() ->
         admin(second, ofNode, "/advice")
             .body()
-            .matches("(?s).*certificate-expiry.*server.tls.certificate.*driver-has-node-rights.*"));
+            .matches("(?s).*certificate-expiry.*server.tls.certificate.*"));
   }
 
   @Test
@@ -167,12 +160,18 @@ class SecuredRegionIT {
   }
 
   @Test
-  void addedAuthority_isLoaded_andTheNodesOwnIsReported() throws IOException {
-    assertThat(admits(first, ofNode)).isFalse();
+  void addedAuthorities_areLoaded_butTheNodesOwnAdmitsNoDriver() throws IOException {
+    var added = new TestCertificateAuthority(directory, "added");
+    Leaf ofAdded = added.issue("newcomer", true);
     Files.writeString(
-        drivers.certificate(), Files.readString(nodes.certificate()), StandardOpenOption.APPEND);
+        drivers.certificate(),
+        Files.readString(nodes.certificate()) + Files.readString(added.certificate()),
+        StandardOpenOption.APPEND);
+    eventually(() -> admits(first, ofAdded));
 
-    eventually(() -> admits(first, ofNode) && logged("also trusts 'CN=nodes'") > 0);
+    try (RawDriver driver = open(first, ofNode)) {
+      assertThat(RawDriver.text(driver.call(new Startup()))).contains("a node's rights");
+    }
   }
 
   @Test

@@ -28,7 +28,7 @@ public final class CertificateReloader {
   /** Reloads the server's TLS and authentication files until {@code thread} is shut down. */
   public static void start(ServerSecurity serverSecurity, ScheduledExecutorService thread) {
     serverSecurity.tls().ifPresent(tls -> start(tls, thread));
-    serverSecurity.endpoint().tls().ifPresent(drivers -> start(drivers::refresh, thread));
+    serverSecurity.endpoint().tls().ifPresent(drivers -> start(drivers.tls(), thread));
     // A separate task, so that revocations apply while a certificate is broken.
     start(
         () -> {

@@ -1,6 +1,5 @@
 package dev.weir.node.foundation.auth;
 
-import dev.weir.client.tls.Tls;
 import dev.weir.node.foundation.config.Settings;
 import java.util.Optional;
 
@@ -9,10 +8,12 @@ import java.util.Optional;
  * port.
  *
  * @param tls empty if drivers connect in plaintext
+ * @param demandsIdentity whether a driver needs a client certificate if the database asks for no
+ *     login
  */
-public record EndpointSecurity(Mode mode, Optional<DriverTls> tls) {
+public record EndpointSecurity(Mode mode, Optional<DriverTls> tls, boolean demandsIdentity) {
 
-  static final EndpointSecurity NONE = new EndpointSecurity(Mode.NONE, Optional.empty());
+  static final EndpointSecurity NONE = new EndpointSecurity(Mode.NONE, Optional.empty(), false);
 
   /** The setting that decides about the drivers' TLS. */
   public enum Mode {
@@ -26,24 +27,28 @@ public record EndpointSecurity(Mode mode, Optional<DriverTls> tls) {
     OWN_CERTIFICATE
   }
 
-  static EndpointSecurity read(Settings settings, Optional<Tls> ofNode) {
+  static EndpointSecurity read(Settings settings) {
     settings.bothOrNeither(SecurityConfig.ENDPOINT_CERTIFICATE, SecurityConfig.ENDPOINT_KEY);
     boolean hasCertificate = settings.get(SecurityConfig.ENDPOINT_CERTIFICATE).isPresent();
     boolean hasAuthorities = settings.get(SecurityConfig.DRIVER_AUTHORITIES).isPresent();
-    Optional<DriverTls> tls = DriverTls.read(settings, ofNode);
+    Optional<DriverTls> tls = DriverTls.read(settings);
     if (settings.get(SecurityConfig.PLAINTEXT)) {
       if (hasCertificate || hasAuthorities) {
         settings.reject(SecurityConfig.PLAINTEXT, "set either cql.plaintext or cql.tls");
       }
-      return new EndpointSecurity(Mode.PLAINTEXT, Optional.empty());
+      return new EndpointSecurity(Mode.PLAINTEXT, Optional.empty(), false);
     }
     if (hasAuthorities && !hasCertificate && settings.get(SecurityConfig.SECRET).isPresent()) {
       settings.reject(
           SecurityConfig.DRIVER_AUTHORITIES, "also set cql.tls.certificate and cql.tls.key");
     }
-    return tls.isEmpty()
-        ? NONE
-        : new EndpointSecurity(hasCertificate ? Mode.OWN_CERTIFICATE : Mode.NODE_CERTIFICATE, tls);
+    if (tls.isEmpty()) {
+      return NONE;
+    }
+    return new EndpointSecurity(
+        hasCertificate ? Mode.OWN_CERTIFICATE : Mode.NODE_CERTIFICATE,
+        tls,
+        !hasCertificate || hasAuthorities || settings.get(SecurityConfig.AUTHORITIES).isPresent());
   }
 
   /** Whether the endpoint has a setting of its own, which lets it listen beyond loopback. */
@@ -51,9 +56,8 @@ public record EndpointSecurity(Mode mode, Optional<DriverTls> tls) {
     return mode == Mode.PLAINTEXT || mode == Mode.OWN_CERTIFICATE;
   }
 
-  /** Whether a driver needs a client certificate if the database asks for no login. */
-  public boolean demandsIdentity() {
-    return mode == Mode.NODE_CERTIFICATE
-        || tls.filter(drivers -> drivers.tls().hasAuthorities()).isPresent();
+  /** Whether the endpoint has an authority for the drivers' certificates. */
+  public boolean checksCertificates() {
+    return tls.flatMap(DriverTls::authorities).isPresent();
   }
 }

@@ -48,11 +48,12 @@ public record SecurityConfig(
           .help(
               "A PEM file with the authorities of all nodes' certificates. Any certificate"
                   + " that they sign has all permissions. Reloaded on change.");
-  static final ConfigKey<Optional<Path>> DRIVER_AUTHORITIES =
+  public static final ConfigKey<Optional<Path>> DRIVER_AUTHORITIES =
       KEYS.path("cql.tls.authorities")
           .help(
               "A PEM file with the authorities of CQL drivers' certificates, which no other port"
-                  + " accepts. If empty, server.tls.authorities. Reloaded on change.");
+                  + " accepts. They must differ from server.tls.authorities. If empty, the"
+                  + " endpoint asks drivers for no certificate. Reloaded on change.");
 
   public static final ConfigKey<Optional<Path>> ENDPOINT_CERTIFICATE =
       KEYS.path("cql.tls.certificate")
@@ -100,7 +101,7 @@ public record SecurityConfig(
         tls,
         tls.filter(_ -> authenticates).map(_ -> AccessConfig.read(settings, revoked)),
         revoked,
-        EndpointSecurity.read(settings, tls));
+        EndpointSecurity.read(settings));
   }
 
   private static Tls readSecret(Settings settings, Path file, RevocationList revoked) {
@@ -148,7 +149,6 @@ public record SecurityConfig(
 
   /** Loads the keys. Blocks while it reads the files. */
   public ServerSecurity load(InstantSource wall) {
-    endpoint.tls().ifPresent(DriverTls::checkOverlap);
     return new ServerSecurity(
         tls,
         access.map(some -> ClientAuthenticator.of(some, wall)).orElseGet(ClientAuthenticator::open),

@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * identity.
  *
  * <p>Only a node's certificate may mark a connection as one that forwards requests. A peer asks for
- * the nodes' authorities by a TLS server name, because the drivers may have their own.
+ * the nodes' authorities by a TLS server name, because the drivers have their own. The endpoint
+ * refuses a driver's certificate that the nodes trust too, because it would open the other ports.
  *
  * <p>A node checks none of this if it has neither authentication nor an explicit setting for the
  * endpoint.
@@ -45,6 +46,11 @@ public final class DriverAccess {
   private static final String PEER_NAME = "hop.weir.invalid";
   private static final AttributeKey<Boolean> DRIVER_AUTHORITIES =
       AttributeKey.valueOf(DriverAccess.class, "driverAuthorities");
+
+  /** A driver's certificate, as the nodes' authorities judge it. */
+  private static final AttributeKey<TlsPeer> AS_NODE =
+      AttributeKey.valueOf(DriverAccess.class, "asNode");
+
   private static final int MAX_HELLO_BYTES = 64 * 1024;
 
   /** The first byte of a TLS connection. CQL starts with its version, which is never 22. */
@@ -97,27 +103,42 @@ public final class DriverAccess {
     if (certificate.isPresent()) {
       try {
         security.authenticator().authenticate(Payload.EMPTY, certificate);
-        if (trustsNodes && !session.isPeer()) {
-          security
-              .endpoint()
-              .tls()
-              .ifPresent(tls -> tls.onNodeCertificate(certificate.orElseThrow()));
-        }
-        return peer.flatMap(TlsPeer::distrust);
+        return peer.flatMap(TlsPeer::distrust)
+            .or(() -> trustsNodes ? Optional.empty() : nodeRights(channel));
       } catch (WeirException e) {
         return Optional.of(String.valueOf(e.getMessage()));
       }
     }
+    String advice =
+        security.endpoint().checksCertificates()
+            ? ""
+            : "; the node needs cql.tls.authorities to check one";
     if (database.showsCertificate()) {
       return Optional.of(
-          "a client certificate is required, because database.tls.certificate is set"
-              + (security.endpoint().demandsIdentity()
-                  ? ""
-                  : "; the node needs cql.tls.certificate and cql.tls.authorities to check one"));
+          "a client certificate is required, because database.tls.certificate is set" + advice);
     }
     return session.hasLogin() || !security.endpoint().demandsIdentity()
         ? Optional.empty()
-        : Optional.of("a client certificate is required, because the database asks for no login");
+        : Optional.of(
+            "a client certificate is required, because the database asks for no login" + advice);
+  }
+
+  /**
+   * The start compares the two sets of authorities. But a reload can change either, and a driver's
+   * chain can lead to the nodes' root through certificates that neither file holds.
+   */
+  private Optional<String> nodeRights(Channel channel) {
+    SslHandler encryption = channel.pipeline().get(SslHandler.class);
+    if (encryption != null && !channel.hasAttr(AS_NODE)) {
+      security
+          .tls()
+          .filter(Tls::hasAuthorities)
+          .flatMap(ofNode -> ofNode.peerOf(encryption.engine().getSession(), false))
+          .ifPresent(asNode -> channel.attr(AS_NODE).set(asNode));
+    }
+    return channel.hasAttr(AS_NODE) && channel.attr(AS_NODE).get().distrust().isEmpty()
+        ? Optional.of("the certificate has a node's rights; give drivers a separate root")
+        : Optional.empty();
   }
 
   /** Makes a connection's TLS handler from an engine of {@code tls}. */
@@ -182,7 +203,7 @@ public final class DriverAccess {
     @Override
     protected Future<SslHandler> lookup(ChannelHandlerContext context, @Nullable String name) {
       Optional<Tls> ofNode = security.tls().filter(_ -> PEER_NAME.equals(name));
-      if (ofNode.isEmpty() && drivers.authorities().isPresent()) {
+      if (ofNode.isEmpty()) {
         context.channel().attr(DRIVER_AUTHORITIES).set(true);
       }
       return context

@@ -186,14 +186,4 @@ public final class HealthFindings {
         "%s serves %s.".formatted(remote, served),
         reporter.command("weir region status"));
   }
-
-  /** The finding of a node whose drivers have or need certificates that the nodes trust. */
-  public static Advice driversWithNodeRights(Reporter reporter, String evidence) {
-    return Rule.DRIVER_HAS_NODE_RIGHTS.advice(
-        reporter.node().name(),
-        "A CQL driver's certificate can join the cluster and change rules. Give drivers an"
-            + " authority of their own, in cql.tls.authorities.",
-        "%s reports: %s.".formatted(reporter.node(), evidence),
-        reporter.command("weir cql report"));
-  }
 }
