@@ -19,3 +19,5 @@ database:
   contact-points: [10.0.1.1, 10.0.1.2]
   username: weir
   password-file: password
+  # The authority of the database's certificates. In a private network, `plaintext: true` can replace it.
+  tls: {authorities: database-ca.pem}

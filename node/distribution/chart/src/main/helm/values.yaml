@@ -51,6 +51,8 @@ database:
     secretName: ""
     # Whether the nodes present that Secret's tls.crt and tls.key.
     clientCertificate: false
+  # Lets an endpoint whose drivers use TLS reach the database without it, for a private network or a mesh.
+  plaintext: false
 
 tls:
   # A Secret with tls.crt, tls.key and ca.crt. If empty, NAME-tls.

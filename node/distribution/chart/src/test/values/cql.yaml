@@ -6,3 +6,4 @@ config:
   cql: {share: "off", tables: [chat.messages, chat.users]}
 database:
   contactPoints: [scylla:9042]
+  plaintext: true

@@ -15,6 +15,9 @@
     {{- if and .tls.clientCertificate (not .tls.secretName) }}
       {{- fail "database.tls.clientCertificate needs database.tls.secretName" }}
     {{- end }}
+    {{- if and .plaintext .tls.secretName }}
+      {{- fail "database.plaintext turns database.tls off: remove one" }}
+    {{- end }}
   {{- end }}
   {{- if and .Values.auth.revocations (not .Values.auth.secretName) }}
     {{- fail "auth.revocations needs auth.secretName" }}
@@ -43,6 +46,9 @@
     {{- else if not (or .Values.database.username .Values.insecure .Values.cql.plaintext $secretFile) }}
       {{- fail "without database.username, drivers need a certificate: name their own authority in cql.tls.secretName" }}
     {{- end }}
+  {{- end }}
+  {{- if and (include "weir.hasCql" .) (not (or .Values.insecure .Values.cql.plaintext .Values.database.tls.secretName .Values.database.plaintext)) }}
+    {{- fail "drivers use TLS, but their passwords and rows would reach the database unencrypted: set database.tls.secretName, or database.plaintext in a private network" }}
   {{- end }}
   {{- /* A release that runs stays upgradable. NOTES.txt warns it. */}}
   {{- with include "weir.memoryShortage" . }}

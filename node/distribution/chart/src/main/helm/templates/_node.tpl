@@ -98,6 +98,9 @@ database:
   username: {{ .username | quote }}
   password-file: /etc/weir/database/{{ .password.key }}
   {{- end }}
+  {{- if .plaintext }}
+  plaintext: true
+  {{- end }}
   {{- if .tls.secretName }}
   tls:
     authorities: /etc/weir/database-tls/ca.crt

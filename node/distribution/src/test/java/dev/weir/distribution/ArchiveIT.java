@@ -64,6 +64,7 @@ class ArchiveIT {
         .with("-keyout", "cql.key", "-out", "cql.pem")
         .run();
     Files.writeString(directory.resolve("password"), "secret");
+    Files.copy(directory.resolve("cql.pem"), directory.resolve("database-ca.pem"));
     String tls = Files.readString(home.resolve("share/proxy.yaml")).replace("10.0.", "127.0.");
 
     for (String yaml :

@@ -87,7 +87,11 @@ class ConfigKeysTest {
           new Seal(
               "2027-01-04, batches",
               162,
-              "a94abd10832c9e4e9838900eea84bb4b17180c28f6a949fa504bc158aa4e10b4"));
+              "a94abd10832c9e4e9838900eea84bb4b17180c28f6a949fa504bc158aa4e10b4"),
+          new Seal(
+              "2027-01-05, plaintext database",
+              165,
+              "7cf39fe8b7295b9a416a8a3293259d3a4748acb879098fbd875fcd646184d947"));
 
   /** Such as {@code text, json}, or {@code true or false}. */
   private static final Pattern CHOICE = Pattern.compile("[a-z-]+((, | or )[a-z-]+)+");

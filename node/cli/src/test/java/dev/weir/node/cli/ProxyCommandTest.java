@@ -3,6 +3,10 @@ package dev.weir.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.node.cli.command.ExitStatus;
+import dev.weir.node.foundation.auth.TestCertificateAuthority;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -23,5 +27,23 @@ class ProxyCommandTest {
 
     assertThat(weir.run(("proxy " + arguments).split(" "))).isEqualTo(ExitStatus.USAGE);
     assertThat(weir.err()).containsOnlyOnce(words);
+  }
+
+  @Test
+  void driversTls_doesNotEndAtTheProxy(@TempDir Path directory) {
+    var own = new TestCertificateAuthority(directory, "ca").issue("proxy", true);
+    CommandFixture weir = new CommandFixture();
+
+    int status =
+        weir.run(
+            "proxy",
+            "192.0.2.1",
+            // A second mistake keeps the proxy from connecting, whatever the first one does.
+            "--set=drain.timeout=never",
+            "--set=cql.tls.certificate=" + own.certificate(),
+            "--set=cql.tls.key=" + own.key());
+
+    assertThat(status).isEqualTo(ExitStatus.USAGE);
+    assertThat(weir.err()).contains("with --tls-ca", "add --set database.plaintext=true");
   }
 }

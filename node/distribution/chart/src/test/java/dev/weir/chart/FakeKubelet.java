@@ -62,6 +62,8 @@ final class FakeKubelet {
             tls,
             "drivers",
             Map.of("ca.crt", new TestCertificateAuthority(directory, "drivers").certificate()),
+            "scylla-ca",
+            tls,
             "messages-tls",
             tls,
             "weir-eu-tls",

@@ -46,7 +46,7 @@ class ValuesIT {
           | (server|cluster).tls.* | cql.tls.(authorities|certificate|key) | auth.(keys|revoked)
           | cluster.(discovery|members|directory|dns-name) | bridge.members | regions.peers
           | database.(contact-points|local-datacenter|keyspace|create-replication)
-          | database.(username|password-file|tls.(authorities|certificate|key))
+          | database.(username|password-file|plaintext|tls.(authorities|certificate|key))
           """,
           Pattern.COMMENTS);
 
@@ -140,8 +140,11 @@ class ValuesIT {
   void cqlEndpoint_getsItsOwnCertificate() throws IOException {
     Release release =
         minimalWith(
-            "{proxy: true, cql: {tls: {certificateSecretName: certificates, secretName:"
-                + " drivers}}}");
+            """
+            proxy: true
+            cql: {tls: {certificateSecretName: certificates, secretName: drivers}}
+            database: {tls: {secretName: certificates}}
+            """);
 
     assertThat(release.get(ConfigMap.class).getData().get("node.yaml"))
         .contains("cql-certificate/tls.crt", "cql-certificate/tls.key");
@@ -287,6 +290,8 @@ class ValuesIT {
           cql: {tls: {secretName: weir-eu-tls}}             | an authority of their own
           cql: {enabled: true}                              | without database.username
           {proxy: true, database: {tls: {secretName: a, clientCertificate: true}}} | a certificate too
+          cql: {enabled: true, tls: {secretName: a}}        | or database.plaintext
+          database: {plaintext: true, tls: {secretName: a}} | turns database.tls off
           cql: {zones: {racks: {a: $b}}}                    | racks
           {proxy: true, secretFile: {secretName: a}}        | does not cover the CQL endpoint
           {secretFile: {secretName: a}, insecure: true}     | insecure turns tls and auth off

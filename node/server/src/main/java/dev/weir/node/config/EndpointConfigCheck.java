@@ -7,6 +7,7 @@ import dev.weir.node.foundation.auth.SecurityConfig;
 import dev.weir.node.foundation.config.ConfigKey;
 import dev.weir.node.foundation.config.Settings;
 import dev.weir.node.store.driver.DatabaseTls;
+import dev.weir.node.store.driver.StoreConnection;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
@@ -16,11 +17,23 @@ import java.util.Optional;
 /** Checks that a CQL endpoint's security fits the node's and the database's. */
 record EndpointConfigCheck(Settings settings, NodeConfig config) {
 
-  /** Records problems in the settings. Blocks while it reads files. */
+  /** Records problems in the settings. Blocks while it reads files and resolves host names. */
   void run() {
     if (config.cql().isPresent()) {
       requireDriverAuthority();
       requireSeparateAuthorities();
+      requireEncryptedDatabase();
+    }
+  }
+
+  private void requireEncryptedDatabase() {
+    if (config.needsLoopbackDatabase()
+        && !config.store().connection().contactPoints().stream()
+            .allMatch(NetworkConfigCheck::isLoopback)) {
+      settings.reject(
+          StoreConnection.CONTACT_POINTS,
+          "drivers use TLS, but their passwords and rows would reach this database unencrypted: "
+              + NodeConfig.DATABASE_TLS_ADVICE);
     }
   }
 

@@ -48,6 +48,7 @@ import java.util.function.Supplier;
  * @param isProxy whether the node is only a CQL endpoint, without the message store
  * @param workerRegion the region's number in message ids
  * @param regions the remote regions, in failover order
+ * @param plaintextDatabase whether the operator has chosen a database without TLS
  * @param securityFiles the files of certificates and secrets, by key, for {@link ConfigWarnings}
  */
 public record NodeConfig(
@@ -76,12 +77,18 @@ public record NodeConfig(
     Duration drainTimeout,
     Duration warmUp,
     boolean insecure,
+    boolean plaintextDatabase,
     SecurityConfig security,
     LogFormat logFormat,
     LogLevel logLevel,
     Duration slowRequest,
     Optional<TracingConfig> tracing,
     Map<String, Path> securityFiles) {
+
+  /** The remedies for a database beyond loopback, if {@link #needsLoopbackDatabase}. */
+  public static final String DATABASE_TLS_ADVICE =
+      "name the database's authority with database.tls.authorities, or in a private network set"
+          + " database.plaintext: true";
 
   private static final int MAX_RACK = 64;
 
@@ -255,6 +262,7 @@ public record NodeConfig(
             settings.get(DRAIN_TIMEOUT),
             settings.get(WARM_UP),
             settings.get(INSECURE),
+            settings.get(DatabaseTls.PLAINTEXT),
             security,
             settings.get(LogSetup.FORMAT),
             settings.get(LogSetup.LEVEL),
@@ -304,6 +312,18 @@ public record NodeConfig(
   /** How long a stop may wait for requests: at the CQL endpoint, then at the client port. */
   public Duration longestDrain() {
     return drainTimeout.multipliedBy(cql.isPresent() ? 2 : 1);
+  }
+
+  /**
+   * Whether the endpoint may use only database nodes on loopback, because it would otherwise pass
+   * on in clear what its drivers have encrypted.
+   */
+  public boolean needsLoopbackDatabase() {
+    return cql.isPresent()
+        && security.endpoint().tls().isPresent()
+        && store.connection().tls().isEmpty()
+        && !plaintextDatabase
+        && !insecure;
   }
 
   /** Whether clients and operators must use TLS. */

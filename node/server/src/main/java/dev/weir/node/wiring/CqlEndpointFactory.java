@@ -163,8 +163,10 @@ public record CqlEndpointFactory(
 
   private Database database(NodeStore store, StoreConnection connection) {
     String datacenter = connection.localDatacenter();
-    Supplier<List<DatabaseNode>> nodes =
+    Supplier<List<DatabaseNode>> all =
         () -> store.topology().map(DatabaseTopology::nodes).orElse(List.of());
+    Supplier<List<DatabaseNode>> nodes =
+        config.needsLoopbackDatabase() ? new LoopbackDatabase(all, datacenter) : all;
     var ring = new DriverRing(() -> store.topology().map(DatabaseTopology::session), datacenter);
     var sources =
         new DriverSources(() -> store.topology().map(DatabaseTopology::session), datacenter);

@@ -66,6 +66,8 @@ class NetworkConfigCheckTest {
     "CERTIFIED LOGIN LENDING, cql.tls.authorities, with database.tls.certificate",
     "cql.listen=127.0.0.1:9142 SECRET LENDING, cql.tls.authorities, set cql.tls.certificate",
     "CERTIFIED LOGIN cql.tls.authorities=PEM, cql.tls.authorities, a separate root",
+    "CERTIFIED LOGIN database.contact-points=HOST, database.contact-points, database.plaintext",
+    "database.plaintext=true database.tls.authorities=PEM, database.plaintext, either",
   })
   void mistake_isOneProblemWithAdvice(String settings, String key, String advice) {
     assertThatThrownBy(() -> read(settings))
@@ -89,6 +91,9 @@ class NetworkConfigCheckTest {
     "CERTIFIED cql.tls.authorities=DRIVERS, ''",
     "CERTIFIED LENDING cql.tls.authorities=DRIVERS, ''",
     "CERTIFIED LOGIN, ''",
+    "CERTIFIED LOGIN database.contact-points=HOST database.plaintext=true, ''",
+    "CERTIFIED LOGIN database.contact-points=HOST database.tls.authorities=PEM, ''",
+    "cql.listen=127.0.0.1:9142 database.contact-points=HOST, ''",
   })
   void validPorts_mayHaveWarnings(String settings, String keys) {
     List<String> warned =

@@ -21,7 +21,8 @@ final class TrialOptions {
   private static final KeyOptions OPTIONS = new KeyOptions(Map.of("cql.share", "--share"));
 
   private static final Pattern SETTABLE =
-      Pattern.compile("(cql|auth|server\\.tls|database\\.tls)\\..+|insecure|admin\\.listen");
+      Pattern.compile(
+          "(cql|auth|server\\.tls|database\\.tls)\\..+|database\\.plaintext|insecure|admin\\.listen");
 
   @Parameters(
       paramLabel = "DATABASE[:PORT]",
@@ -43,8 +44,8 @@ final class TrialOptions {
       names = "--set",
       paramLabel = "KEY=VALUE",
       description =
-          "Set a key of cql, auth, server.tls or database.tls, or admin.listen or insecure."
-              + " Repeatable.")
+          "Set a key of cql, auth, server.tls or database.tls, or database.plaintext,"
+              + " admin.listen or insecure. Repeatable.")
   private Map<String, String> settings = new LinkedHashMap<>();
 
   String database() {

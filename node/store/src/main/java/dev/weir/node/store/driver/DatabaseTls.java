@@ -39,6 +39,12 @@ public record DatabaseTls(Tls tls, boolean verifiesHosts) {
   private static final ConfigKey<Boolean> VERIFY_HOSTS =
       KEYS.flag("database.tls.verify-hosts", true)
           .help("Requires a database node's certificate to match its address.");
+  public static final ConfigKey<Boolean> PLAINTEXT =
+      KEYS.flag("database.plaintext", false)
+          .help(
+              "Lets an endpoint whose drivers use TLS reach a database beyond loopback without it."
+                  + " Passwords and rows then travel unencrypted, so use it only in a private"
+                  + " network or a mesh.");
 
   /** Database releases of 2018 to 2020 support only TLS 1.2. */
   private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
@@ -56,6 +62,9 @@ public record DatabaseTls(Tls tls, boolean verifiesHosts) {
             AUTHORITIES, "a client certificate needs TLS: name the database's authorities");
       }
       return Optional.empty();
+    }
+    if (settings.get(PLAINTEXT)) {
+      settings.reject(PLAINTEXT, "set either database.plaintext or database.tls");
     }
     Tls trusting = Tls.trusting(authorities.get());
     Tls tls =
