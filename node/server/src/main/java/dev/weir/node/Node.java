@@ -1,6 +1,7 @@
 package dev.weir.node;
 
 import dev.weir.client.Ground;
+import dev.weir.client.tls.Pem;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
@@ -206,7 +207,8 @@ public final class Node implements AutoCloseable {
     copy.serve(admin);
 
     NodeAdvice advice = new NodeAdvice(config, core, store, cql, bridge, ground);
-    var parts = new NodeTelemetry.Parts(store, checks, cql, diagnostics, advice, copy);
+    var parts =
+        new NodeTelemetry.Parts(store, checks, cql, diagnostics, advice, copy, admin.digests());
     var links = new Telemetry.Links(platform.map().peerChannel(), bridge);
     NodeTelemetry telemetry = started.add(new NodeTelemetry(config, core, parts, links, ground));
     serving = Optional.of(new Serving(core, server, telemetry, parts));
@@ -274,6 +276,7 @@ public final class Node implements AutoCloseable {
 
   private AdminServer startAdmin() {
     AdminServer admin = started.add(listenForOperators(config.adminListen()));
+    config.security().privateKey().map(Pem::privateKey).ifPresent(admin.digests()::deriveFrom);
     config.adminHosts().forEach(admin::allowHost);
     config.advertise().map(NodeAddress::host).ifPresent(admin::allowHost);
     adminAddress = new NodeAddress(config.adminListen().host(), admin.port());

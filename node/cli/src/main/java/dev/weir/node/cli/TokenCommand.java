@@ -47,7 +47,7 @@ final class TokenCommand extends CommandGroup {
       footer = {
         "  openssl genpkey -algorithm ed25519 -out issuer.key",
         "  openssl pkey -in issuer.key -pubout -out issuers.pem       for auth.keys of the nodes",
-        "  weir token issue --key weir.secret --subject ann --role observe     for the console",
+        "  weir token issue --key weir.secret --subject ann --role inspect     for the console",
         "  weir token issue --key issuer.key --subject api > api.token",
         "  weir token issue --key issuer.key --subject shop --role read --channels 1000..1999",
       })
@@ -70,7 +70,8 @@ final class TokenCommand extends CommandGroup {
     @Option(
         names = "--role",
         paramLabel = "ROLE",
-        description = "Roles, comma-separated: read, write, observe, admin (default: read,write).")
+        description =
+            "Roles, comma-separated: read, write, observe, inspect, admin (default: read,write).")
     private String roles = "read,write";
 
     @Option(

@@ -96,7 +96,8 @@ class TokenCommandTest {
   void errors_areNamed() {
     String[] good = {"token", "issue", "--key", key.toString(), "--subject", "x"};
     assertThat(weir.run(and(good, "--role", "king"))).isEqualTo(2);
-    assertThat(weir.err()).contains("unknown role 'king': use read, write, observe, admin");
+    assertThat(weir.err())
+        .contains("unknown role 'king': use read, write, observe, inspect, admin");
     assertThat(weir.run(and(good, "--channels", "#ubuntu"))).isEqualTo(2);
     assertThat(weir.err()).contains("'#ubuntu' is not a channel or an interval");
     assertThat(weir.run("token", "issue", "--key", "/nowhere", "--subject", "x")).isEqualTo(1);

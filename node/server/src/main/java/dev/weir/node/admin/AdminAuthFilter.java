@@ -39,10 +39,10 @@ final class AdminAuthFilter {
   /**
    * Checks that the request is allowed.
    *
-   * @param changes whether the request changes the node
+   * @param needed {@link Role#ADMIN} if the request changes the node
    * @throws WeirException {@code UNAUTHENTICATED}, {@code FORBIDDEN}
    */
-  Access authorize(HttpCall call, boolean changes) {
+  Access authorize(HttpCall call, Role needed) {
     String address = call.caller().getAddress().getHostAddress();
     if (authenticator.isOpen()) {
       return new Access(address, () -> Permissions.ALL);
@@ -50,14 +50,12 @@ final class AdminAuthFilter {
     try {
       AuthenticatedClient client = authenticator.authenticate(token(call), certificate(call));
       requireTrust(call);
-      boolean asAdmin = changes || client.permissions().roles().contains(Role.ADMIN);
-      Optional<String> missing =
-          client.permissions().missingFor(asAdmin ? Role.ADMIN : Role.OBSERVE);
+      Optional<String> missing = client.permissions().missingFor(needed);
       if (missing.isPresent()) {
         throw new WeirException(
             ErrorCode.FORBIDDEN, "'%s' lacks %s".formatted(client.subject(), missing.get()));
       }
-      if (changes) {
+      if (needed == Role.ADMIN) {
         audit.info("{} by '{}', {}", what(call), client.subject(), call.caller());
       }
       String subject = ControlCharacters.escape(client.subject(), MAX_SUBJECT);

@@ -7,6 +7,8 @@ import dev.weir.node.admin.http.HttpAnswer;
 import dev.weir.node.admin.http.HttpCall;
 import dev.weir.node.admin.http.HttpListener;
 import dev.weir.node.foundation.auth.ClientAuthenticator;
+import dev.weir.node.foundation.auth.Permissions;
+import dev.weir.node.foundation.auth.Role;
 import dev.weir.node.foundation.text.ControlCharacters;
 import dev.weir.topology.NodeAddress;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -16,11 +18,14 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,19 +54,19 @@ public final class AdminServer implements AutoCloseable {
   private static final int NOT_READY = 503;
   private static final String JSON = "application/json";
   private static final String METRICS = "text/plain; version=0.0.4; charset=utf-8";
-  private static final String PATHS =
-      "try / in a browser, /livez, /readyz?verbose, /metrics, /status, /ranges, /top?limit=20,"
-          + " /top/partitions, /held, /cql, /cql/statements, /cql/statements/totals, /cql/rules,"
-          + " /regions, /advice, /storage, /copy,"
-          + " or POST to /drain, /drain?undo, /storage/upgrade|downgrade, /cql/rules/add|remove,"
-          + " /copy/plan|start|pause|stop|compare|turn|finish, /database/accept?host=ID,"
-          + " /regions/REGION/evacuate|restore|declare-lost|declare-back|forget\n";
+
+  /** The routes that list this node's partitions. */
+  private static final List<String> KEY_LISTS =
+      List.of("/cql", "/held", "/top/partitions", "/cql/rules");
 
   private final PrometheusMeterRegistry registry;
   private final WebPageFilter webPages;
   private final HttpListener http;
-  private final Map<String, AdminRoute> routes = new ConcurrentHashMap<>();
+  private final KeyDigests digests = new KeyDigests();
+  private final Map<String, Function<HttpCall, AdminRoute>> routes = new ConcurrentHashMap<>();
+  private final Set<String> forInspectors = ConcurrentHashMap.newKeySet();
   private final Map<String, BiFunction<HttpCall, String, ?>> changes = new ConcurrentHashMap<>();
+  private final Map<String, Supplier<?>> documents = new ConcurrentHashMap<>();
   private final Map<String, HttpAnswer> files = new ConcurrentHashMap<>();
 
   /** The current start-up step. */
@@ -107,12 +112,33 @@ public final class AdminServer implements AutoCloseable {
 
   /** Adds a GET route that needs the role {@code observe}. */
   public void add(String path, AdminRoute route) {
-    routes.put(path, route);
+    routes.put(path, _ -> route);
   }
 
   /** Like {@link #add}, for a route that returns one JSON document. */
   public void addJson(String path, Supplier<?> document) {
-    add(path, _ -> json(document.get()));
+    documents.put(path, document);
+    add(path, permit -> json(document.get(), permit.check()));
+  }
+
+  /** Makes a GET route need the role {@code inspect}, because its free texts can quote keys. */
+  public void requireInspect(String path) {
+    forInspectors.add(path);
+  }
+
+  /** Returns what replaces keys for the role {@code observe}. */
+  public KeyDigests digests() {
+    return digests;
+  }
+
+  /** Returns the key of a digest that this node has shown lately, or would show now. */
+  public Optional<String> keyOf(String digest) {
+    if (digests.keyOf(digest).isEmpty()) {
+      KEY_LISTS.stream()
+          .flatMap(path -> Stream.ofNullable(documents.get(path)))
+          .forEach(list -> digests.remember(list.get()));
+    }
+    return digests.keyOf(digest);
   }
 
   /**
@@ -151,6 +177,13 @@ public final class AdminServer implements AutoCloseable {
    * @param authenticator protects all routes except {@code /livez}, {@code /readyz} and files
    */
   public void serve(AdminOperations operations, ClientAuthenticator authenticator) {
+    add("/metrics", _ -> new HttpAnswer(OK, METRICS, bytes(registry.scrape()), Map.of()));
+    addJson("/status", operations::status);
+    addJson("/ranges", operations::ranges);
+    routes.put("/top", call -> _ -> top(call, operations));
+    addJson("/held", operations::held);
+    addJson("/cql", operations::cql);
+    addJson("/regions", operations::regions);
     startedNode = Optional.of(new StartedNode(operations, new AdminAuthFilter(authenticator)));
   }
 
@@ -231,34 +264,35 @@ public final class AdminServer implements AutoCloseable {
     if (file != null) {
       return file;
     }
-    AdminRoute added = routes.get(path);
-    if (added != null) {
-      return added.answer(open.gate().authorize(call, false).permit());
+    Function<HttpCall, AdminRoute> route = routes.get(path);
+    if (route != null) {
+      Role needed = forInspectors.contains(path) ? Role.INSPECT : Role.OBSERVE;
+      return route.apply(call).answer(open.gate().authorize(call, needed).permit());
     }
     BiFunction<HttpCall, String, ?> change = changes.get(path);
     if (change != null) {
-      return json(change.apply(call, open.gate().authorize(call, true).caller()));
+      return json(change.apply(call, open.gate().authorize(call, Role.ADMIN).caller()));
     }
     if (!path.equals("/livez") && !path.equals("/readyz")) {
-      open.gate().authorize(call, method.equals("POST"));
+      open.gate().authorize(call, method.equals("POST") ? Role.ADMIN : Role.OBSERVE);
     }
 
     return switch (path) {
       case "/livez" -> alive(call);
       case "/readyz" -> readiness(call, operations.checks());
-      case "/metrics" -> new HttpAnswer(OK, METRICS, bytes(registry.scrape()), Map.of());
-      case "/status" -> json(operations.status());
-      case "/ranges" -> json(operations.ranges());
-      case "/top" -> top(call, operations);
-      case "/held" -> json(operations.held());
-      case "/cql" -> json(operations.cql());
-      case "/regions" -> json(operations.regions());
       case "/drain" -> drain(call, operations);
       default ->
           RegionCommandParser.matches(path)
               ? override(call, operations)
-              : HttpAnswer.text(NOT_FOUND, PATHS);
+              : HttpAnswer.text(NOT_FOUND, paths());
     };
+  }
+
+  private String paths() {
+    return "try / in a browser, /livez, /readyz?verbose, %s, or POST to /drain, /drain?undo, %s, /regions/REGION/evacuate|restore|declare-lost|declare-back|forget%n"
+        .formatted(
+            String.join(", ", new TreeSet<>(routes.keySet())),
+            String.join(", ", new TreeSet<>(changes.keySet())));
   }
 
   /** HEAD counts as GET; the HTTP codec leaves the answer's body out. */
@@ -352,6 +386,11 @@ public final class AdminServer implements AutoCloseable {
     return json(operations.drain(away));
   }
 
+  private HttpAnswer json(Object document, Permissions caller) {
+    return new HttpAnswer(OK, JSON, digests.write(document, caller), Map.of());
+  }
+
+  /** For an answer without keys, or to an administrator. */
   private static HttpAnswer json(Object document) {
     return new HttpAnswer(OK, JSON, AdminJson.write(document), Map.of());
   }

@@ -1,5 +1,6 @@
 package dev.weir.node.admin;
 
+import dev.weir.node.foundation.text.ShowsKeys;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -38,7 +39,7 @@ public record CqlView(
 
   /** The reads of one partition. Applications choose the table and the key. */
   public record Partition(
-      String table, String key, long reads, long joined, List<Caller> callers) {}
+      String table, @ShowsKeys String key, long reads, long joined, List<Caller> callers) {}
 
   /** One application's reads of a partition. The application can choose its name. */
   public record Caller(String name, long reads) {}

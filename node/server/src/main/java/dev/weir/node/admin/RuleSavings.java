@@ -1,5 +1,6 @@
 package dev.weir.node.admin;
 
+import dev.weir.node.foundation.text.ShowsKeys;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -15,7 +16,7 @@ public record RuleSavings(long saved, long reused, List<Rule> rules) {
   public static final RuleSavings NONE = new RuleSavings(0, 0, List.of());
 
   /** A rule, with its target in words. */
-  public record Rule(String id, String action, String value, String target) {}
+  public record Rule(String id, String action, String value, @ShowsKeys String target) {}
 
   /** Adds another node's savings. */
   public RuleSavings plus(RuleSavings other) {

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.summingLong;
 
 import dev.weir.node.foundation.text.ControlCharacters;
+import dev.weir.node.foundation.text.ShowsKeys;
 import dev.weir.topology.ChannelId;
 import java.util.Collections;
 import java.util.Comparator;
@@ -30,7 +31,7 @@ public record ThrottledView(
     String region,
     boolean cql,
     String table,
-    String key,
+    @ShowsKeys String key,
     boolean writes,
     boolean measured,
     long agoMillis,

@@ -86,6 +86,7 @@ public final class NodeCopy implements AutoCloseable {
         () -> {
           throw new WeirException(ErrorCode.COPY_REFUSED, whyNot());
         };
+    admin.requireInspect("/copy");
     admin.addJson("/copy", refusal);
     Stream.of("plan", "start", "pause", "stop", "compare", "turn", "finish", "reopen", "forget")
         .forEach(verb -> admin.addChange("/copy/" + verb, _ -> refusal.get()));

@@ -1,6 +1,7 @@
 package dev.weir.node.wiring;
 
 import dev.weir.client.Ground;
+import dev.weir.node.admin.KeyDigests;
 import dev.weir.node.admin.ReadinessCheck;
 import dev.weir.node.admin.ThrottledView;
 import dev.weir.node.cluster.PeerChannel;
@@ -56,7 +57,8 @@ public final class NodeTelemetry implements AutoCloseable {
       Optional<CqlEndpoint> cql,
       RequestDiagnostics diagnostics,
       NodeAdvice advice,
-      NodeCopy copy) {}
+      NodeCopy copy,
+      KeyDigests digests) {}
 
   private final Telemetry telemetry;
   private final Activity activity;
@@ -224,6 +226,11 @@ public final class NodeTelemetry implements AutoCloseable {
     @Override
     public List<ThrottledView> throttleReports() {
       return ThrottledViewMapper.of(region, core.throttleReports());
+    }
+
+    @Override
+    public KeyDigests digests() {
+      return parts.digests();
     }
 
     @Override

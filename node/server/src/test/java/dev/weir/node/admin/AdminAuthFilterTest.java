@@ -100,6 +100,18 @@ class AdminAuthFilterTest {
   }
 
   @Test
+  void inspectors_readWhatObserversMayNot_andChangeNothing() throws Exception {
+    server.requireInspect("/copy");
+    server.addJson("/copy", () -> "a key");
+
+    assertThat(ask("GET", "/copy", Role.OBSERVE)).isEqualTo(403);
+    assertThat(ask("GET", "/copy", Role.INSPECT)).isEqualTo(200);
+    assertThat(ask("GET", "/copy", Role.ADMIN)).isEqualTo(200);
+    assertThat(ask("GET", "/status", Role.INSPECT)).isEqualTo(200);
+    assertThat(ask("POST", "/drain", Role.INSPECT)).isEqualTo(403);
+  }
+
+  @Test
   void addedChange_needsAnAdminAndPost() throws Exception {
     server.addChange("/storage/upgrade", _ -> "started");
     assertThat(ask("POST", "/storage/upgrade", Role.OBSERVE)).isEqualTo(403);

@@ -8,6 +8,7 @@ import dev.weir.node.admin.CopyPlanView;
 import dev.weir.node.admin.CopyView;
 import dev.weir.node.admin.CqlView;
 import dev.weir.node.admin.HotChannel;
+import dev.weir.node.admin.KeyDigests;
 import dev.weir.node.admin.MemberView;
 import dev.weir.node.admin.NodeView;
 import dev.weir.node.admin.OverrideResultView;
@@ -295,6 +296,27 @@ final class RegionAdminClient implements AutoCloseable {
     return needingVersion(
         "has no statement rules",
         contact -> client.post(contact, path, body, RulesView.class, MEMBER_TIMEOUT));
+  }
+
+  /** Adds a rule. A key digest may be known only to the member whose report has shown it. */
+  RulesView addRule(Map<String, String> fields) {
+    String path = "/cql/rules/add";
+    try {
+      return changeRules(path, fields);
+    } catch (WeirException refusal) {
+      if (refusal.code() == ErrorCode.INVALID_ARGUMENT
+          && KeyDigests.isDigest(fields.getOrDefault("partition", ""))) {
+        byte[] body = AdminJson.write(fields);
+        for (MemberView member : present()) {
+          try {
+            return client.post(address(member), path, body, RulesView.class, MEMBER_TIMEOUT);
+          } catch (WeirException e) {
+            refusal.addSuppressed(e);
+          }
+        }
+      }
+      throw refusal;
+    }
   }
 
   /** Returns the members in the cluster's view. */

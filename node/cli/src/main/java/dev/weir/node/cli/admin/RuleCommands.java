@@ -66,7 +66,8 @@ final class RuleCommands extends CommandGroup {
         names = "--partition",
         paramLabel = "KEY",
         description =
-            "Statements on this partition of --table, such as 42, lobby or \"('shop', 42)\".")
+            "Statements on this partition of --table, such as 42, lobby, \"('shop', 42)\" or a"
+                + " key digest.")
     private @Nullable String partition;
 
     @Option(
@@ -149,8 +150,7 @@ final class RuleCommands extends CommandGroup {
       put(fields, "for", lasts);
       put(fields, "by", context.user());
       try (RegionAdminClient region = adminOptions.open(context)) {
-        return RuleChange.await(region, region.changeRules("/cql/rules/add", fields), true)
-            .show(context.output());
+        return RuleChange.await(region, region.addRule(fields), true).show(context.output());
       }
     }
 

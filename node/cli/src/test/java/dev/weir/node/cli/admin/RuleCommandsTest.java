@@ -117,6 +117,17 @@ class RuleCommandsTest {
   }
 
   @Test
+  void digest_becomesItsKey_atTheMemberThatHasShownIt() {
+    serve("eu-2", map, database);
+    String digest = region.server("eu-2").digests().conceal("('ann')");
+
+    assertThat(run("add --table a.b --block --partition " + digest)).isZero();
+    assertThat(weir.out()).contains("partition ('ann')", "in force on eu-1, eu-2");
+    assertThat(run("add --table a.b --block --partition digest_0123456789abcdef")).isEqualTo(2);
+    assertThat(weir.err()).contains("no recent report shows");
+  }
+
+  @Test
   void proxies_shareARule_andSayHowLongItLasts() {
     for (String node : List.of("eu-1", "eu-2")) {
       nodes.add(

@@ -30,7 +30,14 @@ public record Permissions(Set<Role> roles, ChannelScope channels) {
 
   /** Describes the missing permission; empty if the role is granted. */
   public Optional<String> missingFor(Role role) {
-    return roles.contains(role) ? Optional.empty() : Optional.of("the role " + role.word());
+    return roles.contains(role) || roles.stream().anyMatch(held -> held.includes(role))
+        ? Optional.empty()
+        : Optional.of("the role " + role.word());
+  }
+
+  /** Whether the admin port may show partition keys. */
+  public boolean seesKeys() {
+    return missingFor(Role.INSPECT).isEmpty();
   }
 
   /** Describes the missing permission; empty if the request is allowed. */

@@ -11,14 +11,23 @@ public enum Role {
   READ,
   /** Appends, edits and deletes messages. */
   WRITE,
-  /** Reads the node's status on the admin port. */
+  /** Reads the node's status on the admin port, with a digest in place of each partition key. */
   OBSERVE,
+  /** Reads everything on the admin port, keys included, and changes nothing. */
+  INSPECT,
   /** Has full access to the admin port, including changes to nodes and regions. */
   ADMIN;
 
   /** The role's name in access tokens and on the command line. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
+  }
+
+  /** Whether this role allows everything that {@code other} allows. */
+  boolean includes(Role other) {
+    return this == other
+        || (this == ADMIN && other == INSPECT)
+        || ((this == ADMIN || this == INSPECT) && other == OBSERVE);
   }
 
   /** Looks up a role by its {@link #word}. */

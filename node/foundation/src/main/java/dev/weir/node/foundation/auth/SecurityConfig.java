@@ -14,11 +14,13 @@ import java.util.stream.Stream;
  * The node's encryption and authentication.
  *
  * @param tls empty disables encryption
+ * @param privateKey the file with the private key of {@code tls}
  * @param access empty disables authentication
  * @param revoked also holds for the cluster's own key stores, which need no {@code access}
  */
 public record SecurityConfig(
     Optional<Tls> tls,
+    Optional<Path> privateKey,
     Optional<AccessConfig> access,
     RevocationList revoked,
     EndpointSecurity endpoint) {
@@ -99,6 +101,7 @@ public record SecurityConfig(
     }
     return new SecurityConfig(
         tls,
+        settings.get(SECRET).or(() -> settings.get(KEY)),
         tls.filter(_ -> authenticates).map(_ -> AccessConfig.read(settings, revoked)),
         revoked,
         EndpointSecurity.read(settings));

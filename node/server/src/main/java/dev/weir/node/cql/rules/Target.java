@@ -5,6 +5,7 @@ import dev.weir.node.cql.routing.PartitionKey;
 import dev.weir.node.cql.routing.Ring;
 import dev.weir.node.cql.statements.CqlTokenizer;
 import dev.weir.node.cql.statements.Statement;
+import dev.weir.node.foundation.text.ShowsKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -24,7 +25,7 @@ import java.util.stream.Stream;
  * @param login the user that the database has accepted
  */
 public record Target(
-    String table, String statement, String partition, String caller, String login) {
+    String table, String statement, @ShowsKeys String partition, String caller, String login) {
 
   private static final int MAX_LENGTH = 512;
   private static final Pattern GAP = Pattern.compile("'|\\w\\s+\\w");
@@ -107,7 +108,7 @@ public record Target(
         : Optional.empty();
   }
 
-  /** Says why it fits no statement under the present schema. */
+  /** Says why it fits no statement under the present schema. The text shows no key. */
   Optional<String> problem(Ring ring) {
     return callerProblem().or(() -> schemaProblem(ring));
   }
@@ -123,7 +124,7 @@ public record Target(
     return partition.isEmpty() || token(ring).isPresent()
         ? Optional.empty()
         : Optional.of(
-            "%s does not fit the partition key (%s) of %s; put text in single quotes"
-                .formatted(partition, key, table));
+            "the partition does not fit the key (%s) of %s; put text in single quotes"
+                .formatted(key, table));
   }
 }

@@ -1,5 +1,6 @@
 package dev.weir.node.operations.advice;
 
+import dev.weir.node.foundation.text.ShowsKeys;
 import java.util.Comparator;
 import java.util.Locale;
 
@@ -14,7 +15,12 @@ import java.util.Locale;
  * @param command the next command, ready for a shell
  */
 public record Advice(
-    String rule, Severity severity, String subject, String cause, String evidence, String command) {
+    String rule,
+    Severity severity,
+    @ShowsKeys String subject,
+    @ShowsKeys String cause,
+    String evidence,
+    String command) {
 
   /** The most findings that one node reports about itself. */
   public static final int MAX_PER_NODE = 8;

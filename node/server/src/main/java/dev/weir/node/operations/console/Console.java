@@ -33,7 +33,7 @@ public final class Console implements AutoCloseable {
 
   /** Adds the console's routes to the admin port. Blocks while it reads the page's files. */
   public Console(AdminServer admin, Sources sources, InstantSource wall) {
-    streams = new EventStreams(new PageTables(sources)::newest, wall);
+    streams = new EventStreams(new PageTables(sources)::newest, admin.digests(), wall);
     ConsoleFiles.read().forEach(admin::addPublicFile);
     admin.add("/console/events", streams::open);
   }

@@ -8,6 +8,7 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.admin.AdminJson;
 import dev.weir.node.admin.AdminRoute;
 import dev.weir.node.admin.ErrorView;
+import dev.weir.node.admin.KeyDigests;
 import dev.weir.node.admin.http.HttpAnswer;
 import dev.weir.node.admin.http.HttpStream;
 import dev.weir.node.foundation.auth.ChannelScope;
@@ -47,6 +48,7 @@ final class EventStreams implements AutoCloseable {
   private static final int UNAVAILABLE = 503;
 
   private final Supplier<Tables> source;
+  private final KeyDigests digests;
   private final InstantSource wall;
   private final Semaphore seats = new Semaphore(MAX_VIEWERS);
 
@@ -57,7 +59,7 @@ final class EventStreams implements AutoCloseable {
   private Tables sent = Tables.EMPTY;
   private int quietPolls;
 
-  private record Viewer(HttpStream stream, AdminRoute.Permit permit, boolean seesNames) {}
+  private record Viewer(HttpStream stream, AdminRoute.Permit permit, Permissions permissions) {}
 
   /**
    * The data of a {@code snapshot} or {@code update} event.
@@ -71,16 +73,15 @@ final class EventStreams implements AutoCloseable {
    *
    * @param source returns the same object while nothing has changed; called only for viewers
    */
-  EventStreams(Supplier<Tables> source, InstantSource wall) {
+  EventStreams(Supplier<Tables> source, KeyDigests digests, InstantSource wall) {
     this.source = source;
+    this.digests = digests;
     this.wall = wall;
   }
 
   /** Returns a new viewer's stream, or a refusal. */
   HttpAnswer open(AdminRoute.Permit permit) {
     Permissions permissions = permit.check();
-    boolean seesNames =
-        permissions.roles().contains(Role.READ) && permissions.channels().equals(ChannelScope.ALL);
     if (!seats.tryAcquire()) {
       String why =
           "this node's console has its limit of %d viewers; close a tab or open another node's"
@@ -90,7 +91,7 @@ final class EventStreams implements AutoCloseable {
     }
     return HttpAnswer.streaming(
             "text/event-stream",
-            stream -> run(() -> join(new Viewer(stream, permit, seesNames)), 0))
+            stream -> run(() -> join(new Viewer(stream, permit, permissions)), 0))
         .with("Cache-Control", "no-store")
         // Tells a reverse proxy such as nginx to pass each event on at once.
         .with("X-Accel-Buffering", "no");
@@ -132,7 +133,7 @@ final class EventStreams implements AutoCloseable {
     try {
       var _ = viewer.permit().check();
     } catch (WeirException e) {
-      viewer.stream().send(event("end", view(e)));
+      viewer.stream().send(event("end", AdminJson.write(view(e))));
       viewer.stream().end();
     }
   }
@@ -155,16 +156,18 @@ final class EventStreams implements AutoCloseable {
     }
   }
 
-  /** Encodes the event once for the viewers that see channel names, and once for the others. */
+  /** Encodes the event once for all viewers that have the same permissions. */
   private void send(List<Viewer> receivers, String name, Map<String, Tables.Change> changes) {
     receivers.stream()
-        .collect(groupingBy(Viewer::seesNames))
-        .forEach((seesNames, group) -> {
+        .collect(groupingBy(Viewer::permissions))
+        .forEach((permissions, group) -> {
           Map<String, Tables.Change> visible = new LinkedHashMap<>(changes);
-          if (!seesNames) {
+          if (!permissions.roles().contains(Role.READ)
+              || !permissions.channels().equals(ChannelScope.ALL)) {
             visible.remove(PageTables.NAMES);
           }
-          byte[] event = event(name, new Update(wall.millis(), visible));
+          byte[] event =
+              event(name, digests.write(new Update(wall.millis(), visible), permissions));
           group.forEach(viewer -> viewer.stream().send(event));
         });
   }
@@ -175,9 +178,8 @@ final class EventStreams implements AutoCloseable {
   }
 
   /** JSON escapes every line end, so users' text cannot start an event of its own. */
-  private static byte[] event(String name, Object data) {
-    return ("event: " + name + "\ndata: " + new String(AdminJson.write(data), UTF_8) + "\n\n")
-        .getBytes(UTF_8);
+  private static byte[] event(String name, byte[] json) {
+    return ("event: " + name + "\ndata: " + new String(json, UTF_8) + "\n\n").getBytes(UTF_8);
   }
 
   @Override

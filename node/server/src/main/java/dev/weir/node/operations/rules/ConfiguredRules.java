@@ -1,6 +1,7 @@
 package dev.weir.node.operations.rules;
 
 import dev.weir.messages.WeirException;
+import dev.weir.node.admin.KeyDigests;
 import dev.weir.node.cql.rules.Rule;
 import dev.weir.node.foundation.config.ConfigKey;
 import dev.weir.node.foundation.config.ConfigSection;
@@ -55,6 +56,10 @@ public final class ConfiguredRules {
   private static void add(Rule rule, Map<String, Rule> rules) {
     if (rules.size() == RuleLedger.MAX_RULES) {
       throw WeirException.invalid("use at most %d rules".formatted(RuleLedger.MAX_RULES));
+    }
+    if (KeyDigests.isDigest(rule.target().partition())) {
+      throw WeirException.invalid(
+          "name the partition's key, because only a running node knows a digest");
     }
     if (rules.putIfAbsent(rule.id(), rule) != null) {
       throw WeirException.invalid("an earlier rule has the same target and action; remove one");

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.AdminJson;
 import dev.weir.node.admin.AdminServer;
+import dev.weir.node.admin.KeyDigests;
 import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.cql.rules.Rule;
 import dev.weir.node.cql.rules.RuleCounts;
@@ -47,6 +48,9 @@ public final class RuleOperations implements AutoCloseable {
 
   private static final Duration MAX_FOR = Duration.ofDays(30);
   private static final int MAX_BY = 64;
+
+  /** Reports cut a key's values at this length. */
+  private static final int MAX_WHOLE_KEY_BYTES = 128;
 
   private final String node;
   private final Optional<CqlEndpoint> endpoint;
@@ -125,8 +129,8 @@ public final class RuleOperations implements AutoCloseable {
         "/cql/statements/totals", () -> statements(some -> some.statementTotals(MAX_STATEMENTS)));
     admin.addJson(
         "/cql/rules", () -> view(storage.isPresent() && rules.isStored(), rules.inForce()));
-    admin.addUpload("/cql/rules/add", (body, caller) -> add(fields(body), caller));
-    admin.addUpload("/cql/rules/remove", (body, caller) -> remove(fields(body), caller));
+    admin.addUpload("/cql/rules/add", (body, caller) -> add(fields(body), caller, admin));
+    admin.addUpload("/cql/rules/remove", (body, caller) -> remove(fields(body), caller, admin));
   }
 
   private StatementsView statements(Function<CqlEndpoint, StatementReport> reportOf) {
@@ -155,10 +159,13 @@ public final class RuleOperations implements AutoCloseable {
     return fields;
   }
 
-  private RulesView add(Map<String, String> fields, String caller) {
+  private RulesView add(Map<String, String> fields, String caller, AdminServer admin) {
     String by = takeOperator(fields, caller);
     Optional<Instant> until = Optional.ofNullable(fields.remove("for")).map(this::end);
-    fields.computeIfPresent("partition", (_, given) -> quotedIfText(given, fields));
+    fields.computeIfPresent(
+        "partition",
+        (_, given) ->
+            KeyDigests.isDigest(given) ? keyOf(given, admin) : quotedIfText(given, fields));
     Target folded = RuleOptions.parse(fields, until).target();
     fields.computeIfPresent(RuleOptions.TABLE, (_, given) -> resolve(given, folded.table()));
     // The normal form of a partition can be longer, and every node must accept it.
@@ -167,22 +174,42 @@ public final class RuleOperations implements AutoCloseable {
         .ifPresent(problem -> {
           throw WeirException.invalid(problem);
         });
-    return changed(rules.add(rule, by), "added", by);
+    return changed(rules.add(rule, by), "added", by, admin.digests());
   }
 
-  private RulesView remove(Map<String, String> fields, String caller) {
+  private RulesView remove(Map<String, String> fields, String caller, AdminServer admin) {
     String by = takeOperator(fields, caller);
     String id = fields.remove("id");
     if (id == null || !fields.isEmpty()) {
       throw WeirException.invalid("use a body such as {\"id\": \"r0123456789ab\"}");
     }
-    return changed(rules.remove(id), "removed", by);
+    return changed(rules.remove(id), "removed", by, admin.digests());
   }
 
-  private RulesView changed(RuleReplica.Held held, String verb, String by) {
+  private RulesView changed(RuleReplica.Held held, String verb, String by, KeyDigests digests) {
     audit.info(
-        "rule {} {} by {}: {}", held.rule().id(), verb, by, RuleOptions.describe(held.rule()));
+        "rule {} {} by {}: {}",
+        held.rule().id(),
+        verb,
+        by,
+        RuleOptions.describe(held.rule(), digests::conceal));
     return view(storage.map(RuleStorage::awaitStore).orElse(false), List.of(held));
+  }
+
+  /** The rule holds the key, so that it matches on every node and outlasts a change of digests. */
+  private static String keyOf(String digest, AdminServer admin) {
+    String key =
+        admin
+            .keyOf(digest)
+            .orElseThrow(() ->
+                WeirException.invalid(
+                    "no recent report shows %s; take a digest from weir top, or name the key"
+                        .formatted(digest)));
+    if (key.getBytes(UTF_8).length >= MAX_WHOLE_KEY_BYTES || key.contains("\\")) {
+      throw WeirException.invalid(
+          "reports may have cut or escaped the key of %s; name the key".formatted(digest));
+    }
+    return key;
   }
 
   /** Takes a bare word such as {@code lobby} as text, if it fits the table's key only so. */

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -169,10 +170,12 @@ public final class RuleOptions {
         .collect(Collectors.joining(", "));
   }
 
-  /** Describes a rule in one line of a log. */
-  static String describe(Rule rule) {
+  /** Describes a rule in one line of a log. {@code conceal} replaces its partition key. */
+  static String describe(Rule rule, UnaryOperator<String> conceal) {
+    Map<String, String> shown = of(rule);
+    shown.computeIfPresent("partition", (_, key) -> conceal.apply(key));
     String options =
-        of(rule).entrySet().stream()
+        shown.entrySet().stream()
             .map(each ->
                 "--"
                     + each.getKey()

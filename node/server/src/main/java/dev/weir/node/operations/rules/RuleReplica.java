@@ -238,7 +238,7 @@ final class RuleReplica {
     endpoint.accept(wanted.values().stream().map(Held::rule).toList());
     wanted.forEach((id, held) -> {
       if (!held.equals(inForce.get(id))) {
-        log.info("rule {} is in force: {}", id, RuleOptions.describe(held.rule()));
+        log.info("rule {} is in force: {}", id, RuleOptions.describe(held.rule(), _ -> "(…)"));
       }
     });
     inForce.keySet().stream()

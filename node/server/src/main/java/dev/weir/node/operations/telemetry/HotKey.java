@@ -4,6 +4,7 @@ import static java.util.Comparator.comparingLong;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.summingLong;
 
+import dev.weir.node.foundation.text.ShowsKeys;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
 public record HotKey(
     Kind kind,
     String table,
-    String key,
+    @ShowsKeys String key,
     long reads,
     long queries,
     List<String> owners,

@@ -1,5 +1,6 @@
 package dev.weir.node.operations.telemetry;
 
+import dev.weir.node.admin.KeyDigests;
 import dev.weir.node.admin.ThrottledView;
 import dev.weir.node.cql.rules.Rule;
 import dev.weir.node.cql.statistics.CqlTraffic;
@@ -67,6 +68,8 @@ public interface LocalNode {
   Optional<String> catchUp();
 
   List<ThrottledView> throttleReports();
+
+  KeyDigests digests();
 
   /**
    * Returns the steps of a copy to another database that this node has recorded since the last

@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param held the throttled channels and partitions
  * @param cql statement statistics and rules, in some samples only; the collector keeps each node's
  *     latest
+ * @param digestSecret the node's secret for key digests
  */
 record NodeSample(
     String node,
@@ -29,7 +30,8 @@ record NodeSample(
     List<TimelineEvent> events,
     List<Advice> findings,
     Optional<List<ThrottledView>> held,
-    Optional<CqlActivity> cql)
+    Optional<CqlActivity> cql,
+    Optional<String> digestSecret)
     implements TelemetryMessage {
 
   /** A node keeps up to 10 slow and 10 failed requests a second. */

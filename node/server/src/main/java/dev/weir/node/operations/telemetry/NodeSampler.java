@@ -128,7 +128,8 @@ final class NodeSampler {
         events,
         findings,
         Optional.of(node.throttleReports()),
-        activity);
+        activity,
+        Optional.of(node.digests().secret()));
   }
 
   private List<SlowRequest> newSlow() {

@@ -84,7 +84,8 @@ final class RegionCollector {
         Optional.of(
             ThrottledView.merge(
                 current.stream().flatMap(sample -> sample.held().orElse(List.of()).stream()))),
-        CqlActivity.merge(List.copyOf(cql.values())));
+        CqlActivity.merge(List.copyOf(cql.values())),
+        current.stream().flatMap(sample -> sample.digestSecret().stream()).min(String::compareTo));
   }
 
   /** Takes the median, so that the database is healthy only if most nodes say so. */

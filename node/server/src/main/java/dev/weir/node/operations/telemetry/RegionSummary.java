@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param slow the region's latest slow and failed requests, newest first
  * @param events an excerpt of the collector's timeline, which covers all regions
  * @param held the throttled channels and partitions
+ * @param digestSecret the smallest of the nodes' secrets for key digests
  */
 record RegionSummary(
     boolean urgent,
@@ -29,7 +30,8 @@ record RegionSummary(
     List<TimelineEvent> events,
     List<Advice> findings,
     Optional<List<ThrottledView>> held,
-    Optional<CqlActivity> cql)
+    Optional<CqlActivity> cql,
+    Optional<String> digestSecret)
     implements TelemetryMessage {
 
   static final int MAX_FINDINGS = 32;

@@ -3,6 +3,7 @@ package dev.weir.node.operations.telemetry;
 import dev.weir.node.cql.rules.Rule;
 import dev.weir.node.cql.rules.RuleCounts;
 import dev.weir.node.cql.rules.Target;
+import dev.weir.node.foundation.text.ShowsKeys;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -19,7 +20,7 @@ public record RuleState(
     String id,
     String table,
     String statement,
-    String partition,
+    @ShowsKeys String partition,
     String caller,
     Optional<String> login,
     String action,

@@ -193,6 +193,7 @@ final class SnapshotBuilder {
         List.of(),
         List.of(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

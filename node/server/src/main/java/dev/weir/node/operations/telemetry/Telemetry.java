@@ -240,6 +240,7 @@ public final class Telemetry {
 
   private void accept(String region, RegionSummary summary, byte[] bytes, long nowNanos) {
     builder.accept(region, summary, nowNanos);
+    summary.digestSecret().ifPresent(node.digests()::adopt);
     snapshotOutdated |= timeline.addAll(summary.events(), wall.millis()) || summary.urgent();
     if (region.equals(self.region())) {
       collector.remember(summary.slow());

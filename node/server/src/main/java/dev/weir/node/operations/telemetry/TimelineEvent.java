@@ -1,5 +1,7 @@
 package dev.weir.node.operations.telemetry;
 
+import dev.weir.node.foundation.text.ShowsKeys;
+
 /**
  * Something that happened in a region. The record's value is its identity.
  *
@@ -9,7 +11,7 @@ package dev.weir.node.operations.telemetry;
  * @param detail the reason or the figures; may be empty
  */
 public record TimelineEvent(
-    long atMillis, String region, String node, Kind kind, String text, String detail) {
+    long atMillis, String region, String node, Kind kind, @ShowsKeys String text, String detail) {
 
   /** What the event is about. */
   public enum Kind {

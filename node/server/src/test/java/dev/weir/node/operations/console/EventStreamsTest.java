@@ -124,6 +124,7 @@ class EventStreamsTest {
               polls.incrementAndGet();
               return tables;
             },
+            server.digests(),
             () -> now);
     server.add("/events", streams::open);
   }

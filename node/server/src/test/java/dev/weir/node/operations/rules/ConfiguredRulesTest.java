@@ -83,6 +83,7 @@ class ConfiguredRulesTest {
           --caller my app --block         | quote a value
           --caller 'app --block           | not closed
           --caller a --caller b --block   | occurs twice
+          --table a.b --partition digest_0123456789abcdef --block | name the partition
           --caller first --block          | an earlier rule
           {table: a.b, block: true}       | write each entry as one text
           """)

@@ -66,7 +66,8 @@ class CqlActivityTest {
         List.of(),
         List.of(),
         Optional.empty(),
-        Optional.of(cql));
+        Optional.of(cql),
+        Optional.empty());
   }
 
   private static NodeSample withoutCql(String node) {

@@ -1,5 +1,6 @@
 package dev.weir.node.operations.telemetry;
 
+import dev.weir.node.admin.KeyDigests;
 import dev.weir.node.admin.ThrottledView;
 import dev.weir.node.cql.rules.Rule;
 import dev.weir.node.cql.statistics.CqlTraffic;
@@ -27,6 +28,7 @@ import java.util.stream.Stream;
 
 /** An idle, healthy node whose state a test changes. */
 final class FakeLocalNode implements LocalNode {
+  private final KeyDigests digests = new KeyDigests();
 
   volatile Optional<String> storeProblem = Optional.empty();
   boolean hasRemoteRegion;
@@ -183,6 +185,11 @@ final class FakeLocalNode implements LocalNode {
   @Override
   public List<ThrottledView> throttleReports() {
     return List.of();
+  }
+
+  @Override
+  public KeyDigests digests() {
+    return digests;
   }
 
   @Override

@@ -62,6 +62,7 @@ final class Samples {
         List.of(event(NOW, node, node + " started")),
         List.of(FINDING),
         Optional.of(List.of(held)),
+        Optional.empty(),
         Optional.empty());
   }
 

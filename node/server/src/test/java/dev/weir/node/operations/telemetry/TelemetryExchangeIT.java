@@ -90,6 +90,7 @@ class TelemetryExchangeIT {
     until(() -> us1.region("eu").database().condition() == Condition.DOWN);
     until(() -> us1.events().contains("the database of eu is down"));
     until(() -> eu1.events().contains("us-1 started"));
+    until(() -> nodes.stream().map(each -> each.local.digests().secret()).distinct().count() == 1);
 
     eu1.close();
     until(() -> us1.region("eu").freshness() == Freshness.STALE);
