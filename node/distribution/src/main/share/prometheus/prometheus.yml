@@ -14,10 +14,11 @@ scrape_configs:
       - targets: ["127.0.0.1:7480"]
         labels: {home_region: eu}
 
-    # For nodes with server.tls. The token needs the role observe.
+    # For nodes with a database login or server.tls. The token needs the role observe.
+    # authorization: {credentials_file: monitor.token}
+    # For nodes with server.tls.
     # scheme: https
     # tls_config: {ca_file: ca.pem}
-    # authorization: {credentials_file: monitor.token}
 
     # For the Helm chart, in place of static_configs.
     # dns_sd_configs:

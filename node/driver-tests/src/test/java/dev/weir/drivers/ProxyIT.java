@@ -8,12 +8,14 @@ import static org.awaitility.Awaitility.await;
 import dev.weir.chaos.cluster.TestPlans;
 import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
+import dev.weir.client.tls.Tls;
 import dev.weir.messages.WeirException;
 import dev.weir.node.Node;
 import dev.weir.node.TestAddresses;
 import dev.weir.node.config.NodeConfig;
 import dev.weir.node.embedded.CassandraInstallation;
 import dev.weir.node.embedded.DatabaseTuning;
+import dev.weir.node.foundation.auth.LocalSecret;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -85,7 +87,8 @@ class ProxyIT {
         await().atMost(SOON).until(() -> read(staying).contains("rule"));
       }
       try (Node back = start(second);
-          WeirClient client = WeirClient.connect(ClientConfig.of(back.address().toString()))) {
+          WeirClient client =
+              WeirClient.connect(ClientConfig.of(back.address().toString()).withTls(ownSecret()))) {
         assertThat(read(back)).contains("rule");
         assertThatThrownBy(() -> client.channel(1).latest(1))
             .hasMessageContaining("no message store");
@@ -219,8 +222,14 @@ class ProxyIT {
     }
   }
 
+  private static Tls ownSecret() {
+    Tls tls = Tls.ofSecret(LocalSecret.ofUser().file());
+    tls.refresh();
+    return tls;
+  }
+
   private static HttpRequest.Builder request(Node node, String path) {
-    return HttpRequest.newBuilder(URI.create("http://" + node.adminAddress() + path));
+    return HttpRequest.newBuilder(URI.create("https://" + node.adminAddress() + path));
   }
 
   private static HttpResponse<String> get(Node node, String path) throws Exception {
@@ -228,7 +237,7 @@ class ProxyIT {
   }
 
   private static HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
-    try (HttpClient http = HttpClient.newHttpClient()) {
+    try (HttpClient http = HttpClient.newBuilder().sslContext(ownSecret().context()).build()) {
       return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
   }

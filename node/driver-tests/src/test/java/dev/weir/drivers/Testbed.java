@@ -218,6 +218,8 @@ final class Testbed implements AutoCloseable {
         .target()
         .login()
         .ifPresent(login -> {
+          // The tests read the admin port without a credential.
+          settings.put("insecure", "true");
           settings.put("database.username", login.username());
           settings.put("database.password-file", login.passwordFile().toString());
         });

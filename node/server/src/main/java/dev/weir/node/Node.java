@@ -108,6 +108,7 @@ public final class Node implements AutoCloseable {
 
   private NodeAddress address;
   private NodeAddress adminAddress;
+  private Optional<String> linkToken = Optional.empty();
   private volatile Optional<NodeAddress> cqlAddress = Optional.empty();
   private Optional<Serving> serving = Optional.empty();
 
@@ -159,6 +160,7 @@ public final class Node implements AutoCloseable {
   private Node startOrClose(Supplier<AutoCloseable> database, BooleanSupplier cancelled) {
     try {
       ConfigWarnings.of(config, ground.wall().instant()).forEach(log::warn);
+      config.security().createLocalSecret();
       start(database, cancelled);
       return this;
     } catch (RuntimeException e) {
@@ -264,6 +266,7 @@ public final class Node implements AutoCloseable {
     }
     if (opensNativePort()) {
       address = server.start();
+      announceToCommands(address);
     }
     started.add(() -> server.drain(config.drainTimeout()));
     return server;
@@ -280,13 +283,20 @@ public final class Node implements AutoCloseable {
     config.adminHosts().forEach(admin::allowHost);
     config.advertise().map(NodeAddress::host).ifPresent(admin::allowHost);
     adminAddress = new NodeAddress(config.adminListen().host(), admin.port());
+    linkToken = admin.linkToken();
+    announceToCommands(adminAddress);
     return admin;
+  }
+
+  private void announceToCommands(NodeAddress port) {
+    config.security().local().ifPresent(secret -> started.add(secret.announce(port)));
   }
 
   /** A trial may run beside a node or another trial, so it can do without the default port. */
   private AdminServer listenForOperators(NodeAddress address) {
     try {
-      return AdminServer.start(address, config.security().tls(), registry, ground.wall());
+      boolean isLocal = config.security().local().isPresent();
+      return AdminServer.start(address, config.security().tls(), isLocal, registry, ground.wall());
     } catch (WeirException e) {
       boolean isTrial = slowdown.isPresent();
       if (isTrial && e.code() == ErrorCode.PORT_TAKEN && address.equals(NodeConfig.DEFAULT_ADMIN)) {
@@ -522,6 +532,11 @@ public final class Node implements AutoCloseable {
   /** Returns the admin address, with the port actually bound. */
   public NodeAddress adminAddress() {
     return adminAddress;
+  }
+
+  /** Returns the console's address with a token, if the node has a local secret. Never log it. */
+  public Optional<String> consoleLink() {
+    return linkToken.map(token -> "http://%s/#token=%s".formatted(adminAddress, token));
   }
 
   /** Returns the address that CQL drivers connect to; empty without {@code cql.listen}. */

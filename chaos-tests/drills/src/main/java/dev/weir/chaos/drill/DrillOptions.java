@@ -62,7 +62,8 @@ final class DrillOptions {
    */
   AdminHttpClient port(CommandContext context, DrillSpec spec) {
     if (!spec.targetsDemo()) {
-      return new AdminHttpClient(securityOptions.resolve(context));
+      var nodes = spec.targets().stream().flatMap(region -> region.clients().stream()).toList();
+      return new AdminHttpClient(securityOptions.resolve(context, nodes));
     }
     if (!securityOptions.asGiven().isEmpty()) {
       throw WeirException.invalid(

@@ -34,7 +34,7 @@ public final class EmbeddedNode implements AutoCloseable {
   }
 
   /**
-   * Reads the configuration and sets the replication factor to 1.
+   * Reads the configuration and sets the replication factor to 1. The database has no logins.
    *
    * @throws dev.weir.node.foundation.config.ConfigException with all problems
    */
@@ -44,6 +44,7 @@ public final class EmbeddedNode implements AutoCloseable {
     String datacenter = given.store().connection().localDatacenter();
     Map<String, String> more = new TreeMap<>(flags);
     more.put(StoreConnection.CREATE_REPLICATION.name(), datacenter + "=1");
+    more.put(StoreConnection.USERNAME.name(), "");
     return NodeConfig.read(file, environment, more);
   }
 

@@ -94,12 +94,12 @@ final class NodeRunner {
     systemd.starting(config.longestStartWait());
     if (data != null) {
       try (EmbeddedNode both = EmbeddedNode.start(config, data)) {
-        announce(context.output(), config, both.node());
+        announce(context, config, both.node());
         awaitStop(systemd, config, both.node(), stop);
       }
     } else {
       try (Node node = Node.startCancellable(config, () -> stop.getCount() == 0)) {
-        announce(context.output(), config, node);
+        announce(context, config, node);
         awaitStop(systemd, config, node, stop);
       } catch (CancellationException _) {
         log.info("stopped while waiting for the database");
@@ -123,8 +123,9 @@ final class NodeRunner {
   /**
    * Prints the ready line. The node keeps serving if standard output is closed or its disk is full.
    */
-  private static void announce(Output output, NodeConfig config, Node node) {
-    new ReadyLines(config, node).print(output);
+  private static void announce(CommandContext context, NodeConfig config, Node node) {
+    Output output = context.output();
+    new ReadyLines(config, node, context.printsToTerminal()).print(output);
     try {
       output.flush();
     } catch (Output.Closed | WeirException e) {

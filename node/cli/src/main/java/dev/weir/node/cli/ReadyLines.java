@@ -3,11 +3,16 @@ package dev.weir.node.cli;
 import dev.weir.node.Node;
 import dev.weir.node.cli.command.Output;
 import dev.weir.node.config.NodeConfig;
+import dev.weir.node.foundation.text.ShellQuoting;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Tells the user where a started node listens, and how it is protected. */
-record ReadyLines(NodeConfig config, Node node) {
+/**
+ * Tells the user where a started node listens, and how it is protected.
+ *
+ * @param toTerminal only a terminal gets a link with a token, because others can read a log
+ */
+record ReadyLines(NodeConfig config, Node node, boolean toTerminal) {
   private static final String UNENCRYPTED = "CQL is not encrypted; the other ports are ";
 
   void print(Output output) {
@@ -42,16 +47,25 @@ record ReadyLines(NodeConfig config, Node node) {
     }
     output.line(
         "  console at "
-            + console
-            + (config.isProtected() ? ", with a token from weir token issue" : ""));
+            + node.consoleLink().filter(_ -> toTerminal).orElse(console + tokenSource()));
     output.line("  " + (config.cql().isPresent() ? endpointProtection() : "") + protection());
+  }
+
+  private String tokenSource() {
+    return config
+        .security()
+        .local()
+        .map(secret ->
+            ", with a token from weir token issue --key %s --subject me --role inspect"
+                .formatted(ShellQuoting.quoted(secret.file().toString())))
+        .orElse(config.isProtected() ? ", with a token from weir token issue" : "");
   }
 
   /** Empty if the endpoint is protected like the other ports. */
   private String endpointProtection() {
     return switch (config.security().endpoint().mode()) {
       case NODE_CERTIFICATE -> "";
-      case NONE -> config.isEncrypted() ? UNENCRYPTED : "";
+      case NONE -> config.security().tls().isPresent() ? UNENCRYPTED : "";
       case PLAINTEXT -> UNENCRYPTED;
       case OWN_CERTIFICATE -> "CQL uses TLS; the other ports are ";
     };
@@ -60,6 +74,9 @@ record ReadyLines(NodeConfig config, Node node) {
   private String protection() {
     if (config.insecure()) {
       return "insecure: no encryption, no authentication; for closed test networks only";
+    }
+    if (config.security().local().isPresent()) {
+      return "open only to this user, on loopback; see docs/operations/security.md";
     }
     return config.isProtected()
         ? "protected by TLS and authentication"

@@ -6,13 +6,16 @@ import dev.weir.messages.Payload;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.http.HttpCall;
 import dev.weir.node.foundation.auth.AuthenticatedClient;
+import dev.weir.node.foundation.auth.ChannelScope;
 import dev.weir.node.foundation.auth.ClientAuthenticator;
 import dev.weir.node.foundation.auth.Permissions;
 import dev.weir.node.foundation.auth.Role;
 import dev.weir.node.foundation.text.ControlCharacters;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,15 +28,27 @@ final class AdminAuthFilter {
 
   private static final Logger audit = LoggerFactory.getLogger("dev.weir.audit");
   private static final String BEARER = "Bearer ";
+  private static final String ONLY_OWN_USER =
+      "; this node admits only the user who runs it, so be that user or give the node a"
+          + " secret-file";
   private static final int MAX_SUBJECT = 128;
+
+  /**
+   * Only this port knows the link's token, so {@code read} reveals channel names, but no message.
+   */
+  private static final Permissions OF_LINK =
+      new Permissions(Set.of(Role.INSPECT, Role.READ), ChannelScope.ALL);
 
   /** An allowed request. {@code caller} names its address, and the subject of its credentials. */
   record Access(String caller, AdminRoute.Permit permit) {}
 
   private final ClientAuthenticator authenticator;
+  private final Optional<String> linkToken;
 
-  AdminAuthFilter(ClientAuthenticator authenticator) {
+  /** {@code linkToken} is the token of the console's link, if the node has a local secret. */
+  AdminAuthFilter(ClientAuthenticator authenticator, Optional<String> linkToken) {
     this.authenticator = authenticator;
+    this.linkToken = linkToken;
   }
 
   /**
@@ -46,6 +61,9 @@ final class AdminAuthFilter {
     String address = call.caller().getAddress().getHostAddress();
     if (authenticator.isOpen()) {
       return new Access(address, () -> Permissions.ALL);
+    }
+    if (hasLinkToken(call) && OF_LINK.missingFor(needed).isEmpty()) {
+      return new Access(address, () -> OF_LINK);
     }
     try {
       AuthenticatedClient client = authenticator.authenticate(token(call), certificate(call));
@@ -62,8 +80,18 @@ final class AdminAuthFilter {
       return new Access("'%s' at %s".formatted(subject, address), permit(call, client));
     } catch (WeirException e) {
       audit.info("{} refused to {}: {}", what(call), call.caller(), e.getMessage());
-      throw e;
+      throw linkToken.isPresent() && e.code() == ErrorCode.UNAUTHENTICATED
+          ? new WeirException(e.code(), e.getMessage() + ONLY_OWN_USER, e)
+          : e;
     }
+  }
+
+  private boolean hasLinkToken(HttpCall call) {
+    byte[] shown = call.header("Authorization").orElse("").getBytes(StandardCharsets.UTF_8);
+    return linkToken
+        .map(token -> (BEARER + token).getBytes(StandardCharsets.UTF_8))
+        .filter(expected -> MessageDigest.isEqual(expected, shown))
+        .isPresent();
   }
 
   boolean isOpen() {

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -60,6 +61,7 @@ public final class AdminServer implements AutoCloseable {
       List.of("/cql", "/held", "/top/partitions", "/cql/rules");
 
   private final PrometheusMeterRegistry registry;
+  private final Optional<String> linkToken;
   private final WebPageFilter webPages;
   private final HttpListener http;
   private final KeyDigests digests = new KeyDigests();
@@ -79,12 +81,20 @@ public final class AdminServer implements AutoCloseable {
   private record StartedNode(AdminOperations operations, AdminAuthFilter gate) {}
 
   private AdminServer(
-      NodeAddress listen, Optional<Tls> tls, PrometheusMeterRegistry registry, InstantSource wall)
+      NodeAddress listen,
+      Optional<Tls> tls,
+      boolean isLocal,
+      PrometheusMeterRegistry registry,
+      InstantSource wall)
       throws IOException {
     this.registry = registry;
-    this.webPages = new WebPageFilter(tls.isPresent());
+    this.linkToken = isLocal ? Optional.of(UUID.randomUUID().toString()) : Optional.empty();
+    this.webPages = new WebPageFilter(tls.isPresent() && !isLocal);
     webPages.allow(listen.host());
-    this.http = HttpListener.open(listen, tls, HttpListener.Limits.DEFAULT, wall, this::answer);
+    this.http =
+        isLocal
+            ? HttpListener.openForBoth(listen, tls, HttpListener.Limits.DEFAULT, wall, this::answer)
+            : HttpListener.open(listen, tls, HttpListener.Limits.DEFAULT, wall, this::answer);
   }
 
   /**
@@ -94,8 +104,23 @@ public final class AdminServer implements AutoCloseable {
    */
   public static AdminServer start(
       NodeAddress listen, Optional<Tls> tls, PrometheusMeterRegistry registry, InstantSource wall) {
+    return start(listen, tls, false, registry, wall);
+  }
+
+  /**
+   * Like the other {@code start}.
+   *
+   * @param isLocal whether {@code tls} is the user's local secret. A browser would warn about its
+   *     certificate, so the port then serves plain HTTP too, and has a {@link #linkToken}
+   */
+  public static AdminServer start(
+      NodeAddress listen,
+      Optional<Tls> tls,
+      boolean isLocal,
+      PrometheusMeterRegistry registry,
+      InstantSource wall) {
     try {
-      return new AdminServer(listen, tls, registry, wall);
+      return new AdminServer(listen, tls, isLocal, registry, wall);
     } catch (IOException e) {
       throw new WeirException(
           ErrorCode.PORT_TAKEN,
@@ -184,7 +209,13 @@ public final class AdminServer implements AutoCloseable {
     addJson("/held", operations::held);
     addJson("/cql", operations::cql);
     addJson("/regions", operations::regions);
-    startedNode = Optional.of(new StartedNode(operations, new AdminAuthFilter(authenticator)));
+    startedNode =
+        Optional.of(new StartedNode(operations, new AdminAuthFilter(authenticator, linkToken)));
+  }
+
+  /** Returns a random token that opens the console until the port closes, and changes nothing. */
+  public Optional<String> linkToken() {
+    return linkToken;
   }
 
   /** Returns the bound port. */

@@ -80,7 +80,8 @@ final class NetworkConfigCheck {
       requireLoopback(ServerConfig.LISTEN, listen, advice);
       requireLoopback(NodeConfig.ADMIN_LISTEN, config.adminListen(), advice);
     }
-    if (cluster.tls().isEmpty()) {
+    if (!config.security().authenticatesNodes()
+        && !(cluster.tls().orElse(null) instanceof ClusterConfig.Stores)) {
       String advice = SecurityConfig.SECRET_ADVICE + "; or set cluster.tls" + OR_INSECURE;
       requireLoopback(ClusterConfig.LISTEN, cluster.listen(), advice);
       config

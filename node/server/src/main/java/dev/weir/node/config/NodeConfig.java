@@ -150,8 +150,9 @@ public record NodeConfig(
   private static final ConfigKey<Boolean> INSECURE =
       KEYS.flag("insecure", false)
           .help(
-              "Allows listening beyond loopback without TLS or authentication. For closed"
-                  + " test networks only; the node logs a warning at each start.");
+              "Allows listening beyond loopback without TLS or authentication, and keeps the"
+                  + " ports of a node with a database login open. For closed test networks only;"
+                  + " the node logs a warning at each start.");
   private static final ConfigKey<Duration> WARM_UP =
       KEYS.duration("warm-up", "2s", "0s", "1m")
           .help(
@@ -228,7 +229,7 @@ public record NodeConfig(
     Region region = settings.get(REGION);
     int number = settings.get(REGION_NUMBER);
     ServerConfig server = ServerConfig.read(settings);
-    SecurityConfig security = SecurityConfig.read(settings);
+    SecurityConfig security = SecurityConfig.read(settings, needsGuard(settings));
     ClusterConfig cluster = ClusterConfig.read(settings, security);
     var bridge = BridgeConfig.read(settings, region, number, cluster);
     var remotes = RemoteRegionConfig.read(settings, region, number, server.listen().port());
@@ -271,6 +272,12 @@ public record NodeConfig(
             ConfigWarnings.securityFiles(settings));
     config.check(settings);
     return config;
+  }
+
+  private static boolean needsGuard(Settings settings) {
+    return !settings.get(INSECURE)
+        && (!settings.get(StoreConnection.USERNAME).isEmpty()
+            || settings.get(DatabaseTls.CERTIFICATE).isPresent());
   }
 
   private void check(Settings settings) {
@@ -328,7 +335,7 @@ public record NodeConfig(
 
   /** Whether clients and operators must use TLS. */
   public boolean isEncrypted() {
-    return security.tls().isPresent();
+    return security.isEncrypted();
   }
 
   /** Whether connections are both encrypted and authenticated. */

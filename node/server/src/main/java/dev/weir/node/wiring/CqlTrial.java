@@ -97,6 +97,11 @@ public final class CqlTrial implements AutoCloseable {
     return node.adminAddress();
   }
 
+  /** See {@link Node#consoleLink}. */
+  public Optional<String> consoleLink() {
+    return node.consoleLink();
+  }
+
   public String datacenter() {
     return datacenter;
   }

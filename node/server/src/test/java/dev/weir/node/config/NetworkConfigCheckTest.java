@@ -66,6 +66,9 @@ class NetworkConfigCheckTest {
     "CERTIFIED LOGIN LENDING, cql.tls.authorities, with database.tls.certificate",
     "cql.listen=127.0.0.1:9142 SECRET LENDING, cql.tls.authorities, set cql.tls.certificate",
     "CERTIFIED LOGIN cql.tls.authorities=PEM, cql.tls.authorities, a separate root",
+    "LOGIN admin.listen=HOST:7480, admin.listen, weir secret create",
+    "LOGIN MEMBERS cluster.listen=HOST:7500, cluster.listen, weir secret create",
+    "LENDING cql.listen=127.0.0.1:9142, cql.tls.authorities, drivers need a certificate",
     "CERTIFIED LOGIN database.contact-points=HOST, database.contact-points, database.plaintext",
     "database.plaintext=true database.tls.authorities=PEM, database.plaintext, either",
   })
@@ -79,6 +82,19 @@ class NetworkConfigCheckTest {
                     .asString()
                     .startsWith(key + " = ")
                     .contains(advice));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "LOGIN, true",
+    "LENDING, true",
+    "database.tls.authorities=PEM, false",
+    "LOGIN insecure=true, false",
+    "LOGIN SECRET, false",
+    "LOGIN CERTIFIED, false",
+  })
+  void localSecret_guardsOnlyRightsThatNothingElseDoes(String settings, boolean isGuarded) {
+    assertThat(read(settings).security().local().isPresent()).isEqualTo(isGuarded);
   }
 
   @ParameterizedTest

@@ -246,11 +246,12 @@ class NodeConfigTest {
 
   @Test
   void password_comesFromAFile_andIsNeverPrinted(@TempDir Path directory) throws Exception {
-    Path file = Files.writeString(directory.resolve("password"), "secret\n");
+    Path file = Files.writeString(directory.resolve("password"), "open-sesame\n");
     NodeConfig config =
         read("database:\n  username: weir\n", Map.of("database.password-file", file.toString()));
-    assertThat(config.store().connection().login().orElseThrow().password()).isEqualTo("secret");
-    assertThat(config.toString()).doesNotContain("secret");
+    assertThat(config.store().connection().login().orElseThrow().password())
+        .isEqualTo("open-sesame");
+    assertThat(config.toString()).doesNotContain("open-sesame");
   }
 
   @Test

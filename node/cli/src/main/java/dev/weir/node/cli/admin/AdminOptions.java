@@ -36,8 +36,9 @@ public final class AdminOptions {
 
   /** Creates a client without connecting. */
   RegionAdminClient open(CommandContext context) {
+    List<NodeAddress> nodes = contacts(context);
     return new RegionAdminClient(
-        new AdminClient(timeout.checked(), securityOptions.resolve(context)), contacts(context));
+        new AdminClient(timeout.checked(), securityOptions.resolve(context, nodes)), nodes);
   }
 
   private List<NodeAddress> contacts(CommandContext context) {
@@ -66,6 +67,6 @@ public final class AdminOptions {
         members.stream()
             .flatMap(member -> NodeOptions.parseAddresses("member", member.address()).stream())
             .toList();
-    return context.connect(addresses, within, securityOptions.resolve(context));
+    return context.connect(addresses, within, securityOptions.resolve(context, addresses));
   }
 }

@@ -52,22 +52,22 @@ final class CqlTryCommand implements CliCommand {
 
   @Override
   public int run(CommandContext context) throws InterruptedException {
-    Output output = context.output();
     int seconds = context.printsToTerminal() ? TERMINAL_SECONDS : LOG_SECONDS;
     CountDownLatch stop = new CountDownLatch(1);
     CqlTrial trial = options.start(context);
     try (var _ = context.onInterrupt(stop::countDown, LONGEST_STOP).keepingStatus()) {
       try (trial) {
         do {
-          show(output, trial, true);
+          show(context, trial, true);
         } while (!stop.await(seconds, TimeUnit.SECONDS));
       }
-      show(output, trial, false);
+      show(context, trial, false);
     }
     return ExitStatus.OK;
   }
 
-  private void show(Output output, CqlTrial trial, boolean live) {
+  private void show(CommandContext context, CqlTrial trial, boolean live) {
+    Output output = context.output();
     var printer =
         new TrialPrinter(
             trial.report(), trial.datacenter(), live ? LIVE_PARTITIONS : LAST_PARTITIONS);
@@ -82,8 +82,13 @@ final class CqlTryCommand implements CliCommand {
     if (live) {
       output.line("Point your driver at %s. Ctrl-C stops.".formatted(trial.address()));
       output.line(
-          "Open %1$s in a browser, or run weir cql statements --admin %1$s"
-              .formatted(trial.adminAddress()));
+          "Open %s in a browser, or run weir cql statements --admin %s"
+              .formatted(
+                  trial
+                      .consoleLink()
+                      .filter(_ -> context.printsToTerminal())
+                      .orElse(trial.adminAddress().toString()),
+                  trial.adminAddress()));
     }
     output.line("");
     printer.print(output);

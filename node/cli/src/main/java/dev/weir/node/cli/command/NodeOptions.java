@@ -28,7 +28,8 @@ public final class NodeOptions {
 
   /** Blocks until a node is connected. */
   public CliClient connect(CommandContext context) {
-    return context.connect(contacts(context), timeout(), securityOptions.resolve(context));
+    List<NodeAddress> nodes = contacts(context);
+    return context.connect(nodes, timeout(), securityOptions.resolve(context, nodes));
   }
 
   /** Returns the addresses from the option, the environment or the default. */

@@ -5,8 +5,11 @@ import dev.weir.client.TokenFile;
 import dev.weir.client.tls.Tls;
 import dev.weir.messages.Payload;
 import dev.weir.messages.WeirException;
+import dev.weir.node.foundation.auth.LocalSecret;
 import dev.weir.node.foundation.text.ShellQuoting;
+import dev.weir.topology.NodeAddress;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -54,9 +57,12 @@ public final class SecurityOptions {
       description = "File with an access token (default: $WEIR_TOKEN_FILE).")
   private @Nullable Path token;
 
-  /** Checks the combination of options and returns the client's settings. Reads no file. */
-  public ClientConfig.Security resolve(CommandContext context) {
-    Optional<Tls> tls = tls(context);
+  /**
+   * Checks the combination of options and returns the client's settings. Without a TLS option,
+   * these have the user's local secret if it guards one of the {@code nodes}.
+   */
+  public ClientConfig.Security resolve(CommandContext context, List<NodeAddress> nodes) {
+    Optional<Tls> tls = tls(context).or(() -> LocalSecret.guarding(nodes).map(Tls::ofSecret));
     Optional<Path> tokenFile = path(context, token, TOKEN);
     if (tls.isEmpty() && (tokenFile.isPresent() || path(context, key, KEY).isPresent())) {
       throw WeirException.invalid("credentials are sent only over TLS; add --tls-ca");

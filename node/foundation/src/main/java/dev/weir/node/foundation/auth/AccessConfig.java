@@ -60,4 +60,8 @@ public record AccessConfig(
     settings.tryLoading(source, () -> ClientAuthenticator.of(config, InstantSource.system()));
     return config;
   }
+
+  AccessConfig withKeys(Path file) {
+    return new AccessConfig(Optional.of(file), revoked, audience, leeway, longestLife);
+  }
 }

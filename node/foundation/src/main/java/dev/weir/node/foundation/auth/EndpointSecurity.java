@@ -38,7 +38,7 @@ public record EndpointSecurity(Mode mode, Optional<DriverTls> tls, boolean deman
       }
       return new EndpointSecurity(Mode.PLAINTEXT, Optional.empty(), false);
     }
-    if (hasAuthorities && !hasCertificate && settings.get(SecurityConfig.SECRET).isPresent()) {
+    if (hasAuthorities && !hasCertificate && settings.get(SecurityConfig.CERTIFICATE).isEmpty()) {
       settings.reject(
           SecurityConfig.DRIVER_AUTHORITIES, "also set cql.tls.certificate and cql.tls.key");
     }

@@ -15,12 +15,15 @@ import java.util.stream.Stream;
  *
  * @param tls empty disables encryption
  * @param privateKey the file with the private key of {@code tls}
+ * @param local present if the node guards its loopback ports by itself; {@code tls} and {@code
+ *     access} then use this secret, whose file only {@link #createLocalSecret} reads
  * @param access empty disables authentication
  * @param revoked also holds for the cluster's own key stores, which need no {@code access}
  */
 public record SecurityConfig(
     Optional<Tls> tls,
     Optional<Path> privateKey,
+    Optional<LocalSecret> local,
     Optional<AccessConfig> access,
     RevocationList revoked,
     EndpointSecurity endpoint) {
@@ -76,10 +79,17 @@ public record SecurityConfig(
 
   /**
    * Reads the keys and loads their files, so that a bad file is reported before the node starts.
+   *
+   * @param needsGuard whether the node has rights in the database that open ports would lend
    */
-  public static SecurityConfig read(Settings settings) {
+  public static SecurityConfig read(Settings settings, boolean needsGuard) {
     RevocationList revoked =
         settings.get(AccessConfig.REVOKED).map(RevocationList::new).orElse(RevocationList.NONE);
+    if (needsGuard
+        && Stream.of(SECRET, CERTIFICATE, KEY, AUTHORITIES, AccessConfig.ISSUER_KEYS)
+            .allMatch(key -> settings.get(key).isEmpty())) {
+      return guardedBy(LocalSecret.ofUser(), settings, revoked);
+    }
     Optional<Tls> tls =
         settings
             .get(SECRET)
@@ -102,9 +112,29 @@ public record SecurityConfig(
     return new SecurityConfig(
         tls,
         settings.get(SECRET).or(() -> settings.get(KEY)),
+        Optional.empty(),
         tls.filter(_ -> authenticates).map(_ -> AccessConfig.read(settings, revoked)),
         revoked,
         EndpointSecurity.read(settings));
+  }
+
+  private static SecurityConfig guardedBy(
+      LocalSecret local, Settings settings, RevocationList revoked) {
+    return new SecurityConfig(
+        Optional.of(revoked.applyTo(Tls.ofSecret(local.file()))),
+        Optional.of(local.file()),
+        Optional.of(local),
+        Optional.of(AccessConfig.read(settings, revoked).withKeys(local.file())),
+        revoked,
+        EndpointSecurity.read(settings));
+  }
+
+  /** Creates and loads the {@link #local} secret, if the node has one. Blocks. */
+  public void createLocalSecret() {
+    local.ifPresent(secret -> {
+      secret.create();
+      tls.orElseThrow().refresh();
+    });
   }
 
   private static Tls readSecret(Settings settings, Path file, RevocationList revoked) {
@@ -140,14 +170,19 @@ public record SecurityConfig(
         .map(file -> trust.withCertificate(file, settings.get(key).orElseThrow()));
   }
 
-  /** Whether nodes can prove to each other that they are nodes. */
-  public boolean authenticatesNodes() {
-    return tls.filter(Tls::hasAuthorities).isPresent();
+  /** Whether the operator has set up TLS. Other hosts lack a {@link #local} secret. */
+  public boolean isEncrypted() {
+    return tls.isPresent() && local.isEmpty();
   }
 
-  /** Whether connections are both encrypted and authenticated. */
+  /** Whether nodes on any host can prove to each other that they are nodes. */
+  public boolean authenticatesNodes() {
+    return isEncrypted() && tls.filter(Tls::hasAuthorities).isPresent();
+  }
+
+  /** Whether connections from any host are both encrypted and authenticated. */
   public boolean isProtected() {
-    return tls.isPresent() && access.isPresent();
+    return isEncrypted() && access.isPresent();
   }
 
   /** Loads the keys. Blocks while it reads the files. */

@@ -2,6 +2,7 @@ package dev.weir.node.admin.http;
 
 import dev.weir.client.tls.Tls;
 import dev.weir.node.foundation.eventloops.EventLoops;
+import dev.weir.node.foundation.eventloops.OptionalTls;
 import dev.weir.node.foundation.eventloops.TlsPeerWatch;
 import dev.weir.topology.NodeAddress;
 import io.netty.bootstrap.ServerBootstrap;
@@ -52,6 +53,7 @@ public final class HttpListener implements AutoCloseable {
   private final ExecutorService threads = requestThreads();
   private final HttpConnectionLimiter limiter;
   private final Optional<Tls> tls;
+  private final boolean admitsPlaintext;
   private final InstantSource wall;
   private final Function<HttpCall, HttpAnswer> handler;
   private final Channel listener;
@@ -76,11 +78,13 @@ public final class HttpListener implements AutoCloseable {
   private HttpListener(
       NodeAddress listen,
       Optional<Tls> tls,
+      boolean admitsPlaintext,
       Limits limits,
       InstantSource wall,
       Function<HttpCall, HttpAnswer> handler)
       throws IOException {
     this.tls = tls;
+    this.admitsPlaintext = admitsPlaintext;
     this.wall = wall;
     this.handler = handler;
     this.limiter = new HttpConnectionLimiter(limits);
@@ -101,7 +105,18 @@ public final class HttpListener implements AutoCloseable {
       InstantSource wall,
       Function<HttpCall, HttpAnswer> handler)
       throws IOException {
-    return new HttpListener(listen, tls, limits, wall, handler);
+    return new HttpListener(listen, tls, false, limits, wall, handler);
+  }
+
+  /** Like {@link #open}, but each client chooses between TLS and plaintext. */
+  public static HttpListener openForBoth(
+      NodeAddress listen,
+      Optional<Tls> tls,
+      Limits limits,
+      InstantSource wall,
+      Function<HttpCall, HttpAnswer> handler)
+      throws IOException {
+    return new HttpListener(listen, tls, true, limits, wall, handler);
   }
 
   /** Platform threads, because busy virtual ones would delay JGroups' heartbeats. */
@@ -141,7 +156,11 @@ public final class HttpListener implements AutoCloseable {
   }
 
   private void addHandlers(ChannelPipeline pipeline) {
-    tls.ifPresent(some -> encrypt(pipeline.channel(), some));
+    tls.ifPresent(some ->
+        pipeline.addLast(
+            admitsPlaintext
+                ? new OptionalTls(() -> encryption(pipeline.channel(), some))
+                : encryption(pipeline.channel(), some)));
     pipeline
         .addLast(new HttpServerCodec())
         .addLast(new HttpServerKeepAliveHandler())
@@ -149,7 +168,7 @@ public final class HttpListener implements AutoCloseable {
         .addLast(new HttpConnection(limiter, threads, wall, handler));
   }
 
-  private void encrypt(Channel channel, Tls files) {
+  private SslHandler encryption(Channel channel, Tls files) {
     // Handshake signatures take milliseconds, so they run off the event loop.
     var encryption = new SslHandler(files.welcoming(), false, threads);
     TlsPeerWatch.start(
@@ -160,7 +179,7 @@ public final class HttpListener implements AutoCloseable {
           audit.info("closing the admin connection of {}: {}", channel.remoteAddress(), reason);
           var _ = channel.close();
         });
-    channel.pipeline().addLast(encryption);
+    return encryption;
   }
 
   /** Returns the bound port. */

@@ -9,12 +9,11 @@ import dev.weir.node.cql.upstream.Database;
 import dev.weir.node.cql.upstream.UpstreamTls;
 import dev.weir.node.foundation.auth.DriverTls;
 import dev.weir.node.foundation.auth.ServerSecurity;
+import dev.weir.node.foundation.eventloops.OptionalTls;
 import dev.weir.node.foundation.eventloops.TlsHandshakePool;
 import dev.weir.node.foundation.eventloops.TlsPeerWatch;
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.AbstractSniHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
@@ -53,9 +52,6 @@ public final class DriverAccess {
 
   private static final int MAX_HELLO_BYTES = 64 * 1024;
 
-  /** The first byte of a TLS connection. CQL starts with its version, which is never 22. */
-  private static final byte TLS_HANDSHAKE = 22;
-
   private final ServerSecurity security;
   private final Database database;
 
@@ -76,7 +72,11 @@ public final class DriverAccess {
     if (drivers.isPresent()) {
       channel.pipeline().addFirst(new TlsChoice(drivers.get(), handler));
     } else {
-      security.tls().ifPresent(tls -> channel.pipeline().addFirst(new OptionalTls(tls, handler)));
+      // Peers use the node's TLS on a port whose drivers use plaintext.
+      security
+          .tls()
+          .map(tls -> new OptionalTls(() -> handler.apply(tls, tls.welcoming())))
+          .ifPresent(choice -> channel.pipeline().addFirst(choice));
     }
   }
 
@@ -163,26 +163,6 @@ public final class DriverAccess {
     @Override
     public void watch(Channel channel, SslHandler handler, Consumer<String> onDistrust) {
       TlsPeerWatch.start(channel, handler, tls, onDistrust);
-    }
-  }
-
-  /** Lets peers use the node's TLS on a port whose drivers use plaintext. */
-  private static final class OptionalTls extends ByteToMessageDecoder {
-    private final Tls tls;
-    private final Encryption handler;
-
-    OptionalTls(Tls tls, Encryption handler) {
-      this.tls = tls;
-      this.handler = handler;
-    }
-
-    @Override
-    protected void decode(ChannelHandlerContext context, ByteBuf bytes, List<Object> out) {
-      if (bytes.getByte(bytes.readerIndex()) == TLS_HANDSHAKE) {
-        context.pipeline().replace(this, "tls", handler.apply(tls, tls.welcoming()));
-      } else {
-        context.pipeline().remove(this);
-      }
     }
   }
 

@@ -79,7 +79,18 @@ matchMedia('(prefers-color-scheme: dark)').addEventListener('change', requestFra
 // A hidden tab gives its stream to another viewer. It takes one snapshot now and then, for its title.
 document.addEventListener('visibilitychange', () => document.hidden ? stream.stop() : stream.start());
 setInterval(() => document.hidden && stream.state !== 'locked' && stream.start(), HIDDEN_POLL_MILLIS);
-stream.start();
+
+/** Takes the token of a link that a starting node has printed, and removes it from the address bar. */
+function followLink() {
+  const token = /^#token=([\w.-]+)$/.exec(location.hash)?.[1];
+  if (!token) return false;
+  window.history.replaceState(null, '', location.pathname + location.search);
+  stream.signIn(token);
+  return true;
+}
+
+addEventListener('hashchange', followLink);
+if (!followLink()) stream.start();
 
 // The data ages also when nothing arrives.
 setInterval(() => banner.renderConnection(stream, data.page[0], isPaused), 1000);

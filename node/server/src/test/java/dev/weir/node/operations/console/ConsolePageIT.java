@@ -366,6 +366,13 @@ class ConsolePageIT {
       // The pause has ended with its data, or the page would stay empty.
       signIn(tab, issuer.issue("2", "ben", "weir", observe, now, now + 600));
       tab.awaitText(STATE, "Live");
+
+      page.evaluate("sessionStorage.clear()");
+      page.reload();
+      page.navigate(
+          page.url() + "#token=" + issuer.issue("3", "cleo", "weir", observe, now, now + 600));
+      tab.awaitText(STATE, "Live");
+      assertThat(page.url()).doesNotContain("token");
     }
   }
 

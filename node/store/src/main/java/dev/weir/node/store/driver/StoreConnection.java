@@ -101,7 +101,7 @@ public record StoreConnection(
               "The storage format of a new keyspace. If empty, 2, or 1 if a replica in any region"
                   + " is down. Older nodes cannot use format 2. To change an existing keyspace, run"
                   + " weir storage upgrade.");
-  private static final ConfigKey<String> USERNAME =
+  public static final ConfigKey<String> USERNAME =
       KEYS.text("database.username", "")
           .help("The database user. If empty, the node does not log in.");
   public static final ConfigKey<Optional<Path>> PASSWORD_FILE =
