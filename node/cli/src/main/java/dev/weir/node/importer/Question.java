@@ -21,8 +21,8 @@ public enum Question {
   CHANNEL("--channel", "Import that log by itself, and name its channel with --channel."),
   NETWORK(
       "--channel",
-      "Import each of those logs by itself with --channel: the same name merges them, and"
-          + " different names keep them apart.");
+      "To keep those logs apart, import each by itself with its own --channel. To merge them,"
+          + " import only those logs together, with --channel.");
 
   /** The first place where a source leaves a question open. */
   public record Open(Question question, SourceLocation location, String problem) {
@@ -44,7 +44,7 @@ public enum Question {
     return option;
   }
 
-  String advice() {
+  public String advice() {
     return advice;
   }
 }

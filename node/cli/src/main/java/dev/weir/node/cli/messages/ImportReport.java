@@ -129,7 +129,10 @@ final class ImportReport implements ImportListener, AutoCloseable {
         "authors   %,d%s"
             .formatted(result.authors(), result.authors() == DryRun.MAX_AUTHORS ? " or more" : ""));
     output.line("rejected  %,d".formatted(result.rejected()));
-    result.remarks().open().forEach(open -> output.line("needs     " + open));
+    for (Question.Open open : result.remarks().open()) {
+      output.line("needs     " + open);
+      output.line("          " + open.question().advice());
+    }
     remarks(result.remarks(), output::line);
     if (result.messages() > 0) {
       list("CHANNEL", result.topChannels());
@@ -192,6 +195,7 @@ final class ImportReport implements ImportListener, AutoCloseable {
   private static Map<String, Object> json(Question.Open open) {
     Map<String, Object> json = json(open.location(), open.problem());
     json.put("option", open.question().option());
+    json.put("advice", open.question().advice());
     return json;
   }
 

@@ -114,8 +114,6 @@ public final class ImportSource implements MessageSource {
       throw new Malformed(Json.problem(e) + line, e);
     } catch (IOException e) {
       throw new IOException(reason(e), e);
-    } finally {
-      converter.logChannels().finish(); // The messages before a failure are imported too.
     }
   }
 

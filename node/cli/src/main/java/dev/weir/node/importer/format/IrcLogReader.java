@@ -53,6 +53,10 @@ final class IrcLogReader {
   private final String channel;
   private final String network;
   private final boolean isChannelFromJoin;
+
+  /** False for a mere folder's name, such as {@code logs}. */
+  private final boolean isChannelNamed;
+
   private String day;
   private boolean isDayAssumed;
 
@@ -72,6 +76,7 @@ final class IrcLogReader {
     } else {
       this.channel = titled.isEmpty() ? stem : titled;
     }
+    this.isChannelNamed = isChannelFromJoin || !titled.isEmpty() || name.hasInFileName(channel);
     this.network = name.network(titled);
   }
 
@@ -181,8 +186,12 @@ final class IrcLogReader {
     draft.at = at;
     draft.author = message.group(1);
     draft.content = message.group(2);
-    if (converter.options().channel().isEmpty() && !channel.isEmpty()) {
-      converter.logChannels().add(location, draft, network);
+    if (converter.options().channel().isEmpty()) {
+      if (isChannelNamed) {
+        converter.logChannels().add(location, draft, network);
+      } else {
+        converter.warnings().ask(Question.CHANNEL, location, "the log names no channel");
+      }
     }
     converter.add(location, draft);
   }

@@ -53,6 +53,12 @@ record LogName(String path, String title, Optional<Daily> daily) {
     return new LogName(path.toString(), SourceFolder.name(titled), daily(path.toString()));
   }
 
+  /** Whether the file's own name has this text, apart from its extensions. */
+  boolean hasInFileName(String text) {
+    String file = path.substring(path.lastIndexOf('/') + 1);
+    return !text.isEmpty() && file.replaceFirst("(\\.(log|txt|gz))+$", "").contains(text);
+  }
+
   /**
    * Returns a text that is equal for logs of one network. Clients put the network before the
    * channel, as in {@code irc.libera.#ops.weechatlog} or {@code libera/#ops.log}.

@@ -159,7 +159,7 @@ class ImportQuestionsTest {
     "2018/libera/#ops.log, 2019/libera/#ops.log",
     "libera_#ops_20190328.log, libera_#ops_20190329.log",
     "2019-03-28-#ops.log, 2019-12-01-#ops.log",
-    "jo/2019-03-28.log, jo/2019-03-29.log"
+    "ops.log, jo.log"
   })
   void logsThatNameTheirChannels_needOnlyAZone(String one, String other) throws IOException {
     write(one, SAID.replace("jo", "me"));
@@ -171,7 +171,7 @@ class ImportQuestionsTest {
   @Test
   void logThatNamesNoChannel_needsOne_evenIfItIsCut() throws IOException {
     Path log = write("logs/2019-03-28.log", SAID);
-    assertRefused(run(log, "--zone=UTC"), "--channel for line 1", "\"logs\"");
+    assertRefused(run(log, "--zone=UTC"), "--channel for line 1");
 
     try (OutputStream gzip = new GZIPOutputStream(Files.newOutputStream(log))) {
       gzip.write(SAID.repeat(100).getBytes(StandardCharsets.UTF_8));
@@ -191,7 +191,7 @@ class ImportQuestionsTest {
 
   @Test
   void allMissingOptions_areNamedAtOnce_andTheCheckStillReports() throws IOException {
-    Path log = write("chat.log", SAID);
+    Path log = write("jo/2019-03-28.log", SAID);
     assertRefused(run(log), "--zone", "--channel");
 
     assertThat(run(log, "--check")).isZero();
