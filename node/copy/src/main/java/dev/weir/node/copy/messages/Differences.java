@@ -37,7 +37,7 @@ final class Differences {
   /** One comparison may delete this many of a range's messages, and at most half of them. */
   private static final int MAX_DELETIONS = 10_000;
 
-  static final String KEPT =
+  private static final String KEPT =
       "; so many messages lack their rows that the table may have been emptied, so it is kept."
           + " To delete it for good, add mass-deletions: true to the file, and plan again";
 

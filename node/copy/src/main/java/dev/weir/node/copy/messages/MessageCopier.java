@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /** Copies, compares and repairs a table whose target is Weir's own messages. */
 final class MessageCopier implements TableCopier {
 
-  static final String DELETED_IN_WEIR =
+  private static final String DELETED_IN_WEIR =
       "its message was deleted in Weir, which is final; delete the row or give it another id";
 
   /**

@@ -56,7 +56,7 @@ final class MessageRepair {
         switch (look.wanted()) {
           case Wanted.Present row -> write(row, look);
           case Wanted.Absent _ -> extra.add(look);
-          case Wanted.Unfit row -> refuse(row.key(), row.reason());
+          case Wanted.Unfit _ -> refuse();
         }
       }
       delete(extra);
@@ -66,11 +66,11 @@ final class MessageRepair {
   private void write(Wanted.Present row, Look look) {
     if (look.stored().isEmpty()) {
       if (!target.append(List.of(row)).isEmpty()) {
-        refuse(row.key(), MessageCopier.DELETED_IN_WEIR);
+        refuse();
         return;
       }
     } else if (look.origin().isEmpty() || look.rival().filter(this::exists).isPresent()) {
-      refuse(row.key(), look.difference().orElseThrow());
+      refuse();
       return;
     } else {
       target.replace(row);
@@ -107,15 +107,16 @@ final class MessageRepair {
     RowKey first = extra.getFirst().key();
     List<MessageId> ids = gone.stream().map(Message::id).toList();
     if (truncation.filter(check -> check.suspects(first.channel(), ids)).isPresent()) {
-      refuse(first, "the source lacks it" + Differences.KEPT);
+      refuse();
     } else {
       target.delete(first.channel(), gone);
     }
   }
 
-  private void refuse(RowKey key, String reason) {
+  /** The log shows no stored value, so it names neither the row nor its fault. */
+  private void refuse() {
     if (succeeded) {
-      log.warn("the row {} cannot be copied: {}", allReplicas.keys().describe(key), reason);
+      log.warn("a row cannot be copied; weir copy compare names it");
     }
     succeeded = false;
   }
