@@ -164,7 +164,9 @@ final class ProtectedDrillIT {
         "server.tls.authorities",
         file("node.pem"),
         "auth.keys",
-        file("issuers.pem"));
+        file("issuers.pem"),
+        "cql.plaintext",
+        "true");
   }
 
   private static String file(String name) {
