@@ -1,5 +1,8 @@
 package dev.weir.node.proxy;
 
+import dev.weir.node.proxy.config.ConnectionLimits;
+import dev.weir.node.proxy.frontend.ConnectionPermits;
+import dev.weir.node.proxy.upstream.Checks;
 import com.datastax.oss.protocol.internal.Message;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Ticker;
@@ -123,17 +126,13 @@ public final class CqlEndpoint implements AutoCloseable {
   private final Activity activity;
   private final EndpointContext context;
   private final long startedNanos;
-  private final Set<DriverConnection> connections = ConcurrentHashMap.newKeySet();
-  private final Semaphore connectionPermits;
-  private final TlsHandshakePool handshakes =
-      new TlsHandshakePool(Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
+  private final DriverConnections connections;
   private final OtherDataCenters otherDataCenters = new OtherDataCenters();
   private final DriverEvents driverEvents = new DriverEvents();
   private volatile Optional<CqlTopology> topology = Optional.empty();
   private List<Object> topologySources = List.of();
   private final WriteFence fence;
   private volatile boolean stopping;
-  private volatile boolean refusesConnections;
 
   /** When a stopping node ends its last connection. */
   private long stopNanos;
@@ -153,21 +152,21 @@ public final class CqlEndpoint implements AutoCloseable {
       Ticker ticker,
       InstantSource wall) {
     this.region = region;
-
     this.loops = loops;
-    this.fence = new WriteFence(connections, loops.loop(0));
+    this.connections = new DriverConnections(loops);
+    this.fence = connections.fence;
     this.activity = instruments.activity();
     this.startedNanos = ticker.nanos();
-    this.connectionPermits = new Semaphore(config.connections());
+    var permits = permits(config.connections(), security, instruments.registry());
     BufferBudget buffers = new BufferBudget(config.bufferBytes());
     CqlMetrics metrics =
         new CqlMetrics(
-            instruments.registry(), config.coalescing(), connections::size, buffers::usedBytes);
+            instruments.registry(), config.coalescing(), connections.all::size, buffers::usedBytes);
     var limits =
         new DatabasePools.Limits(
             config.requestTimeout(),
             Math.toIntExact(config.bufferBytes()),
-            config.databaseConnections(),
+            lanes -> config.connections().database(lanes, database.tls().isPresent()),
             FailurePolicy.PERSIST);
     var prepared = new PreparedStatements(config.preparedBytes(), metrics.evictions::increment);
     var counts =
@@ -184,7 +183,9 @@ public final class CqlEndpoint implements AutoCloseable {
             access,
             database,
             stages,
+            permits,
             pools,
+            new Checks(pools),
             new PeerPools(pools, region.peers(), access.towardsPeers()),
             new OtherRegions(
                 region.regions(),
@@ -207,6 +208,15 @@ public final class CqlEndpoint implements AutoCloseable {
             instruments.observers(),
             new BatchTicker(ticker),
             wall);
+  }
+
+  private static ConnectionPermits<Channel> permits(
+      ConnectionLimits limits, ServerSecurity security, MeterRegistry registry) {
+    boolean tls = security.endpoint().tls().isPresent();
+    var permits = new ConnectionPermits<Channel>(limits.drivers(tls), limits.peers());
+    CqlMetrics.DRIVERS.observe(registry, permits::drivers);
+    CqlMetrics.MAX_DRIVERS.observe(registry, permits::maxDrivers);
+    return permits;
   }
 
   /**
@@ -240,7 +250,7 @@ public final class CqlEndpoint implements AutoCloseable {
             .option(ChannelOption.AUTO_READ, false)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
-            .childHandler(new Acceptor())
+            .childHandler(connections.acceptor(context))
             .bind(listen.host(), listen.port())
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
@@ -264,7 +274,7 @@ public final class CqlEndpoint implements AutoCloseable {
    */
   public ChannelHandler startUnbound(InetSocketAddress address) {
     startRefreshes(address, loops.loop(0));
-    return new Acceptor();
+    return connections.acceptor(context);
   }
 
   private void startRefreshes(InetSocketAddress address, EventLoop loop) {
@@ -331,11 +341,11 @@ public final class CqlEndpoint implements AutoCloseable {
     CqlTopology before = topology.orElse(now);
     topology = Optional.of(now);
     if (now.isLeaving() && !before.isLeaving()) {
-      forEachConnection(connection -> connection.guard().onLeft());
+      connections.forEach(connection -> connection.guard().onLeft());
     }
     if (!now.equals(before)) {
       List<Message> events = driverEvents.between(before, now, nowNanos);
-      forEachConnection(connection -> events.forEach(connection::announce));
+      connections.forEach(connection -> events.forEach(connection::announce));
     }
   }
 
@@ -356,6 +366,7 @@ public final class CqlEndpoint implements AutoCloseable {
     context.statistics().tick();
     context.coalescing().tick();
     context.failedLogins().tick();
+    context.checks().tick();
   }
 
   /**
@@ -408,7 +419,7 @@ public final class CqlEndpoint implements AutoCloseable {
   }
 
   private List<StatementStatistics.Running> running() {
-    return connections.stream().flatMap(connection -> connection.running().stream()).toList();
+    return connections.all.stream().flatMap(connection -> connection.running().stream()).toList();
   }
 
   /** Whether the endpoint has reached its database, so that an unknown table does not exist. */
@@ -511,10 +522,10 @@ public final class CqlEndpoint implements AutoCloseable {
     finishWrites(limit);
     stopListening();
     if (topology.filter(CqlTopology::isLeaving).isPresent()) {
-      awaitNoConnections(timeLeft().dividedBy(2));
+      connections.awaitNone(timeLeft().dividedBy(2));
     }
-    forEachConnection(DriverConnection::closeWhenIdle);
-    awaitNoConnections(timeLeft());
+    connections.forEach(DriverConnection::closeWhenIdle);
+    connections.awaitNone(timeLeft());
   }
 
   private Duration timeLeft() {
@@ -522,7 +533,7 @@ public final class CqlEndpoint implements AutoCloseable {
   }
 
   private void stopListening() {
-    refusesConnections = true;
+    connections.refuseNew();
     if (listener != null) {
       listener.close().awaitUninterruptibly();
     }
@@ -534,60 +545,12 @@ public final class CqlEndpoint implements AutoCloseable {
     if (refreshes != null) {
       refreshes.close();
     }
-    forEachConnection(DriverConnection::abort);
+    connections.forEach(DriverConnection::abort);
     context.mirror().stop();
     context.pools().close();
     context.peers().close();
     context.regions().close();
     context.failedLogins().endInterval();
-    handshakes.close();
-  }
-
-  private void awaitNoConnections(Duration limit) {
-    int all = context.config().connections();
-    try {
-      if (connectionPermits.tryAcquire(all, limit.toNanos(), TimeUnit.NANOSECONDS)) {
-        connectionPermits.release(all);
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private void forEachConnection(Consumer<DriverConnection> action) {
-    connections.forEach(
-        connection -> connection.channel().eventLoop().execute(() -> action.accept(connection)));
-  }
-
-  private final class Acceptor extends ChannelInitializer<Channel> {
-    private final List<ConnectionTimers> timers =
-        IntStream.range(0, loops.count())
-            .mapToObj(index -> new ConnectionTimers(loops.loop(index), DriverConnection.TICK))
-            .toList();
-
-    @Override
-    protected void initChannel(Channel channel) {
-      boolean leaving = refusesConnections || context.topology().get().isLeaving();
-      if (leaving || !connectionPermits.tryAcquire()) {
-        context
-            .metrics()
-            .refused(leaving ? CqlMetrics.Refusal.DRAINING : CqlMetrics.Refusal.CONNECTIONS);
-        var _ = channel.close();
-        return;
-      }
-      DriverConnection connection =
-          new DriverConnection(
-              context,
-              channel,
-              timers.get(loops.currentIndex()),
-              fence::isClosed,
-              ended -> {
-                connections.remove(ended);
-                connectionPermits.release();
-              });
-      connections.add(connection);
-      channel.pipeline().addLast(connection);
-      context.access().encrypt(channel, handshakes);
-    }
+    connections.close();
   }
 }

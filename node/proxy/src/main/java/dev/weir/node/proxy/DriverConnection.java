@@ -1,5 +1,6 @@
 package dev.weir.node.proxy;
 
+import dev.weir.node.proxy.frontend.DriverAccess;
 import com.datastax.oss.protocol.internal.Message;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.EventType;
@@ -142,7 +143,8 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
         new DriverSession(
             channel.id().hashCode(), ((InetSocketAddress) channel.remoteAddress()).getHostString());
     events = new DriverEvents(session, codec);
-    upstream = new Upstream(context.pools(), context.regions(), channel.eventLoop(), this);
+    upstream =
+        new Upstream(context.pools(), context.checks(), context.regions(), channel.eventLoop(), this);
     router = new StatementRouter(context, session, upstream, channel.eventLoop());
     requests = new RequestQueue(context, session, writer, this::route, this::respond);
     unknownOutcomes = new UnknownOutcomes(context, session);
@@ -304,6 +306,9 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
       return sendElsewhere(request);
     }
     CqlHandler handler = router.route(request);
+    if (request.arrived().opcode() == Opcode.STARTUP && !tryTakePermit()) {
+      return refuseWhenFull(request);
+    }
     if (isGone() && request.kind() == RequestKind.READ) {
       return sendElsewhere(request);
     }
@@ -313,6 +318,20 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     }
     state = guard.closesAfterRefusal() ? state.closing() : state;
     return sendElsewhere(request);
+  }
+
+  private boolean tryTakePermit() {
+    boolean trusted = session.isPeer() && context.access().refusal(channel, session).isEmpty();
+    return context.permits().tryTake(channel, trusted);
+  }
+
+  private CqlHandler refuseWhenFull(DriverRequest startup) {
+    context.metrics().refused(Refusal.CONNECTIONS);
+    state = state.closing();
+    String reason =
+        "this node has its limit of %,d driver connections: use one session for each process, or raise cql.connections"
+            .formatted(context.permits().maxDrivers());
+    return StatementRouter.refusing(ErrorFrames.notRun(startup.arrived(), reason));
   }
 
   private CqlHandler sendElsewhere(DriverRequest request) {
@@ -531,6 +550,11 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   }
 
   @Override
+  public String host() {
+    return session.identity().host();
+  }
+
+  @Override
   public void onDatabaseEvent(Frame event) {
     events.fromDatabase(event);
   }
@@ -582,15 +606,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void exceptionCaught(ChannelHandlerContext handler, Throwable cause) {
-    if (cause.getCause() instanceof NotSslRecordException) {
-      // The exception's message contains the received bytes, which may be credentials.
-      audit.info("{} connected to the CQL endpoint without TLS", channel.remoteAddress());
-    } else if (cause.getCause() instanceof SSLException failure) {
-      audit.info(
-          "{} failed TLS at the CQL endpoint: {}", channel.remoteAddress(), failure.getMessage());
-    } else if (!(cause instanceof IOException)) {
-      log.error("closing the CQL connection of {}", channel.remoteAddress(), cause);
-    }
+    DriverAccess.logFailure(channel, cause);
     // A driver that closes with unread answers resets the connection.
     state = cause instanceof IOException ? state : state.closing();
     closeSocket();

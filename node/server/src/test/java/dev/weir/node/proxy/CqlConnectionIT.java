@@ -275,14 +275,28 @@ class CqlConnectionIT {
   }
 
   @Test
-  void connectionsAreLimited_andASilentOneIsClosed() throws IOException {
-    try (var weir = new TestEndpoint(Map.of("cql.connections", "1", "cql.request-timeout", "1s"))) {
-      List<RawDriver> silent = List.of(weir.open(), weir.open());
-      for (RawDriver driver : silent) {
-        driver.awaitClosed();
-      }
+  void driverBeyondTheLimit_learnsWhy_andFitsOnceAnotherHasLeft() throws IOException {
+    try (var weir = new TestEndpoint(Map.of("cql.connections", "1"))) {
+      RawDriver first = weir.connect();
+      RawDriver second = weir.open();
 
+      assertThat(second.call(new Startup()).errorText())
+          .contains("limit of 1 driver connections", "cql.connections");
+      second.awaitClosed();
       assertThat(weir.metric("refused", "reason", "connections")).isOne();
+      assertThat(weir.metric("drivers")).isOne();
+
+      first.disconnect();
+      eventually(() -> weir.metric("drivers") == 0);
+      weir.connect();
+    }
+  }
+
+  @Test
+  void silentConnection_isClosed() throws IOException {
+    try (var weir = new TestEndpoint(Map.of("cql.request-timeout", "1s"))) {
+      weir.open().awaitClosed();
+
       assertThat(weir.metric("refused", "reason", "slow_driver")).isOne();
     }
   }

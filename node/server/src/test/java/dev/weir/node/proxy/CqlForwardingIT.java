@@ -72,6 +72,11 @@ class CqlForwardingIT {
       Map<String, String> ofOwner, Map<String, String> ofEntry, SocketFactory sockets, String host)
       throws IOException {
     owner = new TestEndpoint(ofOwner);
+    connectEntry(ofEntry, sockets, host);
+  }
+
+  private void connectEntry(Map<String, String> ofEntry, SocketFactory sockets, String host)
+      throws IOException {
     entry = new TestEndpoint(ofEntry);
     link = new DatabaseRelay(owner.socket());
     entry.peers.add(PeerPools.node(TestEndpoint.OWNER, host, link.address()));
@@ -105,6 +110,17 @@ class CqlForwardingIT {
     link.close();
     entry.close();
     owner.close();
+  }
+
+  @Test
+  void ownerWithAllDriversPermitsTaken_stillServesItsPeer() throws IOException {
+    owner = new TestEndpoint(Map.of("cql.connections", "1"));
+    owner.connect();
+    assertThat(owner.open().call(new Startup()).errorText()).contains("cql.connections");
+    connectEntry(Map.of(), SocketFactory.getDefault(), "127.0.0.1");
+
+    eventually(this::hops);
+    assertThat(owner.metric("drivers")).isOne();
   }
 
   @Test

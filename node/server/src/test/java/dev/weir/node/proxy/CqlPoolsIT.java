@@ -343,15 +343,15 @@ class CqlPoolsIT {
   }
 
   @Test
-  void loginStorm_isPaced_andADriverThatGivesUpLeavesTheQueue() throws IOException {
+  void stormOfDifferentLogins_isPaced_andADriverThatGivesUpLeavesTheQueue() throws IOException {
     try (var weir = new TestEndpoint(Map.of())) {
       weir.relay.hold();
       List<RawDriver> drivers = new ArrayList<>();
       for (int i = 0; i < 30; i++) {
         drivers.add(weir.open());
-        drivers.getLast().send(1, new Startup());
+        drivers.getLast().send(1, new Startup(Map.of("DRIVER_VERSION", "1." + i)));
       }
-      eventually(() -> weir.metric("requests") == 30 && weir.relay.connections() == 12);
+      eventually(() -> weir.metric("requests") == 30 && weir.relay.connections() == 8);
       drivers.removeLast().disconnect();
       eventually(() -> weir.metric("connections") == 29);
 

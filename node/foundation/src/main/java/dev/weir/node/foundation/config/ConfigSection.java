@@ -75,7 +75,20 @@ public final class ConfigSection {
         Integer.toString(defaultValue),
         min + " to " + max,
         unit,
-        text -> within(Integer.parseInt(text.replace("_", "")), min, max));
+        text -> integer(text, min, max));
+  }
+
+  /** Like {@link #number}, and absent by default. */
+  public Draft<Optional<Integer>> optionalNumber(String name, int min, int max, String unit) {
+    return parsed(
+        name,
+        "",
+        "%d to %d %s, or nothing".formatted(min, max, unit),
+        text -> text.isEmpty() ? Optional.empty() : Optional.of(integer(text, min, max)));
+  }
+
+  private static int integer(String text, int min, int max) {
+    return within(Integer.parseInt(text.replace("_", "")), min, max);
   }
 
   /** A duration from {@code min} to {@code max} inclusive, such as {@code 500ms} or {@code 10d}. */

@@ -31,8 +31,7 @@ public record CqlConfig(
     ProtectionMode protect,
     Failover failover,
     Set<String> tables,
-    int connections,
-    int databaseConnections,
+    ConnectionLimits connections,
     int inFlight,
     int requestBytes,
     long bufferBytes,
@@ -106,17 +105,20 @@ public record CqlConfig(
           .help(
               "The tables whose statements may coalesce. If empty, all tables. Other tables stay"
                   + " accessible. Set it to introduce coalescing table by table.");
-  private static final ConfigKey<Integer> CONNECTIONS =
-      KEYS.number("cql.connections", 4_096, 1, 100_000, "connections")
+  private static final ConfigKey<Optional<Integer>> CONNECTIONS =
+      KEYS.optionalNumber("cql.connections", 1, 1_000_000, "connections")
           .help(
-              "The most open connections, including those of peers that forward statements. Raise"
-                  + " it if the node refuses drivers.");
-  private static final ConfigKey<Integer> DATABASE_CONNECTIONS =
-      KEYS.number("cql.database-connections", 8_192, 1, 100_000, "connections")
+              "The most connections of drivers; peers have further ones. If empty, half of the"
+                  + " process's file limit, as far as a quarter of the heap holds them. If the node"
+                  + " refuses drivers, raise the lower of those two.");
+  private static final ConfigKey<Optional<Integer>> DATABASE_CONNECTIONS =
+      KEYS.optionalNumber("cql.database-connections", 1, 1_000_000, "connections")
           .help(
-              "The most pooled database connections. At this limit, the first connection of a"
-                  + " login and keyspace to a database node displaces one to a further shard."
-                  + " Raise it if the log warns that all pooled connections are open.");
+              "The most pooled database connections. If empty, eight for each ScyllaDB shard or 64"
+                  + " for each Cassandra node, and at least 8,192, within a quarter of the file"
+                  + " limit and of the heap. At this limit, the first connection of a login and"
+                  + " keyspace to a database node displaces one to a further shard. Raise it if the"
+                  + " log warns that all pooled connections are open.");
   private static final ConfigKey<Integer> IN_FLIGHT =
       KEYS.number("cql.in-flight", 4_096, 1, 16_384, "requests")
           .help(
@@ -182,8 +184,8 @@ public record CqlConfig(
             settings.get(PROTECT),
             settings.get(FAILOVER),
             settings.get(TABLES),
-            settings.get(CONNECTIONS),
-            settings.get(DATABASE_CONNECTIONS),
+            ConnectionLimits.ofThisProcess(
+                settings.get(CONNECTIONS), settings.get(DATABASE_CONNECTIONS)),
             settings.get(IN_FLIGHT),
             (int) Math.min((long) settings.get(REQUEST_SIZE) * MEBIBYTE, buffer / 2),
             buffer,

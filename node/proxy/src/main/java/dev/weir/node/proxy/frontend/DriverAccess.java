@@ -1,5 +1,10 @@
 package dev.weir.node.proxy.frontend;
 
+import io.netty.handler.ssl.NotSslRecordException;
+import java.io.IOException;
+import javax.net.ssl.SSLException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import dev.weir.client.tls.Tls;
 import dev.weir.client.tls.TlsPeer;
 import dev.weir.messages.Payload;
@@ -42,6 +47,8 @@ import org.jspecify.annotations.Nullable;
  * endpoint.
  */
 public final class DriverAccess {
+  private static final Logger log = LoggerFactory.getLogger(DriverAccess.class);
+  private static final Logger audit = LoggerFactory.getLogger("dev.weir.audit");
   private static final String PEER_NAME = "hop.weir.invalid";
   private static final AttributeKey<Boolean> DRIVER_AUTHORITIES =
       AttributeKey.valueOf(DriverAccess.class, "driverAuthorities");
@@ -77,6 +84,19 @@ public final class DriverAccess {
           .tls()
           .map(tls -> new OptionalTls(() -> handler.apply(tls, tls.welcoming())))
           .ifPresent(choice -> channel.pipeline().addFirst(choice));
+    }
+  }
+
+  /** Logs why a connection fails, unless its driver has merely gone. */
+  public static void logFailure(Channel channel, Throwable cause) {
+    if (cause.getCause() instanceof NotSslRecordException) {
+      // The exception's message contains the received bytes, which may be credentials.
+      audit.info("{} connected to the CQL endpoint without TLS", channel.remoteAddress());
+    } else if (cause.getCause() instanceof SSLException failure) {
+      audit.info(
+          "{} failed TLS at the CQL endpoint: {}", channel.remoteAddress(), failure.getMessage());
+    } else if (!(cause instanceof IOException)) {
+      log.error("closing the CQL connection of {}", channel.remoteAddress(), cause);
     }
   }
 

@@ -88,7 +88,11 @@ public final class CqlMetrics {
           .label("reason", Refusal.class)
           .help("Requests and connections that the endpoint refused or closed.");
   private static final Metric CONNECTIONS =
-      METRICS.gauge("weir.cql.connections").help("Driver connections.");
+      METRICS.gauge("weir.cql.connections").help("Connections of drivers and peers.");
+  public static final Metric DRIVERS =
+      METRICS.gauge("weir.cql.drivers").help("Connections that count against cql.connections.");
+  public static final Metric MAX_DRIVERS =
+      METRICS.gauge("weir.cql.drivers.limit").help("The value of cql.connections in force.");
   public static final Metric POOLED =
       METRICS.gauge("weir.cql.database.connections").help("Pooled database connections.");
   public static final Metric NODES_LEFT =

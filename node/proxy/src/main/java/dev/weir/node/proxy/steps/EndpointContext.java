@@ -1,5 +1,8 @@
 package dev.weir.node.proxy.steps;
 
+import dev.weir.node.proxy.frontend.ConnectionPermits;
+import dev.weir.node.proxy.upstream.Checks;
+import io.netty.channel.Channel;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Version;
 import dev.weir.node.foundation.eventloops.BatchTicker;
 import dev.weir.node.foundation.requests.RequestObservers;
@@ -31,7 +34,9 @@ public record EndpointContext(
     DriverAccess access,
     Database database,
     SharedStages stages,
+    ConnectionPermits<Channel> permits,
     DatabasePools pools,
+    Checks checks,
     PeerPools peers,
     OtherRegions regions,
     Supplier<CqlTopology> topology,

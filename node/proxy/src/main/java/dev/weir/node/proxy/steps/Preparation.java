@@ -95,7 +95,7 @@ public final class Preparation {
   private CompletableFuture<Frame> prepareUnambiguously(
       CqlRequest request, String text, int triesLeft) {
     return upstream
-        .read(request.frame(), request.keyspace())
+        .prepare(request)
         .thenCompose(answer -> {
           if (answer.resultKind() != ResultKind.PREPARED
               || !PreparedStatements.hasAmbiguousId(

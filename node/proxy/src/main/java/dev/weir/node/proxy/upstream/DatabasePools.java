@@ -1,5 +1,7 @@
 package dev.weir.node.proxy.upstream;
 
+import java.util.function.IntUnaryOperator;
+import dev.weir.node.proxy.routing.Sharding;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Version;
 import com.datastax.oss.protocol.internal.request.Options;
 import dev.weir.messages.Ticker;
@@ -70,9 +72,10 @@ public final class DatabasePools implements AutoCloseable {
    * The limits of the connections.
    *
    * @param answerBytes the limit for one answer, and for all large answers that are arriving
+   * @param connections gives the most connections to a database with this many lanes
    */
   public record Limits(
-      Duration requestTimeout, int answerBytes, int connections, FailurePolicy policy) {
+      Duration requestTimeout, int answerBytes, IntUnaryOperator connections, FailurePolicy policy) {
 
     /** Above the database's own timeout for TRUNCATE. */
     private static final Duration ADMIN_TIMEOUT = Duration.ofMinutes(2);
@@ -152,6 +155,7 @@ public final class DatabasePools implements AutoCloseable {
    */
   private volatile boolean lacksFurtherLanes;
 
+  private volatile int maxConnections;
   private volatile boolean replaceable;
   private volatile boolean closed;
 
@@ -186,6 +190,7 @@ public final class DatabasePools implements AutoCloseable {
     nextWarningNanos = ticker.nanos();
     arrivingBytes = new Semaphore(limits.answerBytes());
     coordinators = new Coordinators(database, link.noun, ticker);
+    maxConnections = limits.connections().applyAsInt(lanes());
     connector = new DatabaseConnector(database, loops, limits.stallTimeout(), ticker);
     partitions = new Partitions(database.ring(), prepared);
     writePolicy = new WritePolicy(partitions, database.schema());
@@ -300,6 +305,11 @@ public final class DatabasePools implements AutoCloseable {
     return pool;
   }
 
+  /** Whether this login has a pool, so that the database has accepted it before. */
+  boolean has(Login login) {
+    return pools.containsKey(login.key());
+  }
+
   /** Returns a pool for one driver. */
   LoginPool privatePool(Login login) {
     return new LoginPool(this, "private " + privatePools.incrementAndGet(), login);
@@ -361,7 +371,17 @@ public final class DatabasePools implements AutoCloseable {
   }
 
   boolean isFull() {
-    return admitted.size() >= limits.connections();
+    return admitted.size() >= maxConnections;
+  }
+
+  int maxConnections() {
+    return maxConnections;
+  }
+
+  private int lanes() {
+    return coordinators.all().stream()
+        .mapToInt(node -> node.sharding().map(Sharding::shards).orElse(MAX_LANES))
+        .sum();
   }
 
   void forget(PooledConnection connection) {
@@ -373,6 +393,7 @@ public final class DatabasePools implements AutoCloseable {
 
   private void sweep() {
     lacksFurtherLanes = false;
+    maxConnections = limits.connections().applyAsInt(lanes());
     admitted.removeIf(PooledConnection::isRetired);
     if (leadToPeers() || isFull()) {
       admitted.stream()
@@ -386,7 +407,7 @@ public final class DatabasePools implements AutoCloseable {
       log.warn(
           "all {} pooled connections are open, so statements can miss their shard or replica: raise"
               + " cql.database-connections",
-          limits.connections());
+          maxConnections);
     }
   }
 

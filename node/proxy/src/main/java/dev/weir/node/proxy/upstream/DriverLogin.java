@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One driver's login, and the pools that it opens. The database checks the credentials on a
- * connection of its own. The driver then joins the pool of all drivers with that login. Runs on the
- * driver connection's event loop.
+ * connection of its own, perhaps for many drivers at once. The driver then joins the pool of all
+ * drivers with that login. Runs on the driver connection's event loop.
  */
 final class DriverLogin {
 
@@ -26,7 +26,6 @@ final class DriverLogin {
   }
 
   private final DatabasePools pools;
-  private final BooleanSupplier isGone;
 
   /** STARTUP and each AUTH_RESPONSE that the database has accepted. */
   private final List<Frame> steps = new ArrayList<>();
@@ -39,9 +38,8 @@ final class DriverLogin {
 
   private Optional<Frame> supported = Optional.empty();
 
-  DriverLogin(DatabasePools pools, BooleanSupplier isGone) {
+  DriverLogin(DatabasePools pools) {
     this.pools = pools;
-    this.isGone = isGone;
   }
 
   boolean hasPool() {
@@ -82,21 +80,22 @@ final class DriverLogin {
     return challenge;
   }
 
-  boolean isReplayableWith(Frame step) {
-    return new Login(step.version(), Stream.concat(steps.stream(), Stream.of(step)).toList(), true)
-        .isReplayable();
+  /** The login that this further step would make. */
+  Login with(Frame step) {
+    return new Login(step.version(), Stream.concat(steps.stream(), Stream.of(step)).toList(), true);
   }
 
   /** Sends OPTIONS, which needs no login, on a new connection. */
-  void askSupported(Frame options, DatabaseCall.Ending ending) {
-    callAlone(pools, options, (_, _, _) -> {}, ending);
+  void askSupported(Frame options, BooleanSupplier isGone, DatabaseCall.Ending ending) {
+    callAlone(pools, options, isGone, (_, _, _) -> {}, ending);
   }
 
-  /** Lets the local database check a step of the login. */
-  void send(Frame step, DatabaseCall.Ending ending) {
+  /** Lets the local database check a step of the login, unless {@code isGone} turns true first. */
+  void send(Frame step, BooleanSupplier isGone, DatabaseCall.Ending ending) {
     callAlone(
         pools,
         step,
+        isGone,
         (alone, connection, answer) -> {
           steps.add(step);
           onAccepted(alone, connection, answer);
@@ -105,21 +104,42 @@ final class DriverLogin {
   }
 
   /** Lets another region's database check the step. The local one does when its pool connects. */
-  void sendTo(PeerPools region, Frame step, DatabaseCall.Ending ending) {
+  void sendTo(PeerPools region, Frame step, BooleanSupplier isGone, DatabaseCall.Ending ending) {
     callAlone(
         region.started(),
         step,
+        isGone,
         (alone, connection, answer) -> {
-          steps.add(step);
-          supported = connection.supported();
-          if (answer.opcode() == Opcode.READY || answer.opcode() == Opcode.AUTH_SUCCESS) {
-            pool = pools.join(new Login(answer.version(), List.copyOf(steps), true));
-            if (poolAt(region).adopt(connection)) {
-              keep(alone, connection);
-            }
+          onAcceptedElsewhere(step, connection, answer);
+          if (hasPool() && poolAt(region).adopt(connection)) {
+            keep(alone, connection);
           }
         },
         ending);
+  }
+
+  /**
+   * Takes the result of another driver's identical step. Returns false if the database has answered
+   * with a challenge, which holds only on that driver's connection.
+   */
+  boolean tryFollow(Frame step, Checks.Result result) {
+    if (result.outcome() instanceof Outcome.Answered<Frame>(Frame answer)
+        && answer.opcode() != Opcode.ERROR) {
+      if (answer.opcode() == Opcode.AUTH_CHALLENGE) {
+        return false;
+      }
+      onAcceptedElsewhere(step, result.call().connection().orElseThrow(), answer);
+    }
+    return true;
+  }
+
+  /** Records a step that was accepted on a connection which the local pool does not get. */
+  private void onAcceptedElsewhere(Frame step, PooledConnection connection, Frame answer) {
+    steps.add(step);
+    supported = connection.supported();
+    if (Handshake.endsLogin(answer)) {
+      pool = pools.join(new Login(answer.version(), List.copyOf(steps), true));
+    }
   }
 
   private void onAccepted(LoginPool alone, PooledConnection connection, Frame answer) {
@@ -151,7 +171,7 @@ final class DriverLogin {
    * it.
    */
   private void callAlone(
-      DatabasePools target, Frame step, Accepted accepted, DatabaseCall.Ending ending) {
+      DatabasePools target, Frame step, BooleanSupplier isGone, Accepted accepted, DatabaseCall.Ending ending) {
     List<Frame> before = step.opcode() == Opcode.OPTIONS ? List.of() : steps;
     LoginPool alone =
         target.privatePool(new Login(step.version(), before, false).over(target.link()));

@@ -1,5 +1,6 @@
 package dev.weir.node.proxy.upstream;
 
+import java.util.stream.Stream;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.request.AuthResponse;
 import com.datastax.oss.protocol.internal.request.Startup;
@@ -95,6 +96,18 @@ public record Login(int version, List<Frame> steps, boolean complete) {
     String[] parts = response.message().readLongString().split("\0", -1);
     // A client that ends each part with a zero has its password in the middle.
     return !parts[0].isEmpty() && parts[2].isEmpty() ? "" : parts[1];
+  }
+
+  /**
+   * Equal for two logins that the database accepts or refuses alike. It may refuse a version of CQL
+   * or of a driver.
+   */
+  List<?> checkKey() {
+    Map<String, String> options = steps.getFirst().message().readStringMap();
+    return List.of(
+        key(),
+        steps.stream().map(Frame::flags).toList(),
+        Stream.of("CQL_VERSION", "DRIVER_NAME", "DRIVER_VERSION").map(options::get).toList());
   }
 
   /** Equal for two logins with the same version, credentials and options that change answers. */

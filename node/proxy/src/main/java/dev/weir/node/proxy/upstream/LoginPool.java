@@ -209,7 +209,7 @@ public final class LoginPool {
 
   /** Half of the connections stay free for lanes that have none. */
   private synchronized void openSibling(PooledConnection shared, Group group, EventLoop loop) {
-    if (pools.connections() < pools.limits().connections() / 2 && mayLogIn()) {
+    if (pools.connections() < pools.maxConnections() / 2 && mayLogIn()) {
       logIn(group, shared.lane(), loop, false)
           .ifPresent(opened -> {
             add(group, opened);

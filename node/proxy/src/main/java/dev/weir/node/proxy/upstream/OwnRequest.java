@@ -45,7 +45,7 @@ public final class OwnRequest extends CqlRequest {
     return new OwnRequest(frame, kind, keyspace, true, () -> false);
   }
 
-  /** Returns a step of a driver's login, which is not sent once that driver is gone. */
+  /** Returns a step of a driver's login, which is not sent once its drivers are gone. */
   static OwnRequest login(Frame step, BooleanSupplier gone) {
     return new OwnRequest(step, RequestKind.SESSION, "", true, gone);
   }

@@ -1,5 +1,7 @@
 package dev.weir.node.proxy.upstream;
 
+import java.nio.ByteBuffer;
+import dev.weir.node.foundation.requests.Outcome;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Version;
 import com.datastax.oss.protocol.internal.request.Options;
@@ -34,6 +36,8 @@ import org.slf4j.LoggerFactory;
 public final class Upstream {
 
   private static final Logger log = LoggerFactory.getLogger(Upstream.class);
+  private static final Outcome<Frame> NOT_TAKEN =
+      Outcome.notRun(Cause.UNREACHED, DatabaseCall.NOT_TAKEN);
 
   /** The driver connection that this upstream serves. It is unrelated to a partition's owner. */
   public interface Owner {
@@ -42,6 +46,9 @@ public final class Upstream {
 
     /** Whether the driver is another Weir node, which finds its own way to another region. */
     boolean isPeer();
+
+    /** The driver's IP address. */
+    String host();
 
     void onDatabaseEvent(Frame event);
 
@@ -82,8 +89,13 @@ public final class Upstream {
     }
   }
 
+  /** Equal for the PREPAREs that coalesce. A peer's PREPARE goes to no other region. */
+  private record PrepareKey(String login, String keyspace, ByteBuffer body, boolean peer) {}
+
   private final DatabasePools pools;
+  private final Checks checks;
   private final OtherRegions regions;
+  private final EventLoop loop;
   private final Owner owner;
   private final DriverLogin login;
   private final EventSubscription events;
@@ -91,11 +103,14 @@ public final class Upstream {
   private boolean checking;
   private @Nullable Coordinator latest;
 
-  public Upstream(DatabasePools pools, OtherRegions regions, EventLoop loop, Owner owner) {
+  public Upstream(
+      DatabasePools pools, Checks checks, OtherRegions regions, EventLoop loop, Owner owner) {
     this.pools = pools;
+    this.checks = checks;
     this.regions = regions;
+    this.loop = loop;
     this.owner = owner;
-    this.login = new DriverLogin(pools, owner::isGone);
+    this.login = new DriverLogin(pools);
     this.events = new EventSubscription(pools, login, loop, owner, this::callAnywhere);
   }
 
@@ -112,23 +127,94 @@ public final class Upstream {
   }
 
   private void logIn(Frame step, Callback<Frame> reply) {
-    DatabaseCall.Ending respond = (_, outcome) -> reply.complete(outcome);
     if (login.hasPool()) {
-      callAnywhere(OwnRequest.toControlNode(step, RequestKind.SESSION, ""), respond);
+      callAnywhere(
+          OwnRequest.toControlNode(step, RequestKind.SESSION, ""),
+          (_, outcome) -> reply.complete(outcome));
       return;
     }
     Frame challenge = login.answerFromMemory(step).orElse(null);
+    Login next = login.with(step);
     if (challenge != null) {
       reply.answer(challenge);
-    } else if (login.isReplayableWith(step)) {
-      login.send(step, orElsewhere((region, next) -> login.sendTo(region, step, next), respond));
+    } else if (next.isReplayable()) {
+      logInTogether(next, step, reply);
     } else {
-      login.send(
-          step,
-          (call, outcome) -> {
-            updateState(call);
-            reply.complete(outcome);
-          });
+      logInAlone(step, reply);
+    }
+  }
+
+  /**
+   * Credentials that the database has accepted take turns with all others, and so do the hosts, and
+   * each host's users. So wrong passwords delay mostly themselves.
+   */
+  private void logInTogether(Login next, Frame step, Callback<Frame> reply) {
+    CheckCoalescer.Check<Checks.Result> check =
+        (abandoned, end) ->
+            login.send(
+                step,
+                abandoned,
+                orElsewhere(
+                    (region, then) -> login.sendTo(region, step, abandoned, then),
+                    (call, outcome) -> end.accept(new Checks.Result(call, outcome))));
+    CheckCoalescer.Listener<Checks.Result> listener =
+        (result, own) -> {
+          if (own || login.tryFollow(step, result)) {
+            updateState(result.call());
+            reply.complete(result.outcome());
+          } else {
+            logInAlone(step, reply);
+          }
+        };
+    checks.logins.add(
+        List.of(next.checkKey(), owner.isPeer()),
+        List.of(pools.has(next), owner.host(), Login.userOf(step)),
+        new CheckCoalescer.Caller<>(
+            this::runLater, owner::isGone, check, listener, () -> reply.complete(NOT_TAKEN)));
+  }
+
+  private void logInAlone(Frame step, Callback<Frame> reply) {
+    login.send(
+        step,
+        owner::isGone,
+        (call, outcome) -> {
+          updateState(call);
+          reply.complete(outcome);
+        });
+  }
+
+  /** Sends a PREPARE to the control node, as one with the identical ones that wait. */
+  public CompletableFuture<Frame> prepare(CqlRequest request) {
+    Frame frame = request.frame();
+    String keyspace = request.keyspace();
+    // A trace or a custom payload belongs to one request.
+    Object key =
+        frame.flags() == 0
+            ? new PrepareKey(loginKey(), keyspace, ByteBuffer.wrap(frame.body()), owner.isPeer())
+            : new Object();
+    long untilNanos = pools.nanos() + pools.limits().requestTimeout().toNanos();
+    var answer = new CompletableFuture<Frame>();
+    checks.prepares.add(
+        key,
+        List.of(owner.host()),
+        new CheckCoalescer.Caller<>(
+            this::runLater,
+            () -> request.hasCallerLeft() || pools.nanos() - untilNanos > 0,
+            (_, end) ->
+                callAnywhere(
+                    OwnRequest.toControlNode(frame, RequestKind.READ, keyspace),
+                    (call, outcome) -> end.accept(new Checks.Result(call, outcome))),
+            (result, _) -> {
+              updateState(result.call());
+              answer.complete(ErrorFrames.answerTo(frame, result.outcome()));
+            },
+            () -> answer.complete(ErrorFrames.answerTo(frame, NOT_TAKEN))));
+    return answer;
+  }
+
+  private void runLater(Runnable task) {
+    if (!loop.isShuttingDown()) {
+      loop.execute(task);
     }
   }
 
@@ -239,7 +325,7 @@ public final class Upstream {
     return read(frame, "");
   }
 
-  /** Sends a read or a PREPARE to the control node. */
+  /** Sends a read to the control node. */
   public CompletableFuture<Frame> read(Frame frame, String keyspace) {
     var answer = new CompletableFuture<Frame>();
     callAnywhere(
@@ -279,6 +365,7 @@ public final class Upstream {
             MessageCodec.encode(Version.V4, Options.INSTANCE), RequestKind.READ, "");
     login.askSupported(
         options,
+        owner::isGone,
         orElsewhere(
             (region, next) -> start(regions.ownPool(region), remote, next),
             (_, outcome) -> answer.complete(ErrorFrames.answerTo(options, outcome))));

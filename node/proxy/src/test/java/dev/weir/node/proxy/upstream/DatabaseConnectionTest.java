@@ -33,7 +33,7 @@ class DatabaseConnectionTest {
             new RetryBudget(0),
             Ring.UNKNOWN,
             Optional.empty());
-    var limits = new DatabasePools.Limits(Duration.ofSeconds(10), 1, 1, FailurePolicy.PERSIST);
+    var limits = new DatabasePools.Limits(Duration.ofSeconds(10), 1, _ -> 1, FailurePolicy.PERSIST);
     var counts = new DatabasePools.Counts(() -> {}, () -> {});
     try (var loops = EventLoops.start("silence-test", 1);
         var pools =

@@ -37,7 +37,7 @@ class DatabaseConnectorTest {
             new RetryBudget(0),
             Ring.UNKNOWN,
             Optional.empty());
-    var limits = new DatabasePools.Limits(Duration.ofSeconds(10), 1, 1, FailurePolicy.PERSIST);
+    var limits = new DatabasePools.Limits(Duration.ofSeconds(10), 1, _ -> 1, FailurePolicy.PERSIST);
     var counts = new DatabasePools.Counts(() -> {}, () -> {});
     List<ServerSocket> listeners = new ArrayList<>();
     try (var loops = EventLoops.start("ports-test", 1);

@@ -69,7 +69,7 @@ class IdlePoolsTest {
             new RetryBudget(0),
             Ring.UNKNOWN,
             Optional.empty()),
-        new DatabasePools.Limits(Duration.ofSeconds(1), 1, 1, FailurePolicy.PERSIST),
+        new DatabasePools.Limits(Duration.ofSeconds(1), 1, _ -> 1, FailurePolicy.PERSIST),
         new PreparedStatements(1, () -> {}),
         new DatabasePools.Counts(() -> {}, () -> {}),
         EventLoops.simulated(List.of(channel.eventLoop()), Bootstrap::new),
