@@ -465,7 +465,7 @@ public final class CqlEndpoint implements AutoCloseable {
    * Returns the read counts for telemetry. Each call starts a new counting window for the
    * partitions, so only one sampler may call this.
    *
-   * @param partitions how many of the most-read partitions to list
+   * @param partitions how many partitions to list by their reads, and how many by their writes
    */
   public CqlTraffic sampleTraffic(int partitions) {
     CqlMetrics metrics = context.metrics();

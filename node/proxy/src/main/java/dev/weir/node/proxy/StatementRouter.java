@@ -93,6 +93,8 @@ final class StatementRouter {
             mirror::write,
             // Finds the partition once, for its gate and for the choice of a replica.
             this::findPartition,
+            // Counts a write under that partition, before the stages can forward or refuse it.
+            this::countWrite,
             // Takes the stages below. Last, so a permit is held only at the source.
             protect(false)));
   }
@@ -411,6 +413,13 @@ final class StatementRouter {
   private void findPartition(CqlRequest request, CqlHandler next, Callback<Frame> reply) {
     if (request.isOnData()) {
       context.pools().partitions().locate(request);
+    }
+    next.handle(request, reply);
+  }
+
+  private void countWrite(CqlRequest request, CqlHandler next, Callback<Frame> reply) {
+    if (request.kind() == RequestKind.WRITE) {
+      context.hotPartitions().countWrite(request, context.pools().partitions(), session.caller());
     }
     next.handle(request, reply);
   }

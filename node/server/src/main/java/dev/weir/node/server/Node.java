@@ -326,6 +326,7 @@ public final class Node implements AutoCloseable {
         new NodeConsole(
                 config,
                 address,
+                cqlAddress,
                 new DatabaseNodes(wait.store(), parts.cql()),
                 wait.messages(),
                 ground)

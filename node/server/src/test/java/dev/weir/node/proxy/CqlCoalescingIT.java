@@ -61,7 +61,9 @@ class CqlCoalescingIT {
                   101,
                   99,
                   false,
-                  List.of(new CqlReport.Caller("127.0.0.1", 101))));
+                  List.of(new CqlReport.Caller("127.0.0.1", 101)),
+ 0,
+ Map.of()));
     }
   }
 

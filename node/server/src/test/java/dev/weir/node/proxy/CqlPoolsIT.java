@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -329,16 +330,23 @@ class CqlPoolsIT {
   }
 
   @Test
-  void writesThatFailEverywhere_leaveOneNodeAtMost() throws IOException {
+  void writesThatFailEverywhere_ejectOneNodeAtMost_andNoneForAnImpossibleLevel()
+      throws IOException {
     try (var weir = new TestEndpoint(IN_RACK)) {
       weir.listHealthySpare();
+      weir.replicas.addAll(List.of(new UUID(0, 1), new UUID(0, 2)));
       RawDriver driver = weir.connect();
-      Query impossible = new Query(like(9).query, RawDriver.options(ConsistencyLevel.THREE, 1));
-      for (int i = 0; i < 60; i++) {
-        assertThat(driver.call(impossible).errorCode()).isEqualTo(ErrorCode.UNAVAILABLE);
-      }
+      ByteBuffer key = ByteBuffer.allocate(4).putInt(0, 9);
+      byte[] like = driver.prepare("UPDATE pool_a.likes SET n = n + 1 WHERE k = ?", key).queryId;
+      // The database has one replica, where the ring lists two.
+      for (int level : List.of(ConsistencyLevel.THREE, ConsistencyLevel.TWO)) {
+        var write = new Execute(like, RawDriver.options(level, 1, key));
+        for (int i = 0; i < 60; i++) {
+          assertThat(driver.call(write).errorCode()).isEqualTo(ErrorCode.UNAVAILABLE);
+        }
 
-      assertThat(weir.metric(NODES_LEFT)).isOne();
+        assertThat(weir.metric(NODES_LEFT)).isEqualTo(level == ConsistencyLevel.TWO ? 1 : 0);
+      }
     }
   }
 

@@ -91,6 +91,7 @@ final class TestEndpoint implements AutoCloseable {
   final List<Boolean> throttledAtOwner = new CopyOnWriteArrayList<>();
 
   /** The keyspaces in the node's copy of the schema. */
+  final List<UUID> replicas = new CopyOnWriteArrayList<>();
   final List<String> keyspaces = new CopyOnWriteArrayList<>();
 
   final AtomicBoolean draining = new AtomicBoolean();
@@ -199,7 +200,7 @@ final class TestEndpoint implements AutoCloseable {
   private final class KnownKeyspaces implements Ring {
     @Override
     public List<UUID> replicas(String keyspace, long token) {
-      return List.of();
+      return replicas;
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.weir.node.cli.command.Output;
 import dev.weir.node.cli.command.TextTable;
 import dev.weir.node.cli.command.WatchOption;
 import dev.weir.node.foundation.text.Durations;
+import dev.weir.node.proxy.statements.Statement;
 import dev.weir.node.server.admin.CqlView;
 import dev.weir.node.server.admin.CqlView.Caller;
 import dev.weir.node.server.admin.CqlView.Partition;
@@ -82,7 +83,7 @@ record CqlReportPrinter(CqlSummary summary, int limit) implements WatchOption.Sn
     TextTable table = TextTable.of("TABLE", "PARTITION", "READS", savedTitle(), "CALLERS");
     for (Partition each : hottest) {
       table.row(
-          each.table(),
+          Statement.quoted(each.table()),
           cut(each.key()),
           count(each.reads()),
           part(each.joined(), each.reads()),

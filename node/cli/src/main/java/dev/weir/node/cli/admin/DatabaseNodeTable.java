@@ -2,8 +2,10 @@ package dev.weir.node.cli.admin;
 
 import dev.weir.node.cli.command.Output;
 import dev.weir.node.cli.command.TextTable;
+import dev.weir.node.foundation.text.Durations;
 import dev.weir.node.server.admin.DatabaseNodeView;
 import dev.weir.node.server.admin.NodeView;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,6 +41,7 @@ record DatabaseNodeTable(List<NodeView> members) {
     json.put("connections", node.connections());
     node.latencyMicros().ifPresent(micros -> json.put("latency_micros", micros));
     node.lastError().ifPresent(error -> json.put("last_error", error));
+    node.lastErrorAgoMillis().ifPresent(millis -> json.put("last_error_ago_millis", millis));
     return json;
   }
 
@@ -75,10 +78,18 @@ record DatabaseNodeTable(List<NodeView> members) {
           node.latencyMicros()
               .map(micros -> String.format(Locale.ROOT, "%,.1f ms", micros / 1e3))
               .orElse("-"),
-          node.lastError().orElse("-"));
+          node.lastError().map(error -> error + age(node)).orElse("-"));
     }
     output.line("");
     table.print(output);
+  }
+
+  /** The error of a node that is down still holds, so it needs no time. */
+  private static String age(DatabaseNodeView node) {
+    return node.lastErrorAgoMillis()
+        .filter(_ -> !node.state().equals(DatabaseNodeView.DOWN))
+        .map(millis -> " (%s ago)".formatted(Durations.format(Duration.ofSeconds(millis / 1_000))))
+        .orElse("");
   }
 
   private Map<String, List<DatabaseNodeView>> byAddress() {
@@ -91,13 +102,18 @@ record DatabaseNodeTable(List<NodeView> members) {
   private static DatabaseNodeView merge(List<DatabaseNodeView> views) {
     List<DatabaseNodeView> worstFirst =
         views.stream()
-            .sorted(Comparator.comparingInt(node -> -WORST_LAST.indexOf(node.state())))
+            .sorted(
+                Comparator.comparingInt((DatabaseNodeView node) -> -WORST_LAST.indexOf(node.state()))
+                    .thenComparingLong(node -> node.lastErrorAgoMillis().orElse(Long.MAX_VALUE)))
             .toList();
+    Optional<DatabaseNodeView> failed =
+        worstFirst.stream().filter(node -> node.lastError().isPresent()).findFirst();
     return new DatabaseNodeView(
         views.getFirst().address(),
         worstFirst.getFirst().state(),
         views.stream().mapToInt(DatabaseNodeView::connections).sum(),
         views.stream().flatMap(node -> node.latencyMicros().stream()).max(Long::compare),
-        worstFirst.stream().flatMap(node -> node.lastError().stream()).findFirst());
+        failed.flatMap(DatabaseNodeView::lastError),
+        failed.flatMap(DatabaseNodeView::lastErrorAgoMillis));
   }
 }

@@ -207,7 +207,7 @@ final class StatementsPrinter implements WatchOption.Snapshot {
       row(table, each)
           .detail(
               each.text().isEmpty()
-                  ? "(no text until the database accepts the statement)"
+                  ? "(no text until the database parses the statement)"
                   : each.text())
           .detail(callers.isEmpty() ? "" : "from " + CqlReportPrinter.callers(callers))
           .detail(each.singly().isEmpty() ? "" : "goes singly: " + each.singly())

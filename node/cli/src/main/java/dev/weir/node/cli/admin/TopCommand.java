@@ -9,6 +9,7 @@ import dev.weir.node.cli.command.Output;
 import dev.weir.node.cli.command.TextTable;
 import dev.weir.node.cli.command.WatchOption;
 import dev.weir.node.cli.messages.ChannelNameCache;
+import dev.weir.node.proxy.statements.Statement;
 import dev.weir.node.server.admin.AdminServer;
 import dev.weir.node.server.admin.HotChannel;
 import dev.weir.node.server.admin.MemberView;
@@ -28,15 +29,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Shows which channels and CQL partitions are read most. */
+/** Shows the most-read channels, and the CQL partitions with the most reads and writes. */
 @Command(
     name = "top",
-    header = "Shows the channels and CQL partitions that are read most.",
+    header = "Shows the busiest channels and CQL partitions.",
     description = {
       "Sums the client reads and database reads of the last second over all members. NODES is above"
           + " 1 while a hot channel is spread. Showing names needs the read role and access to the"
-          + " client ports. The partitions are the console's, of all regions. THROTTLED lists the"
-          + " channels and CQL partitions that congested their database shard in the last minute.",
+          + " client ports. The partitions are the console's, of all regions, by their reads and"
+          + " writes. THROTTLED lists the channels and CQL partitions that congested their database shard in the last minute.",
     },
     exitCodeList = {
       " 0:done",
@@ -163,13 +164,14 @@ public final class TopCommand implements CliCommand {
     if (!hottest.channels().isEmpty()) {
       output.line("");
     }
-    TextTable table = TextTable.of("TABLE", "PARTITION", "READS/S", "DATABASE READS/S", "NODES");
+    TextTable table = TextTable.of("TABLE", "PARTITION", "READS/S", "DATABASE READS/S", "WRITES/S", "NODES");
     for (HotKey each : hottest.partitions()) {
       table.row(
-          each.table(),
+          Statement.quoted(each.table()),
           CqlReportPrinter.cut(each.key()),
           each.reads(),
           each.queries(),
+          each.writes().map(String::valueOf).orElse("-"),
           each.nodes());
     }
     table.print(output);
@@ -200,6 +202,7 @@ public final class TopCommand implements CliCommand {
     json.put("key", partition.key());
     json.put("reads_per_second", partition.reads());
     json.put("database_reads_per_second", partition.queries());
+    partition.writes().ifPresent(writes -> json.put("writes_per_second", writes));
     json.put("nodes", partition.nodes());
     return json;
   }

@@ -264,7 +264,7 @@ class CqlCommandTest {
     region.server("eu-1").addJson("/top/partitions", () -> List.of(hot));
 
     assertThat(fixture.run("top")).isZero();
-    assertThat(fixture.out()).containsPattern("shop.items +\\(7\\) +900 +40 +2\n");
+    assertThat(fixture.out()).containsPattern("shop.items +\\(7\\) +900 +40 +- +2\n");
   }
 
   @Test

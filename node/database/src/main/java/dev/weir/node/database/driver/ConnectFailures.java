@@ -6,9 +6,11 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.util.concurrent.Ticker;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -28,29 +30,41 @@ final class ConnectFailures {
 
   private final Map<SocketAddress, Throwable> failures = new ConcurrentHashMap<>();
 
+  /** A failure's reason and time, by the clock of its connection's event loop. */
+  private record Reason(String text, Ticker clock, long nanos) {}
+
   /** Outlasts the node's recovery. */
-  private final Map<SocketAddress, String> reasons = new ConcurrentHashMap<>();
+  private final Map<SocketAddress, Reason> reasons = new ConcurrentHashMap<>();
 
   /** Empty once the node has answered again. */
   Optional<Throwable> of(SocketAddress node) {
     return Optional.ofNullable(failures.get(node));
   }
 
-  /** Returns the reason of a node's latest failure, however long ago that was. */
-  Optional<String> last(SocketAddress node) {
-    return Optional.ofNullable(reasons.get(node));
+  /** Returns a node's latest failure, however long ago that was. */
+  Optional<NodeConnections.Failure> last(SocketAddress node) {
+    return Optional.ofNullable(reasons.get(node))
+        .map(reason ->
+            new NodeConnections.Failure(
+                reason.text(), Duration.ofNanos(reason.clock().nanoTime() - reason.nanos())));
   }
 
   void addTo(Channel channel) {
     channel
         .pipeline()
-        .addBefore(ChannelFactory.INFLIGHT_HANDLER_NAME, "connectFailures", new Connection());
+        .addBefore(ChannelFactory.INFLIGHT_HANDLER_NAME, "connectFailures", new Connection(channel.eventLoop().ticker()));
   }
 
   /** Runs on its channel's event loop. */
   private final class Connection extends ChannelDuplexHandler {
+    private final Ticker clock;
+
     /** Null once the connection has had an answer or a failure. */
     private @Nullable InetSocketAddress opening;
+
+    Connection(Ticker clock) {
+      this.clock = clock;
+    }
 
     @Override
     public void connect(
@@ -100,7 +114,7 @@ final class ConnectFailures {
         return;
       }
       opening = null;
-      reasons.put(node, ConnectErrors.reasonOf(failure));
+      reasons.put(node, new Reason(ConnectErrors.reasonOf(failure), clock, clock.nanoTime()));
       Throwable earlier = failures.put(node, failure);
       if (earlier == null || !Objects.equals(earlier.getMessage(), failure.getMessage())) {
         log.warn(

@@ -12,6 +12,7 @@ import dev.weir.messages.Deadline;
 import dev.weir.messages.WeirException;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -139,7 +140,10 @@ public final class DatabaseTopology {
         node.getState() != NodeState.DOWN || refusal.isPresent(),
         sessions.openConnections(address),
         sessions.latencies().latest(address),
-        refusal.or(() -> foreign).or(() -> sessions.failures().last(address)));
+        refusal
+            .or(() -> foreign)
+            .map(lasting -> new NodeConnections.Failure(lasting, Duration.ZERO))
+            .or(() -> sessions.failures().last(address)));
   }
 
   /** Returns what each new connection is checked against. */

@@ -16,7 +16,10 @@ public record NodeConnections(
     boolean isUsable,
     int open,
     Optional<Duration> latency,
-    Optional<String> error) {
+    Optional<Failure> error) {
+
+  /** An error, and the time since it happened. */
+  public record Failure(String reason, Duration age) {}
 
   /** Returns the address as the logs show it. */
   public String name() {

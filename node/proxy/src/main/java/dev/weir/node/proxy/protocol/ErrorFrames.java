@@ -6,6 +6,7 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Version;
 import com.datastax.oss.protocol.internal.ProtocolConstants.WriteType;
 import com.datastax.oss.protocol.internal.response.error.ReadTimeout;
+import com.datastax.oss.protocol.internal.response.error.Unavailable;
 import com.datastax.oss.protocol.internal.response.error.Unprepared;
 import com.datastax.oss.protocol.internal.response.error.WriteTimeout;
 import dev.weir.node.foundation.requests.Outcome;
@@ -164,6 +165,13 @@ public final class ErrorFrames {
   /** Whether an answer comes from {@link #shed}, on this node or another. */
   public static boolean isShed(Frame answer) {
     return answer.errorCode() == ErrorCode.CONFIG_ERROR && answer.errorText().startsWith(SHED);
+  }
+
+  /** Returns the replicas that an UNAVAILABLE error asks for; 0 for another answer. */
+  public static int requiredReplicas(Frame answer) {
+    return answer.errorCode() == ErrorCode.UNAVAILABLE
+        ? MessageCodec.decode(answer, Unavailable.class).required
+        : 0;
   }
 
   /** Whether the database has parsed and validated the statement behind an answer. */

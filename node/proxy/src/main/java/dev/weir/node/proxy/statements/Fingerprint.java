@@ -3,6 +3,7 @@ package dev.weir.node.proxy.statements;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -28,6 +29,11 @@ public record Fingerprint(
   private static final int ID_DIGITS = 12;
   private static final String BATCH = "BATCH ";
   private static final String SEPARATOR = "; ";
+
+  /** A table's name in a text. Only keywords are in upper case there, besides quoted names. */
+  private static final Pattern TABLE =
+      Pattern.compile("(?<=FROM |INTO |UPDATE )\"?\\w+\"?\\.\"?\\w+\"?");
+
   private static final long FNV_BASIS = 0xcbf29ce484222325L;
   private static final long FNV_PRIME = 0x100000001b3L;
 
@@ -51,6 +57,14 @@ public record Fingerprint(
   }
 
   /**
+   * Returns the text for reports, with the quotes that its tables need. {@link #text} lacks them,
+   * because the id is its hash.
+   */
+  public String shown() {
+    return TABLE.matcher(text).replaceAll(table -> Statement.quoted(table.group()));
+  }
+
+  /**
    * Returns the fingerprint's text for a read that the database may not have parsed.
    *
    * @param complete false if {@code start} may be cut
@@ -59,14 +73,15 @@ public record Fingerprint(
     List<String> tokens = CqlTokenizer.tokens(start, MAX_TEXT);
     int end = FingerprintParser.firstMisquoted(tokens);
     String text =
-        end == 0 ? "" : FingerprintParser.parse(tokens.subList(0, end), keyspace, complete).text();
+        end == 0 ? "" : FingerprintParser.parse(tokens.subList(0, end), keyspace, complete).shown();
     return complete && end == tokens.size() ? text : text + "…";
   }
 
-  /** Returns the formatted ids of the statements in a batch's text; none for another text. */
+  /** Returns the formatted ids of the statements in a batch's {@link #shown} text; none for another text. */
   public static List<String> idsInBatch(String text) {
     return text.startsWith(BATCH)
         ? Stream.of(text.substring(BATCH.length()).split(SEPARATOR, -1))
+            .map(part -> TABLE.matcher(part).replaceAll(table -> table.group().replace("\"", "")))
             .map(part -> format(idOf(part)))
             .toList()
         : List.of();

@@ -65,6 +65,8 @@ public record Statement(
   /** The functions that read the clock. They count even without parentheses. */
   private static final Pattern CLOCK = Pattern.compile("current_?(date|time|timestamp|timeuuid)");
 
+  private static final Pattern CAPITALS = Pattern.compile("\\b\\w*[A-Z]\\w*");
+
   private static final List<Statement> BY_KIND =
       Arrays.stream(RequestKind.values())
           .map(kind -> new Statement("", kind, "", false, false, Fingerprint.NONE, true, 0, 0))
@@ -146,6 +148,11 @@ public record Statement(
     return tokens.isEmpty() || keyspace.isEmpty()
         ? ""
         : keyspace + "." + CqlTokenizer.name(tokens.get(0));
+  }
+
+  /** Quotes the parts of a table's name that CQL would fold to lower case. */
+  public static String quoted(String table) {
+    return CAPITALS.matcher(table).replaceAll("\"$0\"");
   }
 
   private static RequestKind kindOf(String firstWord) {

@@ -1,6 +1,7 @@
 package dev.weir.node.proxy.statistics;
 
 import java.util.List;
+import java.util.Map;
 
 /**
  * The reads of one node's CQL endpoint since its start, and the queries that coalescing has saved.
@@ -18,12 +19,13 @@ public record CqlReport(
     long joined,
     List<Partition> partitions) {
   /**
-   * A partition's coalescable reads.
+   * A partition's coalescable reads. In {@link CqlTraffic}, also its writes and statements.
    *
    * @param key the partition key, or the statement's fingerprint if the key is not among its
    *     variables
    * @param coalescedByRule whether an operator's rule coalesced its latest joined read, although
    *     {@code cql.share} is not {@code on}
+   * @param statements the calls of its busiest statements, by their ids
    */
   public record Partition(
       String table,
@@ -31,7 +33,9 @@ public record CqlReport(
       long reads,
       long joined,
       boolean coalescedByRule,
-      List<Caller> callers) {}
+      List<Caller> callers,
+      long writes,
+      Map<String, Long> statements) {}
 
   /** A driver's IP address, with its application's name if it sent one. */
   public record Caller(String name, long reads) {}

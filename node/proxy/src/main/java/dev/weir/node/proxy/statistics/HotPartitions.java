@@ -3,6 +3,8 @@ package dev.weir.node.proxy.statistics;
 import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
 import dev.weir.node.foundation.metrics.Striped;
 import dev.weir.node.proxy.protocol.StatementFrame;
+import dev.weir.node.proxy.request.CqlRequest;
+import dev.weir.node.proxy.request.Partitions;
 import dev.weir.node.proxy.routing.PartitionKey;
 import dev.weir.node.proxy.routing.ReadPartition;
 import dev.weir.node.proxy.routing.Ring;
@@ -10,6 +12,7 @@ import dev.weir.node.proxy.statements.Statement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
@@ -17,12 +20,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Counts the reads of the most-read partitions, and their callers. An evicted partition starts
- * again at zero. Thread-safe.
+ * Counts the reads and the writes of the busiest partitions, with their callers and statements. An
+ * evicted partition starts again at zero. Thread-safe.
  */
 public final class HotPartitions {
 
-  private final Striped<PartitionCounts> stripes = new Striped<>(PartitionCounts::new);
+  private final Striped<PartitionCounts> reads = new Striped<>(() -> new PartitionCounts(false));
+
+  /** Apart from the reads, so that a bulk load evicts no partition from the reads' report. */
+  private final Striped<PartitionCounts> writes = new Striped<>(() -> new PartitionCounts(true));
 
   private final Ring ring;
 
@@ -38,26 +44,34 @@ public final class HotPartitions {
   public long countRead(
       Statement read, List<ColumnSpec> variables, StatementFrame values, String caller) {
     long hash = ReadPartition.hashOf(read, variables, values);
-    stripes.own().countRead(hash, read, variables, values, caller);
+    reads.own().countRead(hash, read, variables, values, caller);
     return hash;
   }
 
   /** Counts that a read has needed no query. Call this on the thread that has counted the read. */
   public void countJoined(long hash, boolean byRule) {
-    stripes.own().countJoined(hash, byRule);
+    reads.own().countJoined(hash, byRule);
+  }
+
+  /** Counts a write whose partition is located. A batch counts for its first statement's. */
+  public void countWrite(CqlRequest write, Partitions partitions, String caller) {
+    if (write.partition().isPresent()) {
+      writes.own().countWrite(partitions.hashOf(write), write, partitions, caller);
+    }
   }
 
   /** Returns the partitions with the most reads since the start. */
   public List<CqlReport.Partition> top(int limit) {
-    return top(limit, false);
+    return top(false, limit, false);
   }
 
   /** Ranks first, because describing all keys costs as much as serving hundreds of reads. */
-  private List<CqlReport.Partition> top(int limit, boolean window) {
-    Map<Long, Long> reads = new HashMap<>();
-    stripes.forEach(stripe -> stripe.addReadsTo(reads, window));
+  private List<CqlReport.Partition> top(boolean ofWrites, int limit, boolean window) {
+    Striped<PartitionCounts> stripes = ofWrites ? writes : reads;
+    Map<Long, Long> calls = new HashMap<>();
+    stripes.forEach(stripe -> stripe.addCallsTo(calls, window));
     var best = new PriorityQueue<Map.Entry<Long, Long>>(Map.Entry.comparingByValue());
-    for (Map.Entry<Long, Long> each : reads.entrySet()) {
+    for (Map.Entry<Long, Long> each : calls.entrySet()) {
       if (best.size() < limit || each.getValue() > best.element().getValue()) {
         best.add(each);
       }
@@ -71,8 +85,8 @@ public final class HotPartitions {
       List<PartitionCounts.Reading> parts = new ArrayList<>();
       stripes.forEach(stripe -> stripe.read(each.getKey(), window).ifPresent(parts::add));
       if (!parts.isEmpty()) {
-        PartitionKey name = parts.getFirst().partition().name(ring);
-        parts.forEach(part -> named.merge(name, report(name, part), HotPartitions::sum));
+        PartitionKey name = parts.getFirst().name().apply(ring);
+        parts.forEach(part -> named.merge(name, report(name, part, ofWrites), HotPartitions::sum));
       }
     }
     return named.values().stream()
@@ -80,9 +94,16 @@ public final class HotPartitions {
         .toList();
   }
 
-  /** Returns the partitions with the most reads since the previous call, and only those reads. */
+  /**
+   * Returns the partitions with the most reads since the previous call, and then those with the
+   * most writes. The counts cover only that time.
+   */
   public List<CqlReport.Partition> endWindow(int limit) {
-    return top(limit, true);
+    Map<List<String>, CqlReport.Partition> both = new LinkedHashMap<>();
+    Stream.concat(top(false, limit, true).stream(), top(true, limit, true).stream())
+        .forEachOrdered(
+            each -> both.merge(List.of(each.table(), each.key()), each, HotPartitions::sum));
+    return List.copyOf(both.values());
   }
 
   private static CqlReport.Partition sum(CqlReport.Partition one, CqlReport.Partition other) {
@@ -95,7 +116,10 @@ public final class HotPartitions {
         busiest(
             Stream.concat(one.callers().stream(), other.callers().stream())
                 .collect(
-                    Collectors.toMap(CqlReport.Caller::name, CqlReport.Caller::reads, Long::sum))));
+                    Collectors.toMap(CqlReport.Caller::name, CqlReport.Caller::reads, Long::sum))),
+        one.writes() + other.writes(),
+        Stream.concat(one.statements().entrySet().stream(), other.statements().entrySet().stream())
+            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, Long::sum)));
   }
 
   private static List<CqlReport.Caller> busiest(Map<String, Long> reads) {
@@ -106,13 +130,15 @@ public final class HotPartitions {
         .toList();
   }
 
-  private static CqlReport.Partition report(PartitionKey name, PartitionCounts.Reading part) {
+  private static CqlReport.Partition report(PartitionKey name, PartitionCounts.Reading part, boolean ofWrites) {
     return new CqlReport.Partition(
         name.table(),
         name.describe(),
-        part.reads(),
+        ofWrites ? 0 : part.calls(),
         part.joined(),
         part.coalescedByRule(),
-        busiest(part.callers()));
+        busiest(part.callers()),
+        ofWrites ? part.calls() : 0,
+        part.statements());
   }
 }

@@ -9,6 +9,7 @@ import dev.weir.node.proxy.request.CqlRequest;
 import dev.weir.node.proxy.request.Source;
 import dev.weir.node.proxy.rules.ActiveRule;
 import dev.weir.node.proxy.statements.Fingerprint;
+import dev.weir.node.proxy.statements.Statement;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -126,16 +127,17 @@ final class StatementStats {
     }
     if (request.prepared().isPresent() || (answer != null && ErrorFrames.provesParsed(answer))) {
       learnWholeText(request);
-    } else if (answer != null
-        && (answer.errorCode() == ErrorCode.READ_TIMEOUT
-            || answer.errorCode() == ErrorCode.WRITE_TIMEOUT)) {
+    } else if (answer != null && answer.errorCode() == ErrorCode.SYNTAX_ERROR) {
+      // Any word may be a value that lacks its quotes.
+      learnPart(request, request.summary().map(words -> words + "…").orElse(""));
+    } else if (answer != null) {
       learnExcerpt(request);
     }
   }
 
   private void learnWholeText(CqlRequest request) {
     Fingerprint fingerprint = request.statement().fingerprint();
-    text = new Text(fingerprint.text(), fingerprint.tables(), true);
+    text = new Text(fingerprint.shown(), fingerprint.tables(), true);
   }
 
   private void learnExcerpt(CqlRequest request) {
@@ -145,10 +147,16 @@ final class StatementStats {
     if (request.isPrepared()) {
       learnWholeText(request);
     } else {
-      String excerpt = request.excerpt();
-      List<String> tables = request.statement().fingerprint().tables();
-      text = new Text(excerpt, tables.stream().filter(excerpt::contains).toList(), false);
+      learnPart(request, request.excerpt());
     }
+  }
+
+  private void learnPart(CqlRequest request, String part) {
+    List<String> tables =
+        request.statement().fingerprint().tables().stream()
+            .filter(table -> part.contains(Statement.quoted(table)))
+            .toList();
+    text = new Text(part, tables, false);
   }
 
   /** Returns empty counts that keep the text, which a blocked statement could not learn. */

@@ -34,6 +34,9 @@ final class Coordinator {
   private static final Duration FIRST_COOL_DOWN = Duration.ofSeconds(1);
   private static final Duration MAX_COOL_DOWN = Duration.ofSeconds(4);
 
+  /** Above the longest cool-down, so that drivers' requests probe the node wherever they can. */
+  private static final Duration OWN_PROBE_AFTER = Duration.ofSeconds(5);
+
   private static final Duration CONTROL_NODE_PATIENCE = Duration.ofSeconds(10);
 
   /** A readmitted node gets an eighth of its requests, and twice as many each second. */
@@ -67,12 +70,15 @@ final class Coordinator {
   private volatile boolean answers = true;
   private volatile long heardNanos;
   private volatile long readNanos;
+  private volatile long probedNanos;
   private volatile long averageNanos;
   private volatile long closedNanos;
   private volatile long slowNanos = Long.MAX_VALUE;
   private volatile List<Coordinator> alternatives = List.of();
-  private volatile Optional<String> lastError = Optional.empty();
+  private volatile Optional<Ejection> lastEjection = Optional.empty();
   private int slowSeconds;
+
+  private record Ejection(String reason, long nanos) {}
 
   Coordinator(Database.Node node, String noun, Ticker ticker) {
     this.noun = noun;
@@ -161,6 +167,19 @@ final class Coordinator {
     return (read || ticker.nanos() - readNanos > FIRST_COOL_DOWN.toNanos()) && breaker.tryAcquire();
   }
 
+  /**
+   * Returns whether Weir should probe this ejected node itself, because no driver's request has
+   * lately shown its state. Returns true at most once in {@link #OWN_PROBE_AFTER}.
+   */
+  boolean tryOwnProbe() {
+    long now = ticker.nanos();
+    boolean due = isEjected() && now - probedNanos > OWN_PROBE_AFTER.toNanos();
+    if (due) {
+      probedNanos = now;
+    }
+    return due;
+  }
+
   void onSuccess(boolean probe) {
     if (probe) {
       stepsLeft.set(RAMP_STEPS);
@@ -174,9 +193,10 @@ final class Coordinator {
   void onFailure(boolean probe) {
     if (probe || !isEjected()) {
       breaker.onFailure();
-      if (!probe && isEjected()) {
-        lastError = Optional.of("its requests fail");
-        log.warn("ejecting {}: its requests fail", this);
+      if (probe) {
+        probedNanos = ticker.nanos();
+      } else if (isEjected()) {
+        onEjected("its requests fail");
       }
     }
   }
@@ -212,10 +232,16 @@ final class Coordinator {
 
   private void leave(String reason) {
     if (!isEjected()) {
-      lastError = Optional.of(reason);
-      log.warn("ejecting {}: {}", this, reason);
+      onEjected(reason);
       breaker.open();
     }
+  }
+
+  private void onEjected(String reason) {
+    long now = ticker.nanos();
+    probedNanos = now;
+    lastEjection = Optional.of(new Ejection(reason, now));
+    log.warn("ejecting {}: {}", this, reason);
   }
 
   /** The nodes that could have served its latest slow request. */
@@ -280,7 +306,9 @@ final class Coordinator {
         isHealthy(),
         connections.get(),
         Optional.of(Duration.ofNanos(averageNanos)).filter(Duration::isPositive),
-        lastError);
+        lastEjection.map(last ->
+            new NodeConnections.Failure(
+                last.reason(), Duration.ofNanos(ticker.nanos() - last.nanos()))));
   }
 
   @Override

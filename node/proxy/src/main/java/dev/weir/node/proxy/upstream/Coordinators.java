@@ -122,6 +122,11 @@ final class Coordinators {
     return replicas.isEmpty() ? allFor(request) : replicas;
   }
 
+  /** Returns the number of a request's replicas in this region; 0 if those are unknown. */
+  int replicaCount(CqlRequest request) {
+    return request.partition().map(partition -> replicasOf(partition).size()).orElse(0);
+  }
+
   DatabaseShard firstShardOf(Partition partition) {
     List<UUID> ids = replicaIds(partition);
     for (int i = 0; i < ids.size(); i++) {

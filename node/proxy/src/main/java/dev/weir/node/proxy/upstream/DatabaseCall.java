@@ -323,7 +323,7 @@ public final class DatabaseCall extends DatabasePools.Running {
     if (request.kind() == RequestKind.WRITE
         && !mayRepeat
         && (pools.policy().blamesEveryWriteError()
-            || (nodeError && isOnlySuspect(attempt.node())))) {
+            || (nodeError && isOnlySuspect(attempt.node(), answer)))) {
       attempt.recordOutcome(Coordinator::onFailure);
     }
     if (!mayRepeat) {
@@ -350,12 +350,14 @@ public final class DatabaseCall extends DatabasePools.Running {
 
   /**
    * Whether a write's error counts against its coordinator. No second node tries the write, so the
-   * error counts only if neither a remote region nor another unhealthy node is the likely cause.
+   * error counts only if the likely cause is not a remote region, another unhealthy node, or a
+   * consistency level that needs more replicas than the keyspace has here.
    */
-  private boolean isOnlySuspect(Coordinator node) {
+  private boolean isOnlySuspect(Coordinator node, Frame error) {
     int level = new RequestStatements(request.frame()).consistency();
     return level != ConsistencyLevel.ALL
         && level != ConsistencyLevel.EACH_QUORUM
+        && ErrorFrames.requiredReplicas(error) <= pools.coordinators().replicaCount(request)
         && (node.isEjected()
             || pools.coordinators().all().stream().allMatch(Coordinator::isHealthy));
   }

@@ -241,15 +241,19 @@ public final class DatabasePools implements AutoCloseable {
   }
 
   /**
-   * Updates the list of database nodes. Also probes them while another region serves in their
-   * place, because no request would then show their recovery.
+   * Updates the list of database nodes. Also probes those whose recovery no request would show,
+   * because another region serves in their place, or because the endpoint is quiet.
    */
   private void refresh() {
     coordinators.refresh();
-    if (replaceable && coordinators.all().stream().noneMatch(Coordinator::mayBeControlNode)) {
-      coordinators.all().stream()
-          .filter(node -> node.node().up() && !probed.contains(node))
-          .forEach(this::probe);
+    boolean replaced =
+        replaceable && coordinators.all().stream().noneMatch(Coordinator::mayBeControlNode);
+    for (Coordinator node : coordinators.all()) {
+      if (node.node().up()
+          && !probed.contains(node)
+          && (replaced || (!leadToPeers() && node.tryOwnProbe()))) {
+        probe(node);
+      }
     }
   }
 

@@ -14,6 +14,17 @@ class FingerprintTest {
     return Statement.of(text, "ks").fingerprint();
   }
 
+  @Test
+  void tableWithCapitals_isShownWithQuotes_andKeepsTheIdOfStoredRules() {
+    Fingerprint update = fingerprint("UPDATE \"Odd\" SET \"V\" = 1");
+    Fingerprint batch = Fingerprint.ofBatch(List.of(update));
+
+    assertThat(update.shown()).isEqualTo("UPDATE ks.\"Odd\" SET \"V\" = ?");
+    assertThat(update.id()).isEqualTo(Fingerprint.idOf("UPDATE ks.Odd SET \"V\" = ?"));
+    assertThat(Fingerprint.idsInBatch(batch.shown()))
+        .containsExactly(Fingerprint.format(update.id()));
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {

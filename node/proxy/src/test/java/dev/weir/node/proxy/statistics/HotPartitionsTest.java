@@ -68,7 +68,7 @@ class HotPartitionsTest {
   }
 
   private static Partition counted(String key, long reads) {
-    return new Partition("k.t", key, reads, reads / 2, false, List.of(new Caller("shop", reads)));
+    return new Partition("k.t", key, reads, reads / 2, false, List.of(new Caller("shop", reads)), 0, Map.of());
   }
 
   @Test
@@ -167,6 +167,26 @@ class HotPartitionsTest {
             "k.t ('Channel-1') 1",
             "k.u ('channel-1') 1");
     assertThat(partitions.top(1).getFirst().reads()).isEqualTo(2);
+  }
+
+  @Test
+  void window_namesTheStatementsOfEachPartition() {
+    List<String> texts = List.of("SELECT a FROM t WHERE id = ?", "SELECT b FROM t WHERE id = ?");
+    List<String> ids =
+        texts.stream()
+            .map(text -> Fingerprint.format(Statement.of(text, "k").fingerprint().id()))
+            .toList();
+    readBound(texts.getFirst(), "", "hot");
+    readBound(texts.getFirst(), "", "hot");
+    readBound(texts.getLast(), "", "other");
+
+    assertThat(partitions.endWindow(2))
+        .map(Partition::statements)
+        .containsExactly(Map.of(ids.getFirst(), 2L), Map.of(ids.getLast(), 1L));
+    readBound(texts.getLast(), "", "hot");
+    assertThat(partitions.endWindow(2))
+        .map(Partition::statements)
+        .containsExactly(Map.of(ids.getLast(), 1L));
   }
 
   @Test

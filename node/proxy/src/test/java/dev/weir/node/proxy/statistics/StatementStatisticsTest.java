@@ -2,6 +2,7 @@ package dev.weir.node.proxy.statistics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.datastax.oss.protocol.internal.response.Error;
 import com.datastax.oss.protocol.internal.response.error.ReadTimeout;
 import dev.weir.node.proxy.protocol.ErrorFrames;
 import dev.weir.node.proxy.protocol.Frame;
@@ -121,5 +122,23 @@ class StatementStatisticsTest {
     assertThat(statistics.report(1).statements().getFirst().text()).isEqualTo(shown);
     statistics.countQuery(request, Optional.of(DONE), 1);
     assertThat(statistics.report(1).statements().getFirst().text()).doesNotContain("…");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          0x2200 | SELECT nope FROM "Odd" WHERE k = 'secret' | SELECT nope FROM ks."Odd" WHERE k = ?
+          0x2000 | SELECT v FROM "Odd" WHERE k = secret | SELECT ks."Odd"…
+          """)
+  void rejectedStatement_showsWhatCannotBeAValue(int code, String text, String shown) {
+    Frame error = MessageCodec.encode(4, new Error(code, "no"));
+
+    statistics.countQuery(request(text), Optional.of(error), 1);
+
+    StatementCounts counts = statistics.report(1).statements().getFirst();
+    assertThat(counts.text()).isEqualTo(shown);
+    assertThat(counts.tables()).containsExactly("ks.Odd");
   }
 }

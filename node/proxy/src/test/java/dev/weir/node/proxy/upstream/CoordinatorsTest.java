@@ -125,6 +125,25 @@ class CoordinatorsTest {
   }
 
   @Test
+  void ejectedNode_getsAnOwnProbe_onlyWhileNoRequestShowsItsState() {
+    node(1).onUnreachable("it is frozen");
+    for (int second = 0; second < 20; second++) {
+      passSecond();
+      if (node(1).tryProbe(true)) {
+        node(1).onFailure(true);
+      }
+      assertThat(node(1).tryOwnProbe()).isFalse();
+    }
+    for (int second = 0; second < 6; second++) {
+      passSecond();
+    }
+
+    assertThat(List.of(node(0).tryOwnProbe(), node(1).tryOwnProbe(), node(1).tryOwnProbe()))
+        .containsExactly(false, true, false);
+    assertThat(node(1).describe().error().orElseThrow().age()).hasSeconds(26);
+  }
+
+  @Test
   void slowNode_isEjectedOnlyIfOthersAreFaster_andReturnsInSteps() {
     runSeconds(200, 150);
     assertThat(node(1).isEjected()).isFalse();

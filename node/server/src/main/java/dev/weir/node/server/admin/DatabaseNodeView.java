@@ -9,13 +9,15 @@ import java.util.Optional;
  * @param connections those of this Weir node
  * @param latencyMicros of recent statements; empty if there were none, or the node is down
  * @param lastError also if the database node has recovered since
+ * @param lastErrorAgoMillis the age of {@code lastError}; empty from a node of 0.1.0
  */
 public record DatabaseNodeView(
     String address,
     String state,
     int connections,
     Optional<Long> latencyMicros,
-    Optional<String> lastError) {
+    Optional<String> lastError,
+    Optional<Long> lastErrorAgoMillis) {
 
   public static final String UP = "up";
 

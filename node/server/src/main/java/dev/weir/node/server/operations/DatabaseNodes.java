@@ -3,12 +3,14 @@ package dev.weir.node.server.operations;
 import dev.weir.node.database.NodeDatabase;
 import dev.weir.node.database.driver.DatabaseTopology;
 import dev.weir.node.database.driver.NodeConnections;
+import dev.weir.node.database.driver.NodeConnections.Failure;
 import dev.weir.node.proxy.CqlEndpoint;
 import dev.weir.node.server.admin.DatabaseNodeView;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Lists the local database's nodes for the status, the console and the advice. The driver knows
@@ -28,7 +30,18 @@ public record DatabaseNodes(NodeDatabase store, Optional<CqlEndpoint> cql) {
 
   private static DatabaseNodeView view(NodeConnections own, Optional<NodeConnections> pooled) {
     boolean isEjected = pooled.filter(each -> !each.isUsable()).isPresent();
-    Optional<String> ofPool = pooled.flatMap(NodeConnections::error);
+    Optional<Failure> ofPool = pooled.flatMap(NodeConnections::error);
+    // The driver's error says why a node is down, and the endpoint's why it is ejected.
+    Optional<Failure> error;
+    if (!own.isUsable()) {
+      error = own.error().or(() -> ofPool);
+    } else if (isEjected && own.open() > 0) {
+      error = ofPool;
+    } else {
+      error =
+          Stream.concat(own.error().stream(), ofPool.stream())
+              .min(Comparator.comparing(Failure::age));
+    }
     String state = isEjected ? DatabaseNodeView.EJECTED : DatabaseNodeView.UP;
     return new DatabaseNodeView(
         own.name(),
@@ -39,6 +52,7 @@ public record DatabaseNodes(NodeDatabase store, Optional<CqlEndpoint> cql) {
             .or(own::latency)
             .filter(_ -> own.isUsable())
             .map(TimeUnit.MICROSECONDS::convert),
-        own.isUsable() && isEjected && own.open() > 0 ? ofPool : own.error().or(() -> ofPool));
+        error.map(Failure::reason),
+        error.map(failure -> failure.age().toMillis()));
   }
 }

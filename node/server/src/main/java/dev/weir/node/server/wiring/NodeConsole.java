@@ -26,11 +26,13 @@ import java.util.function.Supplier;
  * Connects the web console to a running node.
  *
  * @param listening the client port's bound address
+ * @param cql the address for drivers; empty without a CQL endpoint
  * @param messages empty on a proxy
  */
 public record NodeConsole(
     NodeConfig config,
     NodeAddress listening,
+    Optional<NodeAddress> cql,
     DatabaseNodes database,
     Optional<PendingStore> messages,
     Ground ground) {
@@ -42,7 +44,7 @@ public record NodeConsole(
     NodeAddress contact = config.advertise().orElse(listening);
     var sources =
         new Console.Sources(
-            config.banner(), contact, snapshot, advice, database::list, names(), config.isProxy());
+            config.banner(), contact, cql, snapshot, advice, database::list, names(), config.isProxy());
     return new Console(admin, sources, ground.wall());
   }
 

@@ -27,6 +27,8 @@ public enum Rule {
   DATABASE_UNAVAILABLE(CRITICAL, 2, 10),
   REGION_STALE(CRITICAL, 2, 10),
   REGION_SPLIT(CRITICAL, 5, 10),
+  /** Requests end with errors of the database or of Weir. */
+  REQUESTS_FAILING(CRITICAL, 2, 5),
   /** A database node refuses the login or the keyspace of Weir's own session. */
   OWN_LOGIN_REFUSED(WARNING, 2, 10),
   /** The failover region's database does not answer. */
@@ -40,6 +42,8 @@ public enum Rule {
   REGION_BEHIND(WARNING, 2, 0),
   /** One database node is down, while others serve. */
   DATABASE_NODE_DOWN(WARNING, 5, 5),
+  /** A CQL endpoint avoids a database node that is failing or slow, while others serve. */
+  DATABASE_NODE_EJECTED(WARNING, 10, 5),
   NODE_NOT_READY(WARNING, 5, 10),
   NODE_WITHOUT_DATABASE(WARNING, 4, 10),
   SLOW_DATABASE_NODE(WARNING, 12, 30),
@@ -48,6 +52,8 @@ public enum Rule {
   /** A partition is throttled. */
   HELD_PARTITION(WARNING, 5, 15),
   OVERLOAD(WARNING, 3, 15),
+  /** Requests are invalid, or their callers lack a login or a permission. */
+  REQUESTS_REJECTED(WARNING, 2, 5),
   HEAP_FULL(WARNING, 30, 30),
   CLOCK_OFFSET(WARNING, 5, 10),
   CERTIFICATE_EXPIRY(WARNING, 0, 0),
@@ -55,6 +61,8 @@ public enum Rule {
   REVOCATIONS_UNUSABLE(WARNING, 0, 0),
   OVERRIDE_IN_FORCE(WARNING, 0, 0),
   CALLERS_BYPASS_OWNERS(WARNING, 12, 30),
+  /** An operator's rule refuses statements, as it should. */
+  REFUSED_BY_RULES(NOTICE, 0, 0),
   HOT_CHANNEL(NOTICE, 2, 10),
   NO_SAVINGS(NOTICE, 5, 30),
   CQL_NO_SAVINGS(NOTICE, 5, 30);
@@ -98,7 +106,9 @@ public enum Rule {
       case FOREIGN_DATABASE_NODE -> "another-cluster-answers";
       case FOREIGN_MEMBER -> "a-member-serves-another-database";
       case DATABASE_UNAVAILABLE -> "a-database-is-down";
-      case DATABASE_NODE_DOWN -> "a-database-node-is-down";
+      case DATABASE_NODE_DOWN, DATABASE_NODE_EJECTED -> "a-database-node-is-down";
+      case REQUESTS_FAILING -> "requests-fail";
+      case REQUESTS_REJECTED, REFUSED_BY_RULES -> "requests-are-rejected";
       case REGION_STALE -> "the-link-between-regions-is-cut";
       case DRIVER_MISSES_WARNINGS -> "a-driver-misses-warnings";
       case REGION_SPLIT -> "a-region-is-split";

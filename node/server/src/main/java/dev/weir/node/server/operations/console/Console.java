@@ -7,6 +7,7 @@ import dev.weir.node.server.operations.telemetry.DeploymentSnapshot;
 import dev.weir.topology.NodeAddress;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Serves the operators' live status page at {@code /} and its data at {@code /console/events}. */
@@ -18,6 +19,7 @@ public final class Console implements AutoCloseable {
    * What the page shows. The suppliers must not block.
    *
    * @param contact this node's client address, for the commands that need it
+   * @param cql this node's address for drivers; empty without a CQL endpoint
    * @param snapshot returns the same object until there is a newer one
    * @param advice worst first
    * @param proxy whether the node is only a CQL endpoint, which has no channels and stores no rules
@@ -25,6 +27,7 @@ public final class Console implements AutoCloseable {
   public record Sources(
       Banner banner,
       NodeAddress contact,
+      Optional<NodeAddress> cql,
       Supplier<DeploymentSnapshot> snapshot,
       Supplier<List<Advice>> advice,
       Supplier<List<DatabaseNodeView>> databaseNodes,

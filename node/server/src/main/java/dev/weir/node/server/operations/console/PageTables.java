@@ -12,6 +12,7 @@ import dev.weir.node.server.operations.telemetry.RuleState;
 import dev.weir.node.server.operations.telemetry.StatementRates;
 import dev.weir.node.server.operations.telemetry.StatementTotal;
 import dev.weir.topology.ChannelId;
+import dev.weir.topology.NodeAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,11 +39,12 @@ final class PageTables {
 
   /** The only row of its table. */
   record Page(
-      Banner banner, String node, String region, String contact, long atMillis, boolean proxy) {}
+      Banner banner, String node, String region, String contact, Optional<String> cql, long atMillis, boolean proxy) {}
 
   /** A slow request whose channel is text, because JavaScript's numbers have 53 bits. */
   record Slow(
       long atMillis,
+      String region,
       String node,
       String operation,
       Optional<String> channel,
@@ -93,6 +95,7 @@ final class PageTables {
             all.node(),
             all.region(),
             sources.contact().toString(),
+            sources.cql().map(NodeAddress::toString),
             all.atMillis(),
             sources.proxy());
     List<Slow> slow = all.slow().stream().map(PageTables::slow).toList();
@@ -149,6 +152,7 @@ final class PageTables {
     SlowRequest request = slow.request();
     return new Slow(
         request.atMillis(),
+        slow.region(),
         slow.node(),
         request.operation(),
         request.channel().map(ChannelId::toString),

@@ -11,6 +11,7 @@ import dev.weir.node.proxy.CqlEndpoint;
 import dev.weir.node.proxy.rules.Rule;
 import dev.weir.node.proxy.rules.RuleCounts;
 import dev.weir.node.proxy.rules.Target;
+import dev.weir.node.proxy.statements.Statement;
 import dev.weir.node.proxy.statistics.StatementReport;
 import dev.weir.node.region.ownership.SharedValue;
 import dev.weir.node.server.admin.AdminJson;
@@ -264,9 +265,9 @@ public final class RuleOperations implements AutoCloseable {
     }
     if (exists(folded)) {
       throw WeirException.invalid(
-          "%s fits two tables: use %s or '%s'".formatted(given, folded, RuleOptions.quoted(given)));
+          "%s fits two tables: use %s or '%s'".formatted(given, folded, Statement.quoted(given)));
     }
-    return RuleOptions.quoted(given);
+    return Statement.quoted(given);
   }
 
   private boolean exists(String table) {

@@ -166,18 +166,13 @@ public final class RuleOptions {
 
   private static Map<String, String> of(Target target) {
     Map<String, String> options = new LinkedHashMap<>();
-    options.put(TABLE, quoted(target.table()));
+    options.put(TABLE, Statement.quoted(target.table()));
     options.put("statement", target.statement());
     options.put("partition", target.partition());
     options.put("caller", target.caller());
     options.put("login", target.login());
     options.values().removeIf(String::isEmpty);
     return options;
-  }
-
-  /** Quotes the parts of a table's name that would fold. */
-  static String quoted(String table) {
-    return table.replaceAll("\\b\\w*[A-Z]\\w*", "\"$0\"");
   }
 
   /** Describes a target for people, such as {@code table shop.items, partition (42)}. */

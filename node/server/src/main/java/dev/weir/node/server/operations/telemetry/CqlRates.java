@@ -37,6 +37,7 @@ final class CqlRates {
             refused,
             Optional.empty(),
             wouldSave(measuring, saved - real, seconds),
+            Optional.empty(),
             Optional.empty());
     last = traffic;
     return new Window(
@@ -61,7 +62,14 @@ final class CqlRates {
             .map(each -> new HotKey.CallerRate(each.name(), Math.round(each.reads() / seconds)))
             .filter(caller -> caller.reads() > 0)
             .toList(),
-        wouldSave(measuring, saved, seconds));
+        wouldSave(measuring && growth.reads() > 0, saved, seconds),
+        Optional.of(Math.round(growth.writes() / seconds)),
+        Optional.of(
+            growth.statements().entrySet().stream()
+                .map(each ->
+                    new HotKey.StatementRate(each.getKey(), Math.round(each.getValue() / seconds)))
+                .toList()),
+        Optional.of(BoundedText.sentence(growth.key()).equals(growth.key())));
   }
 
   private static Optional<Long> wouldSave(boolean measuring, long saved, double seconds) {

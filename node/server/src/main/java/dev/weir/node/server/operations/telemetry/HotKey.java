@@ -12,16 +12,20 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A much-read channel or CQL partition. Rates are per second.
+ * A much-read channel, or a CQL partition with many reads or writes. Rates are per second.
  *
  * @param table the partition's table; empty for a channel
  * @param key the channel's number, or the partition key
  * @param queries the reads that reached the database
  * @param owners the channel's owner in each region that reads it; empty for a partition
- * @param nodes the number of nodes at which clients read it
+ * @param nodes the number of nodes at which clients use it
  * @param callers the busiest first; at most {@value #MAX_CALLERS}
  * @param wouldSave the part of {@code queries} that coalescing would save; empty unless a CQL
  *     endpoint only measures coalescing, as a dry run
+ * @param writes empty for a channel, and from a node of 0.1.0, as are the following fields
+ * @param statements the CQL statements that reach it, the busiest first
+ * @param verbatim whether {@code key} is neither cut nor escaped. Its text cannot tell, because an
+ *     escaped line end looks like a backslash and a letter
  */
 public record HotKey(
     Kind kind,
@@ -32,7 +36,10 @@ public record HotKey(
     List<String> owners,
     int nodes,
     List<CallerRate> callers,
-    Optional<Long> wouldSave) {
+    Optional<Long> wouldSave,
+    Optional<Long> writes,
+    Optional<List<StatementRate>> statements,
+    Optional<Boolean> verbatim) {
 
   /** The most callers of a key. */
   public static final int MAX_CALLERS = 3;
@@ -42,12 +49,14 @@ public record HotKey(
 
   static final int MAX_KEYS = MAX_PER_KIND * Kind.values().length;
 
+  private static final int MAX_STATEMENTS = 5;
+
   /** One for each region. */
   static final int MAX_OWNERS = 8;
 
   /** A region that serves another's reads has queries without reads. */
   private static final Comparator<HotKey> HOTTEST_FIRST =
-      comparingLong((HotKey hot) -> Math.max(hot.reads, hot.queries))
+      comparingLong((HotKey hot) -> Math.max(hot.reads, hot.queries) + hot.writes.orElse(0L))
           .reversed()
           .thenComparing(HotKey::table)
           .thenComparing(HotKey::key);
@@ -58,7 +67,17 @@ public record HotKey(
     PARTITION
   }
 
-  /** A caller's reads per second. For a channel it is an estimate from sampled reads. */
+  /** A CQL statement's calls per second on one partition. */
+  public record StatementRate(String id, long calls) {
+    public StatementRate {
+      id = BoundedText.name(id);
+    }
+  }
+
+  /**
+   * A caller's reads per second, with its writes of a partition. For a channel it is an estimate
+   * from sampled reads.
+   */
   public record CallerRate(String name, long reads) {
     public CallerRate {
       name = BoundedText.sentence(name);
@@ -74,9 +93,21 @@ public record HotKey(
             .sorted(comparingLong(CallerRate::reads).reversed().thenComparing(CallerRate::name))
             .limit(MAX_CALLERS)
             .toList();
+    statements = statements.map(HotKey::busiest).filter(list -> !list.isEmpty());
   }
 
-  /** Creates a key without {@code wouldSave}. */
+  private static List<StatementRate> busiest(List<StatementRate> entries) {
+    return List.copyOf(entries).stream()
+        .collect(groupingBy(StatementRate::id, summingLong(StatementRate::calls)))
+        .entrySet()
+        .stream()
+        .map(each -> new StatementRate(each.getKey(), each.getValue()))
+        .sorted(comparingLong(StatementRate::calls).reversed().thenComparing(StatementRate::id))
+        .limit(MAX_STATEMENTS)
+        .toList();
+  }
+
+  /** Creates a key without the optional parts. */
   public HotKey(
       Kind kind,
       String table,
@@ -86,7 +117,7 @@ public record HotKey(
       List<String> owners,
       int nodes,
       List<CallerRate> callers) {
-    this(kind, table, key, reads, queries, owners, nodes, callers, Optional.empty());
+    this(kind, table, key, reads, queries, owners, nodes, callers, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
   }
 
   /**
@@ -126,6 +157,10 @@ public record HotKey(
             .stream()
             .map(caller -> new CallerRate(caller.getKey(), caller.getValue()))
             .toList(),
-        same.stream().flatMap(hot -> hot.wouldSave.stream()).reduce(Long::sum));
+        same.stream().flatMap(hot -> hot.wouldSave.stream()).reduce(Long::sum),
+        same.stream().flatMap(hot -> hot.writes.stream()).reduce(Long::sum),
+        Optional.of(
+            same.stream().flatMap(hot -> hot.statements.orElse(List.of()).stream()).toList()),
+        same.stream().flatMap(hot -> hot.verbatim.stream()).reduce(Boolean::logicalAnd));
   }
 }

@@ -63,7 +63,8 @@ final class NodeSampler {
                 Optional.of(Math.round(requests.writes() / seconds)),
                 Optional.empty(),
                 Optional.of(Math.round(requests.refusedByRules() / seconds))
-                    .filter(rate -> rate > 0))
+                    .filter(rate -> rate > 0),
+                Optional.of(Math.round(requests.rejected() / seconds)).filter(rate -> rate > 0))
             .plus(drivers.rates());
     hot = HotKey.merge(Stream.concat(hotChannels(requests.callers()), drivers.hot().stream()));
     memory = memoryMeter.next(seconds);

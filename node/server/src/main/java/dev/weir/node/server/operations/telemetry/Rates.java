@@ -14,6 +14,8 @@ import java.util.Optional;
  * @param wouldSave the part of {@code databaseReads} that coalescing would save; empty unless a CQL
  *     endpoint only measures coalescing, as a dry run
  * @param refusedByRules statements that an operator's rule has refused; empty without any
+ * @param rejected the part of {@code failed} that is the callers' own mistake; empty without any,
+ *     and from a node of 0.1.0
  */
 public record Rates(
     long requests,
@@ -23,7 +25,8 @@ public record Rates(
     long refused,
     Optional<Long> writes,
     Optional<Long> wouldSave,
-    Optional<Long> refusedByRules) {
+    Optional<Long> refusedByRules,
+    Optional<Long> rejected) {
 
   /** No traffic. */
   public static final Rates ZERO = new Rates(0, 0, 0, 0, 0);
@@ -45,10 +48,12 @@ public record Rates(
         refused,
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
-  Rates plus(Rates other) {
+  /** Adds the rates of two nodes, or the counts of two seconds. */
+  public Rates plus(Rates other) {
     return new Rates(
         requests + other.requests,
         clientReads + other.clientReads,
@@ -57,7 +62,8 @@ public record Rates(
         refused + other.refused,
         sum(writes, other.writes),
         sum(wouldSave, other.wouldSave),
-        sum(refusedByRules, other.refusedByRules));
+        sum(refusedByRules, other.refusedByRules),
+        sum(rejected, other.rejected));
   }
 
   private static Optional<Long> sum(Optional<Long> one, Optional<Long> other) {

@@ -1,6 +1,5 @@
 package dev.weir.node.server.operations.telemetry;
 
-import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.foundation.metrics.LatencyHistogram;
 import dev.weir.node.foundation.requests.AnswerListener;
@@ -20,6 +19,7 @@ public final class RequestCounters implements AnswerListener {
       long reads,
       long writes,
       long failed,
+      long rejected,
       long refused,
       long refusedByRules,
       CallerSampler.Window callers) {}
@@ -28,6 +28,7 @@ public final class RequestCounters implements AnswerListener {
   private final LongAdder reads = new LongAdder();
   private final LongAdder writes = new LongAdder();
   private final LongAdder failed = new LongAdder();
+  private final LongAdder rejected = new LongAdder();
   private final LongAdder refused = new LongAdder();
   private final LongAdder refusedByRules = new LongAdder();
   private final CallerSampler callers = new CallerSampler();
@@ -43,7 +44,7 @@ public final class RequestCounters implements AnswerListener {
     if (answered.isRefusedByRule()) {
       refusedByRules.increment();
     } else if (failure != null) {
-      (failure.code() == ErrorCode.OVERLOADED ? refused : failed).increment();
+      count(FailureKind.of(failure.code()));
     }
     if (answered.isWrite()) {
       writes.increment();
@@ -57,13 +58,24 @@ public final class RequestCounters implements AnswerListener {
     }
   }
 
+  private void count(FailureKind kind) {
+    switch (kind) {
+      case FAULT -> failed.increment();
+      case MISTAKE -> rejected.increment();
+      case OVERLOAD -> refused.increment();
+      case ROUTINE -> {}
+    }
+  }
+
   /** An answer that is counted meanwhile falls into this window or the next. */
   Window drain() {
+    long mistakes = rejected.sumThenReset();
     return new Window(
         latency.drain(),
         reads.sumThenReset(),
         writes.sumThenReset(),
-        failed.sumThenReset(),
+        failed.sumThenReset() + mistakes,
+        mistakes,
         refused.sumThenReset(),
         refusedByRules.sumThenReset(),
         callers.drain());

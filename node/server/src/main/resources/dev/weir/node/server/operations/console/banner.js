@@ -12,11 +12,14 @@ import { eventList } from './timeline.js';
 
 /** The node makes a snapshot every second. */
 const STALE_MILLIS = 4000;
+/** The node sends an event at least every two seconds. */
+const ANSWER_MILLIS = 2500;
 const LEVELS = { critical: 'bad', warning: 'warning', notice: 'notice' };
 /** More findings would push the regions off the screen. */
 const MAX_FINDINGS = 6;
 
-export function renderConnection(stream, page, isPaused) {
+export function renderConnection(stream, shown, isPaused) {
+  const [page] = shown.page;
   const age = page ? stream.now() - page.at_millis : 0;
   const [level, state, reason] = connection(stream, age, isPaused);
   const isOutdated = level !== 'good' && page !== undefined;
@@ -24,16 +27,21 @@ export function renderConnection(stream, page, isPaused) {
   show(byId('connection-state'), badge(level, state));
   show(byId('connection-detail'), [data, reason].filter(Boolean).join(' · '));
   // A paused page keeps its colours, because the operator is reading it.
-  document.body.classList.toggle('outdated', isOutdated && state !== 'Paused');
+  const isLost = isOutdated && state !== 'Paused';
+  document.body.classList.toggle('outdated', isLost);
+  if (page) show(byId('advice-title'), isLost ? badge(level, `${state}: no current data`) : badge(...verdict(shown)));
 }
 
-function connection({ state, reason }, age, isPaused) {
+function connection(stream, age, isPaused) {
+  const { state, reason } = stream;
   if (state === 'locked') return ['notice', 'Token needed'];
   if (state === 'connecting') return ['notice', 'Connecting'];
+  if (state === 'starting') return ['warning', 'Node is starting'];
   if (state === 'lost') return ['bad', 'Connection lost', `${plain(reason)}; trying again`];
   if (state === 'refused') return ['bad', 'Refused', `${plain(reason)}; trying again`];
   if (isPaused) return ['warning', 'Paused'];
-  return age > STALE_MILLIS ? ['warning', 'Stale', 'the node answers, but has no newer data'] : ['good', 'Live'];
+  if (age <= STALE_MILLIS) return ['good', 'Live'];
+  return ['warning', 'Stale', stream.silentMillis() > ANSWER_MILLIS ? 'the node is silent' : 'the node answers, but has no newer data'];
 }
 
 export function render(data) {
@@ -47,19 +55,21 @@ export function render(data) {
       : ' Copied commands take credentials from $WEIR_SECRET_FILE, or $WEIR_TLS_CA and $WEIR_TOKEN_FILE.');
 
   const more = advice.length - MAX_FINDINGS;
-  show(byId('advice-title'), badge(...verdict(data)));
   show(part('advice', 'body'), advice.length > 0 && el('ul', {},
     advice.slice(0, MAX_FINDINGS).map(finding => item(data, finding)),
     more > 0 && el('li', {}, quiet(`and ${more} more, which weir advise lists`))));
   showCommands('advice', adminCommand('advise'));
 }
 
-function verdict({ advice, regions }) {
+function verdict({ advice, regions, database }) {
   const urgent = advice.filter(finding => finding.severity !== 'notice');
   if (urgent.length > 0) return [LEVELS[urgent[0].severity], urgent.length === 1 ? '1 issue' : `${urgent.length} issues`];
   // A finding waits until its cause has lasted. Meanwhile the headline must not contradict a card.
   const unwell = regions.find(region => regionState(region)[0] === 'bad');
-  return unwell ? ['warning', `${regions.length > 1 ? `${unwell.region}: ` : ''}${regionState(unwell)[1]}`] : ['good', 'No issues'];
+  if (unwell) return ['warning', `${regions.length > 1 ? `${unwell.region}: ` : ''}${regionState(unwell)[1]}`];
+  const unused = database.find(node => node.state !== 'up');
+  if (unused) return ['warning', `a database node is ${unused.state}`];
+  return advice.some(finding => finding.rule === 'refused-by-rules') ? ['notice', 'Rules refuse statements'] : ['good', 'No issues'];
 }
 
 /** The state comes first, because a tab shows few characters. It follows the stream also during a pause. */

@@ -14,6 +14,9 @@ function quoted(word) {
 /** The address that reached this node from here, which the node's own may not. */
 const admin = `${location.hostname}:${location.port || (location.protocol === 'https:' ? 443 : 80)}`;
 
+/** One of this node's addresses, with a host that can be dialled. */
+export const reachable = address => address.replace(/^(0\.0\.0\.0|\[::])(?=:)/, location.hostname);
+
 export const command = (...words) => ['weir', ...words].map(quoted).join(' ');
 
 /** A command that asks this node's admin port. */

@@ -1,19 +1,22 @@
 // The nodes of the local database, as the node that serves this page sees them.
 
 import { adminCommand, showCommands } from './commands.js';
-import { Pager, badge, byId, part, show, table } from './dom.js';
-import { count, micros, plain } from './format.js';
+import { Pager, badge, byId, part, quiet, show, table } from './dom.js';
+import { count, micros, plain, span } from './format.js';
 
 const STATES = ['down', 'ejected', 'up'];
 const LEVELS = { down: 'bad', ejected: 'warning', up: 'good' };
 const pager = new Pager('database', 6);
+
+/** The error of a node that is down still holds, so it needs no time. */
+const age = ({ state, last_error_ago_millis: millis }) => state !== 'down' && Number.isFinite(millis) && quiet(` · ${span(millis)} ago`);
 
 const COLUMNS = [
   { title: 'address', style: 'label', cell: row => plain(row.address) },
   { title: 'state', style: 'state', cell: row => badge(LEVELS[row.state], row.state) },
   { title: 'connections', style: 'number', cell: row => count(row.connections) },
   { title: 'latency', style: 'number', cell: row => micros(row.latency_micros ?? NaN) },
-  { title: 'last error', style: 'prose', cell: row => plain(row.last_error ?? '–') },
+  { title: 'last error', style: 'prose', cell: row => [plain(row.last_error ?? '–'), age(row)] },
 ];
 
 export function render({ database, page: [page] }) {

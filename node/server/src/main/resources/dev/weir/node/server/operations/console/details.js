@@ -1,21 +1,24 @@
-// The panel with the details of one statement, partition, node or finding.
+// The panel with the details of one statement, partition, rule, node or finding.
 
 import * as finding from './banner.js';
 import * as node from './nodes.js';
 import * as partition from './partition.js';
+import * as rule from './rules.js';
 import * as statement from './statements.js';
 import { badge, byId, el, part, show } from './dom.js';
 import { clock } from './format.js';
 import { runbook, runbookLink } from './runbook.js';
 
 /** Each has details(data, ...identity): { title, body, offers, related, runbook }, or nothing once the subject is gone. */
-const KINDS = { finding, node, partition, statement };
+const KINDS = { finding, node, partition, rule, statement };
 const panel = byId('details');
 
 let data;
 /** While the panel is open: { subject, runbook, seenAt }. */
 let opened;
 let returnFocus;
+/** Whether the browser is still removing the entry that a closed panel has had in its history. */
+let isGoingBack = false;
 
 function viewOf([kind, ...identity]) {
   return KINDS[kind].details(data, ...identity);
@@ -65,14 +68,24 @@ function open(button) {
     // The panel covers everything outside it.
     panel.append(byId('copied'));
     panel.showModal();
+    if (!isGoingBack) addToHistory();
   }
   panel.scrollTop = 0;
   byId('details-close').focus();
 }
 
+/** The browser's Back button then closes the panel, which fills a phone's screen. */
+const addToHistory = () => history.pushState('details', '');
+
+addEventListener('popstate', () => {
+  if (!isGoingBack) panel.close();
+  else if (panel.open) addToHistory();
+  isGoingBack = false;
+});
+
 async function showRunbook(anchor) {
   const back = anchor !== opened.runbook && el('p', {}, runbookLink(opened.runbook, 'Back to the first runbook'));
-  show(part('details', 'runbook'), await runbook(anchor), back);
+  show(part('details', 'runbook'), await runbook(anchor, data.regions.length > 1), back);
 }
 
 document.addEventListener('click', async event => {
@@ -95,6 +108,10 @@ panel.addEventListener('close', () => {
   // The event comes a frame late, when the next subject may be open.
   if (panel.open) return;
   opened = undefined;
+  if (history.state === 'details' && !isGoingBack) {
+    isGoingBack = true;
+    history.back();
+  }
   panel.after(byId('copied'));
   returnFocus();
 });

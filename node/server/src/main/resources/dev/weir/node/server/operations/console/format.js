@@ -69,6 +69,9 @@ export function moment(millis, now) {
 /** Names a region after some words. The only region needs no name. */
 export const inRegion = ({ regions }, region) => regions.length > 1 ? ` in ${region}` : '';
 
+/** A table's name as CQL and the commands read it. */
+export const cqlName = table => table.replace(/\b\w*[A-Z]\w*/g, '"$&"');
+
 export const words = constant => constant.toLowerCase().replaceAll('_', ' ');
 
 /** Users' text on one line. Line ends and changes of direction are spelled out, as in the logs. */

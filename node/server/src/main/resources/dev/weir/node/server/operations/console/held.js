@@ -2,7 +2,7 @@
 
 import { adminCommand, showCommands } from './commands.js';
 import { Pager, byId, el, opener, part, quiet, show, table } from './dom.js';
-import { count, micros, plain, span } from './format.js';
+import { count, cqlName, micros, plain, span } from './format.js';
 import { partitionName, partitionTitle } from './hot.js';
 import { yieldsTag } from './rules.js';
 
@@ -14,7 +14,7 @@ const callers = row => row.callers.length === 0 ? '–' : row.callers.slice(0, M
   [index > 0 && quiet(' · '), el('bdi', {}, plain(caller.name)), ' ', quiet(count(caller.held))]);
 
 const jobName = row => [
-  row.cql ? opener(['statement', row.region, row.key], plain(`${row.table} statement ${row.key}`)) : plain(row.key),
+  row.cql ? opener(['statement', row.region, row.key], plain(`${cqlName(row.table)} statement ${row.key}`)) : plain(row.key),
   yieldsTag(row)];
 
 export function render(data) {

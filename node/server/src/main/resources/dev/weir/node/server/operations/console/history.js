@@ -16,7 +16,7 @@ const HEIGHT = 150;
 const MARK_PIXELS = 24;
 /** Only the newest marks get a number and a caption. */
 const MAX_CAPTIONS = 6;
-/** A mark is named after the newest event of the kind that comes first here. */
+/** A mark is placed at, and named after, the earliest event of the kind that comes first here. */
 const KINDS = ['DATABASE', 'OVERRIDE', 'LINK', 'BREAKER', 'RESTART', 'OWNERSHIP'];
 
 const PLOTS = [
@@ -93,15 +93,23 @@ function group(events, millis) {
     if (event.at_millis - groups.at(-1)?.at < millis) groups.at(-1).events.push(event);
     else groups.push({ at: event.at_millis, events: [event] });
   }
+  for (const mark of groups) {
+    mark.events.sort((a, b) => KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind));
+    mark.at = mark.events[0].at_millis;
+  }
   groups.slice(-MAX_CAPTIONS).forEach((mark, index) => { mark.number = index + 1; });
   return groups;
 }
 
 function caption({ number, events }) {
-  const [main] = events.toSorted((a, b) => KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind) || b.at_millis - a.at_millis);
+  const [first] = events;
+  // A short outage has one mark, whose caption must not leave the database down.
+  const last = events.findLast(event => event.kind === first.kind);
+  const named = last.text === first.text ? [first] : [first, last];
   return el('li', {},
-    el('b', { class: 'mark' }, `${number}`), ' ', quiet(clock(main.at_millis)), ` ${data.regions.length > 1 ? `${main.region}: ` : ''}${plain(main.text)}`,
-    events.length > 1 && quiet(` and ${events.length - 1} more`));
+    el('b', { class: 'mark' }, `${number}`),
+    named.map((event, index) => [index > 0 ? ', ' : ' ', quiet(clock(event.at_millis)), ` ${data.regions.length > 1 ? `${event.region}: ` : ''}${plain(event.text)}`]),
+    events.length > named.length && quiet(` and ${events.length - named.length} more`));
 }
 
 function createCharts() {

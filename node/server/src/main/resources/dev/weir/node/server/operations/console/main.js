@@ -52,7 +52,7 @@ function render() {
   byId('blocks').hidden = byId('pause').hidden = !page;
   byId('pause').setAttribute('aria-pressed', isPaused);
   show(byId('sign-in-reason'), isLocked && plain(stream.reason));
-  banner.renderConnection(stream, page, isPaused);
+  banner.renderConnection(stream, data, isPaused);
   const restoreFocus = details.followFocus();
   if (page) BLOCKS.forEach(block => block.render(data, page.at_millis));
   details.render(data);
@@ -93,4 +93,4 @@ addEventListener('hashchange', followLink);
 if (!followLink()) stream.start();
 
 // The data ages also when nothing arrives.
-setInterval(() => banner.renderConnection(stream, data.page[0], isPaused), 1000);
+setInterval(() => banner.renderConnection(stream, data, isPaused), 1000);

@@ -2,11 +2,11 @@
 
 import { command, copyButton } from './commands.js';
 import { el, figures, list, nothing, quiet } from './dom.js';
-import { count, isEstimate, micros, plain, span } from './format.js';
+import { count, cqlName, isEstimate, micros, plain, span } from './format.js';
 import { channel, isCql, savedOf } from './hot.js';
 import { ACTIONS, isKey, offers, partitionTags, reuses, rulesInForce, rulesOfPartition } from './rules.js';
 import { slowList } from './slow.js';
-import { REUSE_RATE, statementList } from './statements.js';
+import { REUSE_RATE, statementList, statementName } from './statements.js';
 
 const FIRST_LIMIT = 4;
 
@@ -26,18 +26,21 @@ export function details(data, cql, table, key) {
     };
   }
   const rules = rulesOfPartition(data, table, key);
+  const regions = regionsOf(data, table, held);
   const actions = [
     isEstimate(hot) && ACTIONS.share,
     hot?.queries >= REUSE_RATE && !rules.some(row => reuses(row) && !row.isUnsure) && ACTIONS.reuse,
     ACTIONS.limit(FIRST_LIMIT),
     ACTIONS.block];
   return {
-    title: `Partition of ${plain(table)}`, runbook,
+    title: `Partition of ${plain(cqlName(table))}`, runbook,
     body: [el('div', {}, el('pre', {}, el('code', {}, plain(key))), el('p', { class: 'tags' }, partitionTags(data, table, key))), body],
-    offers: isKey(key)
-      ? offers(data, regionsOf(data, table, held), ['--table', table, '--partition', key], actions)
+    offers: isKey(key, hot?.verbatim)
+      ? offers(data, regions, ['--table', cqlName(table), '--partition', key], actions)
       : nothing('The page lacks the exact key, so it offers no rule for it. Open one of its statements.'),
-    related: [rulesInForce(data, rules), statementList(data, 'Statements on its table', row => row.tables.includes(table))],
+    related: [rulesInForce(data, rules), hot?.statements
+      ? list('Statements on this partition', hot.statements, ({ id, calls }) => [el('div', {}, statementName(data, regions[0], id)), quiet(`${count(calls)} calls/s`)])
+      : statementList(data, 'Statements on its table, for any partition', row => row.tables.includes(table))],
   };
 }
 
@@ -52,6 +55,7 @@ const reads = hot => [
     [isEstimate(hot) ? 'would save' : 'saved', savedOf(hot)],
     ['reads/s', count(hot.reads)],
     ['queries/s', count(hot.queries)],
+    isCql(hot) && ['writes/s', count(hot.writes ?? NaN)],
     ['nodes', count(hot.nodes)],
     hot.owners.length > 0 && ['owner', hot.owners.join(', ')]),
   list('Busiest callers', hot.callers, caller => [el('bdi', {}, plain(caller.name)), quiet(`${count(caller.reads)}/s`)])];

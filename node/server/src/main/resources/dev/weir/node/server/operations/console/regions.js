@@ -1,11 +1,13 @@
 // A card for each region.
 
-import { adminCommand, showCommands } from './commands.js';
+import { adminCommand, reachable, showCommands } from './commands.js';
 import { badge, byId, el, entry, figures, part, quiet, show } from './dom.js';
 import { count, micros, moment, plain, saving, span } from './format.js';
 import { savingTag } from './rules.js';
 
 const DATABASE = { HEALTHY: 'good', RECOVERING: 'warning', DOWN: 'bad', UNKNOWN: 'notice' };
+/** The advice reports the same fraction of errors. */
+const FAILING = 0.01;
 
 export function render(data) {
   show(part('regions', 'body'), el('ul', { class: 'cards' }, data.regions.map(region => card(data, region))));
@@ -23,6 +25,8 @@ export function state(region) {
   if (region.database.condition === 'DOWN') return ['bad', 'database down'];
   if (region.split) return ['bad', 'split'];
   if (region.ready_nodes === 0) return ['bad', 'no node ready'];
+  const errors = region.rates.failed + region.rates.refused;
+  if (errors > 0 && errors >= FAILING * region.rates.requests) return ['bad', 'requests fail'];
   if (region.override) return ['warning', 'evacuated'];
   if (region.database.condition === 'RECOVERING') return ['warning', 'recovering'];
   if (region.ready_nodes < region.nodes) return ['warning', 'not all nodes ready'];
@@ -59,6 +63,7 @@ export function card(data, region) {
       entry('database', region.freshness === 'STALE'
         ? quiet(`last known: ${database}`)
         : badge(DATABASE[region.database.condition], database)),
+      region.local && page.cql && entry('CQL drivers', el('code', {}, reachable(page.cql)), quiet(` at ${page.node}`)),
       region.override && entry('override', override(region.override, now)),
       isFresh && region.link && entry(`from ${page.region}`, link(region.link)),
       isFresh && !region.detailed && entry('figures', 'none arrive: a node there is starting, stopping or frozen')));

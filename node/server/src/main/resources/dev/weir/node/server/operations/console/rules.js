@@ -1,8 +1,8 @@
 // The CQL rules in force, the labels that show where they apply, and the commands that add one.
 
-import { adminCommand,  regionCommand, showCommands } from './commands.js';
-import { Pager, badge, byId, el, list, opener, part, quiet, show, table } from './dom.js';
-import { count, inRegion, isVerbatim, plain, span } from './format.js';
+import { adminCommand, regionCommand, showCommands } from './commands.js';
+import { Pager, badge, byId, el, figures, list, opener, part, quiet, show, table } from './dom.js';
+import { count, cqlName, inRegion, isVerbatim, plain, span } from './format.js';
 
 const pager = new Pager('rules', 5);
 
@@ -28,12 +28,15 @@ export function savingTag({ rules }, region) {
 /** The labels of some rules, each wording once. */
 export const ruleTags = rows => [...new Map(rows.map(ruleTag).map(each => [each[1].textContent, each])).values()];
 
-/** Whether a partition's name is its whole key. It may also be a statement, or hold values cut at 128 bytes. */
-export const isKey = key => key.startsWith('(') && isVerbatim(key) && new TextEncoder().encode(key).length < 128;
+/**
+ * Whether a partition's name is its whole key. It may also be a statement, or hold values cut at 128 bytes.
+ * A backslash may begin an escape, unless the node has said that the name is unchanged.
+ */
+export const isKey = (key, isUnchanged) => key.startsWith('(') && isVerbatim(isUnchanged ? key.replaceAll('\\', '') : key) && new TextEncoder().encode(key).length < 128;
 
 /** Whether two spellings name one key; undefined if only the table's types could tell. */
 function isSameKey(one, other) {
-  if (!isKey(one) || !isKey(other)) return undefined;
+  if (!isKey(one, true) || !isKey(other, true)) return undefined;
   const folded = key => key.replace(/('[^']*')|[^']+/g, (all, text) => text ?? all.toLowerCase());
   const types = key => key.replace(/('[^']*')+|[^(), ]+/g, value => /^('|0x)?/.exec(value)[0]);
   if (folded(one) === folded(other)) return true;
@@ -57,7 +60,7 @@ export const partitionTags = (data, tableName, key) =>
 
 const target = ({ region, rule }) => [
   !(rule.table || rule.statement || rule.caller || rule.login) && 'all statements',
-  rule.table && el('bdi', {}, plain(`${rule.table} ${rule.partition}`.trim())),
+  rule.table && el('bdi', {}, plain(`${cqlName(rule.table)} ${rule.partition}`.trim())),
   rule.statement && opener(['statement', region, rule.statement], `statement ${plain(rule.statement)}`),
   rule.caller && [quiet('caller '), el('bdi', {}, plain(rule.caller))],
   rule.login && [quiet('login '), el('bdi', {}, plain(rule.login))],
@@ -73,6 +76,16 @@ export const rulesInForce = (data, rows) => list('Rules in force', rows, row => 
     el('p', {}, plain(row.rule.reason)),
     removal);
 });
+
+export function details(data, region, id) {
+  const row = data.rules.find(each => each.region === region && each.rule.id === id);
+  return row && {
+    title: ['Rule ', plain(id), quiet(inRegion(data, region))],
+    body: figures(['matched', count(row.rule.matched)], ['refused', count(row.rule.refused)], ['nodes', count(row.rule.nodes)]),
+    related: rulesInForce(data, [row]),
+    runbook: 'a-statement-is-slow',
+  };
+}
 
 /** What a rule can do: a name, its effect, and its options. */
 export const ACTIONS = {
@@ -108,7 +121,7 @@ export function render({ rules, endpoints, regions, page: [{ proxy }] }, now) {
     { title: 'refused', style: 'number', cell: row => count(row.rule.refused) },
     { title: 'nodes', style: 'number', cell: nodes },
     { title: 'ends', cell: row => end(row, now) },
-    { title: 'id', style: 'minor', cell: row => el('code', {}, plain(row.rule.id)) },
+    { title: 'id', cell: row => opener(['rule', row.region, row.rule.id], el('code', {}, plain(row.rule.id))) },
     { title: 'reason', style: 'prose', cell: ({ rule }) => [plain(rule.reason), rule.problem !== '' && el('p', {}, badge('warning', plain(rule.problem)))] },
   ];
   const order = row => `${row.region} ${row.rule.action} ${row.rule.id}`;

@@ -22,14 +22,15 @@ const loaded = () => sections ??= load().catch(() => { sections = undefined; });
 // The node may be gone when the operator needs the runbook.
 loaded();
 
-export async function runbook(anchor) {
+export async function runbook(anchor, hasSeveralRegions) {
   const section = (await loaded())?.get(anchor);
   if (!section) return nothing('This node has no runbook for this. See docs/operations/runbooks.md.');
+  const body = hasSeveralRegions ? section.body : section.body.split('### With several regions')[0];
   return [
     el('h3', {}, quiet('Runbook: '), section.title),
-    /\b(eu|chat)\b/.test(section.body) && el('p', {},
+    /\b(eu|chat)\b/.test(body) && el('p', {},
       badge('warning', 'The names are examples.'), ' “eu” has the problem, “us” is healthy, and “chat” is the keyspace. Put in yours.'),
-    section.body.match(/```[^]*?```|(?:.+\n?)+/g).map(text => block(text.trim()))];
+    body.match(/```[^]*?```|(?:.+\n?)+/g).map(text => block(text.trim()))];
 }
 
 export const runbookLink = (anchor, words) => el('a', { href: '#runbook', 'data-section': anchor }, words);

@@ -1,7 +1,7 @@
 // The latest slow and failed requests, and where their time went.
 
 import { adminCommand, command, showCommands } from './commands.js';
-import { Pager, badge, el, list, nothing, part, quiet, show, table } from './dom.js';
+import { Pager, badge, el, list, nothing, opener, part, quiet, show, table } from './dom.js';
 import { micros, moment, plain, words } from './format.js';
 import { channel } from './hot.js';
 import { reuses, ruleTags, rulesOfPartition } from './rules.js';
@@ -19,9 +19,10 @@ function subject(data, row) {
   if (row.channel) return channel(row.channel, data.names);
   const [verb, tableName] = row.statement?.split(' ') ?? [];
   return [
-    plain(row.statement ?? '–'),
-    row.statement_id && quiet(` ${plain(row.statement_id)}`),
-    verb === 'SELECT' && ruleTags(rulesOfPartition(data, tableName, '').filter(reuses))];
+    row.statement_id
+      ? opener(['statement', row.region, row.statement_id], plain(row.statement ?? 'statement'), quiet(` ${plain(row.statement_id)}`))
+      : plain(row.statement ?? '–'),
+    verb === 'SELECT' && ruleTags(rulesOfPartition(data, tableName?.replaceAll('"', ''), '').filter(reuses))];
 }
 
 /** The part of other details that lists the latest requests that pass a test. */

@@ -3,8 +3,9 @@
 import { adminCommand, showCommands } from './commands.js';
 import { Pager, badge, byId, el, figures, list, nothing, opener, part, quiet, show, table } from './dom.js';
 import { bytes, count, inRegion, isVerbatim, micros, moment, percent, plain, saved, span, sum } from './format.js';
-import { hotList } from './hot.js';
+import { hotList, hotOfStatement } from './hot.js';
 import { ACTIONS, ageTag, offers, reuses, ruleTags, rulesInForce, yieldsTag } from './rules.js';
+import { slowList } from './slow.js';
 
 const MINUTE_MICROS = 60e6;
 const CURRENT_MILLIS = 2000;
@@ -24,7 +25,7 @@ byId('statements-totals').addEventListener('click', ({ target }) => {
 const rate = perMinute => count(perMinute / 60);
 const alarming = (level, perMinute) => perMinute > 0 ? badge(level, rate(perMinute)) : '0';
 const saving = row => saved(row.calls, row.calls - row.coalesced - row.would_coalesce);
-const textOf = row => plain(row.text) || `${row.id} (no text until the database accepts it)`;
+const textOf = row => plain(row.text) || `${row.id} (no text until the database parses it)`;
 const weight = row => row.database_micros + row.usage.running * MINUTE_MICROS;
 const runningTag = ({ usage }) => usage.running > 0 &&
   [' ', badge('notice', `${count(usage.running)} running for ${span(usage.running_millis)}`)];
@@ -53,6 +54,13 @@ const name = (data, row) => [
   row.id === '' ? quiet('all other statements') : opener(['statement', row.region, row.id], el('code', {}, textOf(row))),
   tags(data, row)];
 
+/** Opens a statement of which only the id is known. It prefers this region. */
+export function statementName(data, region, id) {
+  const same = rowsOf(data).filter(row => row.id === id);
+  const row = same.find(each => each.region === region) ?? same[0];
+  return row ? name(data, row) : opener(['statement', region, id], `statement ${plain(id)}`);
+}
+
 /** The part of other details that lists the heaviest statements that pass a test. */
 export const statementList = (data, title, test) =>
   list(title, rowsOf(data).filter(row => row.id !== '' && test(row)).slice(0, 5),
@@ -61,7 +69,7 @@ export const statementList = (data, title, test) =>
 function totalsTable({ totals, regions }, now) {
   const rows = totals.map(({ region, statement }) => ({ region, ...statement })).sort((a, b) => b.database_micros - a.database_micros);
   const columns = [
-    { title: 'statement', style: 'name', cell: row => [el('code', {}, textOf(row)), runningTag(row)] },
+    { title: 'statement', style: 'name', cell: row => [opener(['statement', row.region, row.id], el('code', {}, textOf(row))), runningTag(row)] },
     regions.length > 1 && { title: 'region', cell: row => row.region },
     { title: 'database time', style: 'number', cell: row => micros(row.database_micros) },
     { title: 'calls', style: 'number', cell: row => count(row.calls) },
@@ -109,11 +117,19 @@ export function details(data, region, id) {
   const row = rowsOf(data).find(each => each.region === region && each.id === id);
   const rules = rulesOf(data, row ?? { region, id, rules: [] });
   const view = { title: ['Statement ', plain(id), quiet(inRegion(data, region))], runbook: 'a-statement-is-slow' };
+  const hot = hotOfStatement(data, id);
+  const isIt = each => each.region === region && each.statement_id === id;
+  const related = [rulesInForce(data, rules), hotList(data, hot), slowList(data, isIt)];
   if (!row) {
-    return rules.length === 0 ? undefined
-      : { ...view, body: nothing('It is not among the heaviest statements of the last 10 s.'), related: rulesInForce(data, rules) };
+    const total = data.totals.find(each => each.region === region && each.statement.id === id)?.statement;
+    const isListed = total || rules.length > 0 || data.slow.some(isIt) || data.held.some(each => each.key === id)
+      || data.hot.some(each => each.statements?.some(statement => statement.id === id));
+    return isListed ? {
+      ...view, related,
+      body: [total && sinceTheStart(total, data.page[0].at_millis), nothing('It is not among the heaviest statements of the last 10 s.')],
+      offers: offers(data, [region], ['--statement', id], [ACTIONS.lower, ACTIONS.limit(1), ACTIONS.block]),
+    } : undefined;
   }
-  const hot = data.hot.filter(each => row.tables.includes(each.table));
   return {
     ...view,
     body: [
@@ -135,13 +151,21 @@ export function details(data, region, id) {
         ['tombstone warnings/s', alarming('warning', row.tombstone_warnings)]),
       list('Busiest callers', row.callers, caller => [el('bdi', {}, plain(caller.name)), quiet(`${rate(caller.calls)}/s`)])],
     offers: offers(data, [region], ['--statement', id], fittingActions(row, hot)),
-    related: [rulesInForce(data, rules), hotList(data, 'Hot partitions of its table', hot.filter(each => each.key.startsWith('(')))],
+    related,
   };
 }
 
+const sinceTheStart = (total, now) => [
+  el('pre', {}, el('code', {}, textOf(total))),
+  figures(
+    ['total database time', micros(total.database_micros)],
+    ['calls', count(total.calls)],
+    ['errors', count(total.errors)],
+    ['last call', moment(total.usage.last_millis, now)])];
+
 /** The gentlest first. The limit halves what runs at once. */
 function fittingActions(row, hot) {
-  const repeats = /^select/i.test(row.text) && row.queries / 60 >= REUSE_RATE && hot.some(each => each.queries >= REUSE_RATE);
+  const repeats = /^select/i.test(row.text) && row.queries / 60 >= REUSE_RATE && hot.some(each => Math.min(each.calls, each.queries) >= REUSE_RATE);
   const running = row.database_micros / MINUTE_MICROS;
   const [busiest, second] = row.callers;
   return [

@@ -9,11 +9,12 @@ const RETRY_MILLIS = 2000;
 const SILENCE_MILLIS = 6000;
 
 export class Stream {
-  /** 'connecting', 'live', 'lost', 'refused', or 'locked' while a token is needed. */
+  /** 'connecting', 'live', 'lost', 'starting', 'refused', or 'locked' while a token is needed. */
   state = 'connecting';
   reason = '';
   #tables = new Map();
   #clockOffset = 0;
+  #heardAt = 0;
   #attempt = new AbortController();
   #timer;
 
@@ -24,6 +25,11 @@ export class Stream {
   /** The node's time. It keeps running while the connection is lost. */
   now() {
     return Date.now() + this.#clockOffset;
+  }
+
+  /** The time since the node's latest event. */
+  silentMillis() {
+    return performance.now() - this.#heardAt;
   }
 
   /** Returns each table as an array of rows. */
@@ -65,7 +71,7 @@ export class Stream {
     const isJson = response.headers.get('Content-Type') === 'application/json';
     const reason = isJson ? (await response.json()).message : (await response.text()).trim();
     if (response.status === 401 || response.status === 403) this.#lock(token ? reason : '');
-    else this.#retry('refused', reason);
+    else this.#retry(reason.startsWith('the node is starting') ? 'starting' : 'refused', reason);
   }
 
   async #read(body) {
@@ -88,6 +94,7 @@ export class Stream {
 
   #apply(name, update) {
     if (name === 'snapshot') this.#tables.clear();
+    this.#heardAt = performance.now();
     this.#clockOffset = update.now_millis - Date.now();
     for (const [table, change] of Object.entries(update.tables)) {
       const rows = this.#tables.get(table) ?? new Map();

@@ -1,5 +1,6 @@
 // The saving and the traffic of all regions that report.
 
+import { command, copyButton, reachable } from './commands.js';
 import { badge, el, figures, part, quiet, show } from './dom.js';
 import { count, isEstimate, micros, saving, sum } from './format.js';
 import { savingTag } from './rules.js';
@@ -24,12 +25,22 @@ function recentReads(history, now) {
 const savedWrites = ({ statements }) =>
   sum(statements, ({ statement }) => /^(insert|update)/i.test(statement.text) ? statement.coalesced : 0) / 60;
 
+/** Tells the operator of an unused node how to send it a request. */
+function firstStep({ page: [page], history, totals }) {
+  if (history.some(point => point.rates.requests > 0) || totals.length > 0) return false;
+  const [, host, port] = /^\[?(.*?)]?:(\d+)$/.exec(reachable(page.cql ?? page.contact));
+  return el('div', { class: 'nothing' },
+    el('p', {}, 'No requests have arrived. Give ', page.cql ? 'a CQL driver' : 'the Java client', ' the contact point ',
+      el('code', {}, reachable(page.cql ?? page.contact)), '.'),
+    copyButton(page.cql ? `cqlsh ${host} ${port}` : command('append', '42', 'hello', '--contact', reachable(page.contact))));
+}
+
 export function render(data, now) {
   const point = data.history.findLast(each => Math.abs(now - each.at_millis) <= CURRENT_MILLIS);
   const rates = point?.rates ?? {};
   const recent = point ? recentReads(data.history, now) : {};
   const failed = rates.failed + rates.refused;
-  show(part('totals', 'body'), el('div', { class: 'card' },
+  show(part('totals', 'body'), firstStep(data), el('div', { class: 'card' },
     el('div', { class: 'saving' },
       el('strong', {}, saving(recent)[1]),
       el('div', {},

@@ -59,6 +59,12 @@ public final class Chromium implements AutoCloseable {
     return new ConsoleTab(browser.newContext(), "http://" + admin + "/");
   }
 
+  /** Like {@link #open}, and accepts the node's self-signed certificate. */
+  public ConsoleTab openWithTls(NodeAddress admin) {
+    var options = new Browser.NewContextOptions().setIgnoreHTTPSErrors(true);
+    return new ConsoleTab(browser.newContext(options), "https://" + admin + "/");
+  }
+
   @Override
   public void close() {
     playwright.close();

@@ -4,6 +4,7 @@ import static dev.weir.node.server.operations.console.ConsoleTab.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Keyboard;
+import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import dev.weir.node.TestTimings;
 import dev.weir.node.foundation.auth.AccessConfig;
@@ -13,6 +14,11 @@ import dev.weir.node.foundation.auth.Permissions;
 import dev.weir.node.foundation.auth.RevocationList;
 import dev.weir.node.foundation.auth.Role;
 import dev.weir.node.foundation.auth.TokenIssuer;
+import dev.weir.node.server.admin.AdminServer;
+import dev.weir.node.server.operations.telemetry.TimelineEvent;
+import dev.weir.topology.NodeAddress;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -217,6 +223,44 @@ class ConsolePageIT {
   }
 
   @Test
+  void markOfAShortOutage_namesItsStartFirst() {
+    try (SimulatedDeployment deployment = deployment(0, "words");
+        ConsoleTab tab = chromium.open(deployment.address())) {
+      long start = System.currentTimeMillis() - 100_000;
+      deployment.setEvents(
+          List.of(
+              new TimelineEvent(start, "eu", "eu-4", TimelineEvent.Kind.DATABASE, "is down", ""),
+              new TimelineEvent(start + 9_000, "eu", "eu-4", TimelineEvent.Kind.DATABASE, "is back", "")));
+
+      tab.awaitText("#history .marks", "is back");
+      assertThat(tab.text("#history .marks li")).matches("1 \\S+ eu: is down, \\S+ eu: is back");
+    }
+  }
+
+  @Test
+  void phone_hasLargeButtons_showsARulesId_andBackClosesOnlyThePanel() {
+    try (SimulatedDeployment deployment = deployment(0, "words");
+        ConsoleTab tab = chromium.open(deployment.address())) {
+      Page page = tab.page();
+      page.setViewportSize(390, 844);
+      tab.awaitText(STATE, "Live");
+      Locator rule = page.locator("#rules [data-title=id] .open").first();
+      assertThat(List.of(page.locator("#pause"), rule))
+          .allMatch(button -> button.boundingBox().height >= 44);
+
+      rule.click();
+      page.click("#details-close");
+      rule.click();
+      tab.awaitText("#details[open]", "Rule r1", "weir cql rule rm r1 ");
+      tab.screenshot("rule-phone");
+      page.goBack();
+      await().until(() -> !page.isVisible("#details"));
+      assertThat(tab.text(STATE)).contains("Live");
+      assertThat(page.evaluate("history.state")).isNull();
+    }
+  }
+
+  @Test
   void title_showsTheState_alsoOfAHiddenTab() {
     try (SimulatedDeployment deployment = deployment(0, "shop");
         ConsoleTab tab = chromium.open(deployment.address())) {
@@ -312,7 +356,14 @@ class ConsolePageIT {
       }
       tab.awaitText("#connection", "Connection lost", "data of");
       assertThat(tab.text(".outdated " + FIRST_NODE)).contains("first");
+      assertThat(tab.text("#advice-title")).isEqualTo("✖ Connection lost: no current data");
       tab.screenshot("lost");
+      var registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+      try (AdminServer _ =
+          AdminServer.start(
+              new NodeAddress("127.0.0.1", port), Optional.empty(), registry, InstantSource.system())) {
+        tab.awaitText(STATE, "Node is starting");
+      }
       try (SimulatedDeployment _ = deployment(port, "second")) {
         tab.awaitText("body:not(.outdated) " + STATE, "Live");
         assertThat(tab.text("main")).contains("second").doesNotContain("not ready: first");

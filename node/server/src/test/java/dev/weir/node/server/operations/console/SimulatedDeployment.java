@@ -56,6 +56,7 @@ final class SimulatedDeployment implements AutoCloseable {
   private final AdminServer admin;
   private final Console console;
   private DeploymentSnapshot snapshot;
+  private volatile List<TimelineEvent> events;
   private volatile boolean isFrozen;
   private volatile long heaviestMicros = 480_000_000;
 
@@ -67,6 +68,7 @@ final class SimulatedDeployment implements AutoCloseable {
    */
   SimulatedDeployment(int port, String text, ClientAuthenticator authenticator) {
     this.text = text;
+    events = list(EVENTS, this::event);
     snapshot = at(startMillis / SECOND);
     NodeAddress listen = new NodeAddress("127.0.0.1", port);
     var registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -89,6 +91,7 @@ final class SimulatedDeployment implements AutoCloseable {
         new Console.Sources(
             new Banner(text, "red"),
             new NodeAddress("::1", 7400),
+            Optional.of(new NodeAddress("0.0.0.0", 9142)),
             this::snapshot,
             () -> advice,
             () ->
@@ -98,7 +101,8 @@ final class SimulatedDeployment implements AutoCloseable {
                         DatabaseNodeView.DOWN,
                         0,
                         Optional.empty(),
-                        Optional.of(text))),
+                        Optional.of(text),
+                        Optional.of(0L))),
             names,
             false);
     console = new Console(admin, sources, InstantSource.system());
@@ -143,10 +147,15 @@ final class SimulatedDeployment implements AutoCloseable {
         list(points, number -> point(second - points + 1 + number)),
         list(2 * HotKey.MAX_PER_KIND, number -> hot(number, second)),
         list(DeploymentSnapshot.MAX_SLOW, number -> slow(second - number)),
-        list(EVENTS, this::event),
+        events,
         List.of(),
         List.of(held(0), held(1), job()),
         Map.of("eu", cql(0), "us", cql(1)));
+  }
+
+  /** Replaces the timeline. */
+  void setEvents(List<TimelineEvent> replacement) {
+    events = replacement;
   }
 
   /** Makes the heaviest statement the second, or takes it off the list. */
@@ -242,6 +251,7 @@ final class SimulatedDeployment implements AutoCloseable {
         failed / 2,
         Optional.of(50L),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -309,7 +319,12 @@ final class SimulatedDeployment implements AutoCloseable {
         200,
         isChannel ? List.of("eu-4", "us-9") : List.of(),
         2,
-        list(HotKey.MAX_CALLERS, rank -> new HotKey.CallerRate(text, reads / (rank + 2))));
+        list(HotKey.MAX_CALLERS, rank -> new HotKey.CallerRate(text, reads / (rank + 2))),
+        Optional.empty(),
+        Optional.of(0L).filter(_ -> !isChannel),
+        Optional.of(List.of(new HotKey.StatementRate("000000000000", reads)))
+            .filter(_ -> !isChannel && number > 1),
+        Optional.empty());
   }
 
   private ThrottledView held(int number) {

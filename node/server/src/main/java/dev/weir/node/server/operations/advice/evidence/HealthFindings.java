@@ -39,8 +39,26 @@ public final class HealthFindings {
         reporter.command("weir status"));
   }
 
-  /** The findings about database nodes that are down. Other rules cover a whole database. */
+  /** The findings about single database nodes. Other rules cover a whole database. */
   public static Stream<Advice> databaseNodes(Reporter reporter, List<DatabaseNodeView> nodes) {
+    return Stream.concat(downNodes(reporter, nodes), ejectedNodes(reporter, nodes));
+  }
+
+  private static Stream<Advice> ejectedNodes(Reporter reporter, List<DatabaseNodeView> nodes) {
+    boolean othersServe = nodes.stream().anyMatch(node -> node.state().equals(DatabaseNodeView.UP));
+    return nodes.stream()
+        .filter(node -> othersServe && node.state().equals(DatabaseNodeView.EJECTED))
+        .map(node ->
+            Rule.DATABASE_NODE_EJECTED.advice(
+                node.address(),
+                "Database node %s is up, but failing or slow. The others take its statements."
+                    .formatted(node.address()),
+                "%s has ejected it%s."
+                    .formatted(reporter.node(), node.lastError().map(": "::concat).orElse("")),
+                reporter.command("weir status")));
+  }
+
+  private static Stream<Advice> downNodes(Reporter reporter, List<DatabaseNodeView> nodes) {
     List<DatabaseNodeView> down =
         nodes.stream().filter(node -> node.state().equals(DatabaseNodeView.DOWN)).toList();
     return down.stream()

@@ -16,13 +16,18 @@ public final class Advisor {
   static final int MAX_PER_RULE = 5;
 
   private final Debouncer debouncer = new Debouncer();
+  private final FailureRules failures = new FailureRules();
   private volatile List<Advice> current = List.of();
 
   /** Applies all rules. One thread calls this for each new snapshot. */
   public void update(DeploymentSnapshot snapshot, long nowNanos) {
     NodeRules nodeRules = new NodeRules(snapshot);
     List<Advice> holding =
-        Stream.of(RegionRules.apply(snapshot), nodeRules.apply(), LoadRules.apply(snapshot))
+        Stream.of(
+                RegionRules.apply(snapshot),
+                nodeRules.apply(),
+                LoadRules.apply(snapshot),
+                failures.apply(snapshot, nowNanos))
             .flatMap(findings -> findings)
             .toList();
     current =
