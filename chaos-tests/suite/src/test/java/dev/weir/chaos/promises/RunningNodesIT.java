@@ -131,7 +131,7 @@ class RunningNodesIT {
     return present.stream()
         .filter(line -> line.endsWith(".database_nodes[].state string"))
         .flatMap(line ->
-            Stream.of("latency_micros number", "last_error string")
+            Stream.of("latency_micros number", "last_error string", "last_error_ago_millis number")
                 .map(field -> line.replace("state string", field)))
         .toList();
   }

@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -171,6 +172,12 @@ class ConsoleFaultsIT {
     }
   }
 
+  /** A failed test must not leave a panel or a pause to the next one. */
+  @AfterEach
+  void reloadPages() {
+    both.forEach(each -> each.tab().page().reload());
+  }
+
   private static void awaitNoIssues() {
     for (Served each : both) {
       each.tab().awaitText(HEADLINE, "No issues");
@@ -245,7 +252,7 @@ class ConsoleFaultsIT {
       var one = ConsistencyLevel.ONE;
       load.repeat(50, "SELECT a FROM shop.\"Odd\" WHERE k = ?", one, () -> HOT_KEY);
       load.repeat(60, "SELECT b FROM shop.\"Odd\" WHERE k = ?", one, () -> "" + random.nextInt());
-      load.repeat(50, "UPDATE shop.likes SET n = n + 1 WHERE k = ?", one, () -> 7);
+      load.repeat(70, "UPDATE shop.likes SET n = n + 1 WHERE k = ?", one, () -> 7);
       load.repeat(30, "UPDATE shop.\"Odd\" SET a = 1 WHERE k = 'tea'");
       for (Served each : both) {
         assertWrittenPartitionsAreNamed(each);
@@ -271,6 +278,10 @@ class ConsoleFaultsIT {
 
   private static void assertReadPartitionHasItsStatement(Served served) throws IOException {
     ConsoleTab tab = served.tab();
+    // A statement's rate is a mean of 10 to 15 s, and a low one gets no offer to reuse answers.
+    String calls = "#statements tr:has-text('SELECT a') [data-title='calls/s']";
+    await().until(() -> tab.text(calls).matches("[3-9]\\d"));
+    // The pause keeps the rows in their order.
     tab.page().click("#pause");
     tab.page().click("#statements .open:has-text('SELECT b')");
     tab.awaitText("#details", "SELECT b FROM shop.\"Odd\"", "Block it");

@@ -20,6 +20,9 @@ let returnFocus;
 /** Whether the browser is still removing the entry that a closed panel has had in its history. */
 let isGoingBack = false;
 
+// A reload closes the panel, but keeps its entry.
+history.replaceState(null, '');
+
 function viewOf([kind, ...identity]) {
   return KINDS[kind].details(data, ...identity);
 }

@@ -58,7 +58,7 @@ export function render(data) {
     { title: 'busiest callers', style: 'prose minor', cell: callers },
   ];
   show(part('hot', 'body'), hot.length === 0
-    ? nothing('No channel or partition was busy in the last second.')
+    ? nothing('Nothing was busy in the last second.')
     : pager.show(hot, page => table(title, columns, page)));
   showCommands('hot', adminCommand('top'), hot.some(row => row.kind === 'PARTITION') && adminCommand('cql', 'report'));
 }

@@ -323,7 +323,7 @@ final class SimulatedDeployment implements AutoCloseable {
         Optional.empty(),
         Optional.of(0L).filter(_ -> !isChannel),
         Optional.of(List.of(new HotKey.StatementRate("000000000000", reads)))
-            .filter(_ -> !isChannel && number > 1),
+            .filter(_ -> !isChannel && number > 1 && heaviestMicros > 0),
         Optional.empty());
   }
 
