@@ -3,6 +3,7 @@ package dev.weir.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.weir.node.server.admin.DriversView;
 import dev.weir.node.cli.command.ExitStatus;
 import dev.weir.node.cli.command.SessionCliClient;
 import dev.weir.node.cli.command.StandardOutput;
@@ -180,6 +181,17 @@ class StatusCommandTest {
     fixture.terminals = Set.of(1);
     status();
     assertThat(fixture.out()).contains("\u001b[31mDEGRADED: eu-3 ");
+  }
+
+  @Test
+  void memberNearItsLimitOfDrivers_getsAWarning_andIsHealthy() {
+    region.node("eu-2").drivers = Optional.of(new DriversView(7_999, 10_000));
+    region.node("eu-3").drivers = Optional.of(new DriversView(8_000, 10_000));
+
+    assertThat(status()).isEqualTo(ExitStatus.OK);
+    assertThat(fixture.out())
+        .contains("eu-3 has 8,000 of at most 10,000 driver connections, and will soon refuse")
+        .doesNotContain("7,999");
   }
 
   @Test

@@ -157,7 +157,7 @@ public final class CqlEndpoint implements AutoCloseable {
     this.fence = connections.fence;
     this.activity = instruments.activity();
     this.startedNanos = ticker.nanos();
-    var permits = permits(config.connections(), security, instruments.registry());
+    var permits = createPermits(config.connections(), security, instruments.registry());
     BufferBudget buffers = new BufferBudget(config.bufferBytes());
     CqlMetrics metrics =
         new CqlMetrics(
@@ -210,7 +210,7 @@ public final class CqlEndpoint implements AutoCloseable {
             wall);
   }
 
-  private static ConnectionPermits<Channel> permits(
+  private static ConnectionPermits<Channel> createPermits(
       ConnectionLimits limits, ServerSecurity security, MeterRegistry registry) {
     boolean tls = security.endpoint().tls().isPresent();
     var permits = new ConnectionPermits<Channel>(limits.drivers(tls), limits.peers());
@@ -380,6 +380,11 @@ public final class CqlEndpoint implements AutoCloseable {
             .map(name -> new Database.Node(new UUID(0, 0), address, name, "", false))
             .toList()
         : nodes;
+  }
+
+  /** Returns the permits of the drivers' connections. Any thread may call. */
+  public ConnectionPermits<?> permits() {
+    return context.permits();
   }
 
   /** Describes the connections to each local database node. Any thread may call. */

@@ -1,5 +1,6 @@
 package dev.weir.node.proxy;
 
+import dev.weir.node.proxy.frontend.StallWatch;
 import dev.weir.node.proxy.frontend.DriverAccess;
 import com.datastax.oss.protocol.internal.Message;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
@@ -57,9 +58,6 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   static final Duration TICK = Duration.ofMillis(500);
   private static final int MAX_HANDSHAKE_BYTES = 64 * 1024;
 
-  /** The whole handshake may take this many request timeouts: OPTIONS, STARTUP and the login. */
-  private static final int HANDSHAKE_TIMEOUTS = 3;
-
   /** A driver that reads none of its answers for this long is closed. */
   private static final Duration UNREAD = Duration.ofSeconds(10);
 
@@ -98,6 +96,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   private final UnknownOutcomes unknownOutcomes;
   private final FallbackWarnings fallbacks;
   private final LeaveGuard guard;
+  private final StallWatch stalls;
   private final Runnable stopTicks;
 
   /** Null unless a peer has been admitted. */
@@ -116,15 +115,6 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
 
   /** The length of the frame that is arriving; -1 between frames. */
   private long arrivingBytes = -1;
-
-  /**
-   * Ticks that the driver has spent on the handshake, on the arriving frame, or on reading its last
-   * answers.
-   */
-  private int stalledTicks;
-
-  /** Ticks before the connection is admitted, whether the driver or the database takes them. */
-  private int handshakeTicks;
 
   private State state = State.OPEN;
 
@@ -150,6 +140,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     unknownOutcomes = new UnknownOutcomes(context, session);
     fallbacks = new FallbackWarnings(context, session);
     guard = new LeaveGuard(context, session, writer, refusesWrites);
+    stalls = new StallWatch(context.config().requestTimeout(), TICK);
     stopTicks = timers.start(this::tick);
   }
 
@@ -286,7 +277,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     arrivingBytes = -1;
     requestBytes += request.body().length;
     if (admitted && state == State.OPEN) {
-      stalledTicks = 0;
+      stalls.onProgress();
     }
     DriverRequest arrived = requestOf(request, keyspace, columns);
     if (admitted && request.hasStatements()) {
@@ -327,6 +318,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
 
   private CqlHandler refuseWhenFull(DriverRequest startup) {
     context.metrics().refused(Refusal.CONNECTIONS);
+    startup.redirect();
     state = state.closing();
     String reason =
         "this node has its limit of %,d driver connections: use one session for each process, or raise cql.connections"
@@ -472,7 +464,9 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     }
     context.buffers().holdWriterBytes(writer.overheadBytes() - writerBytes);
     writerBytes = writer.overheadBytes();
-    stalledTicks = admitted && bytes < backlogBytes ? 0 : stalledTicks;
+    if (admitted && bytes < backlogBytes) {
+      stalls.onProgress();
+    }
     backlogBytes = bytes;
     requests.startWaiting();
     updateReading();
@@ -516,17 +510,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
         (state != State.OPEN || !admitted)
             ? requests.size() == 0
             : (arrivingBytes >= 0 || segmentBytes > 0) && channel.config().isAutoRead();
-    if (waitsForDriver
-        && TICK.multipliedBy(stalledTicks++).compareTo(context.config().requestTimeout()) > 0) {
-      closeSlow("its handshake or a frame took longer than cql.request-timeout");
-    }
-    if (!admitted
-        && TICK.multipliedBy(handshakeTicks++)
-                .compareTo(context.config().requestTimeout().multipliedBy(HANDSHAKE_TIMEOUTS))
-            > 0) {
-      closeSlow(
-          "it has not logged in within %d times cql.request-timeout".formatted(HANDSHAKE_TIMEOUTS));
-    }
+    stalls.tick(admitted, waitsForDriver).ifPresent(this::closeSlow);
     if (guard.tick(requests.size() == 0)) {
       closeWhenIdle();
     }

@@ -143,6 +143,7 @@ final class RegionStatusReport implements WatchOption.Snapshot {
     Map<String, NodeView> views = new LinkedHashMap<>(Map.of(seen.node(), seen));
     replies.forEach((node, reply) -> reply.answer().ifPresent(view -> views.put(node, view)));
     views.forEach((node, view) -> {
+      view.drivers().flatMap(drivers -> drivers.warning(node)).ifPresent(warnings::add);
       if (view.degraded()) {
         warnings.add(
             "DEGRADED: %s is cut off from most of its region and uses its last range table"

@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param proxy the address for drivers if the node is a proxy, and else empty
  * @param databaseNodes the local database's nodes
  * @param version the release and its commit; empty from a node of 0.1.0
+ * @param drivers empty without a CQL endpoint
  */
 public record NodeView(
     String node,
@@ -33,7 +34,8 @@ public record NodeView(
     Optional<DecisionView> decision,
     Optional<String> proxy,
     List<DatabaseNodeView> databaseNodes,
-    Optional<String> version) {
+    Optional<String> version,
+    Optional<DriversView> drivers) {
 
   public NodeView {
     checks = List.copyOf(checks);

@@ -1,5 +1,6 @@
 package dev.weir.node.server.operations;
 
+import dev.weir.node.server.admin.DriversView;
 import dev.weir.node.proxy.CqlEndpoint;
 import dev.weir.node.proxy.rules.Action;
 import dev.weir.node.proxy.statistics.CqlReport;
@@ -65,5 +66,9 @@ public final class CqlViewMapper {
         partition.callers().stream()
             .map(caller -> new CqlView.Caller(caller.name(), caller.reads()))
             .toList());
+  }
+
+  public static DriversView drivers(CqlEndpoint endpoint) {
+    return new DriversView(endpoint.permits().drivers(), endpoint.permits().maxDrivers());
   }
 }

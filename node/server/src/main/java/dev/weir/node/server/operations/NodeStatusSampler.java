@@ -1,5 +1,6 @@
 package dev.weir.node.server.operations;
 
+import dev.weir.node.server.admin.DriversView;
 import dev.weir.node.database.NodeDatabase;
 import dev.weir.node.database.driver.DatabaseTopology;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
@@ -79,6 +80,10 @@ public final class NodeStatusSampler implements AutoCloseable {
                 .flatMap(DatabaseTopology::refusal)
                 .map(error -> "a database node refuses Weir's own session: " + error))
         .or(store::shortage);
+  }
+
+  public Optional<DriversView> drivers() {
+    return nodes.cql().map(CqlViewMapper::drivers);
   }
 
   public List<DatabaseNodeView> databaseNodes() {

@@ -1,5 +1,6 @@
 package dev.weir.node.server.wiring;
 
+import dev.weir.node.server.operations.CqlViewMapper;
 import dev.weir.client.Ground;
 import dev.weir.messages.WeirException;
 import dev.weir.node.chat.store.CqlStore;
@@ -80,6 +81,7 @@ public final class NodeAdvice {
                         revocations(),
                         decision(),
                         drivers(cql),
+                        connections(cql),
                         deadNodes(new DatabaseNodes(store, cql)))
                     .flatMap(each -> each)
                     .toList(),
@@ -162,6 +164,12 @@ public final class NodeAdvice {
   private Stream<Advice> drivers(Optional<CqlEndpoint> cql) {
     return cql.flatMap(endpoint -> endpoint.regions().driverWithoutWarnings()).stream()
         .map(caller -> HealthFindings.driverWithoutWarnings(reporter(), caller));
+  }
+
+  private Stream<Advice> connections(Optional<CqlEndpoint> cql) {
+    return cql.map(CqlViewMapper::drivers)
+        .flatMap(drivers -> HealthFindings.connections(reporter(), drivers))
+        .stream();
   }
 
   private Stream<Advice> revocations() {

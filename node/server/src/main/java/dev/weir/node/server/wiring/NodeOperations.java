@@ -109,7 +109,8 @@ public final class NodeOperations implements AdminOperations {
             .flatMap(MemberStatus::cql)
             .map(NodeAddress::toString),
         monitor.databaseNodes(),
-        Optional.of(WeirVersion.CURRENT.toString()));
+        Optional.of(WeirVersion.CURRENT.toString()),
+        monitor.drivers());
   }
 
   private static EpochView view(Epoch epoch) {

@@ -78,6 +78,7 @@ public final class FakeOperations implements AdminOperations {
   public volatile Optional<String> proxy = Optional.empty();
   public volatile Optional<String> version = Optional.of("0.2.0 (1a2b3c4d)");
   public volatile List<DatabaseNodeView> databaseNodes = List.of();
+  public volatile Optional<DriversView> drivers = Optional.empty();
 
   @Override
   public List<ReadinessCheck> checks() {
@@ -100,7 +101,8 @@ public final class FakeOperations implements AdminOperations {
         decision,
         proxy,
         databaseNodes,
-        version);
+        version,
+        drivers);
   }
 
   @Override

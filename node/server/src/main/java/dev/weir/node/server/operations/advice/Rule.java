@@ -54,6 +54,8 @@ public enum Rule {
   OVERLOAD(WARNING, 3, 15),
   /** Requests are invalid, or their callers lack a login or a permission. */
   REQUESTS_REJECTED(WARNING, 2, 5),
+  /** A CQL endpoint has most of the connections that {@code cql.connections} allows. */
+  CONNECTIONS_NEARLY_FULL(WARNING, 0, 5),
   HEAP_FULL(WARNING, 30, 30),
   CLOCK_OFFSET(WARNING, 5, 10),
   CERTIFICATE_EXPIRY(WARNING, 0, 0),
@@ -122,6 +124,7 @@ public enum Rule {
       case HELD_PARTITION -> "a-partition-is-throttled";
       case DATABASE_TLS_FAILED -> "tls-with-the-database-fails";
       case OWN_LOGIN_REFUSED -> "the-database-refuses-weirs-login";
+      case CONNECTIONS_NEARLY_FULL -> "the-cql-endpoint-refuses-drivers";
       case HEAP_FULL -> "the-heap-is-full";
       case CLOCK_OFFSET -> "a-nodes-clock-is-wrong";
       case CERTIFICATE_EXPIRY -> "a-certificate-expires";

@@ -1,5 +1,6 @@
 package dev.weir.node.server.operations.advice.evidence;
 
+import dev.weir.node.server.admin.DriversView;
 import dev.weir.messages.WeirException;
 import dev.weir.node.database.driver.KnownDatabase;
 import dev.weir.node.foundation.auth.CertificateExpiry;
@@ -85,6 +86,19 @@ public final class HealthFindings {
             .formatted(reporter.node()),
         "The database says: " + error,
         reporter.command("weir status"));
+  }
+
+  /** The finding of a node that is at its limit of drivers' connections, or near it. */
+  public static Optional<Advice> connections(Reporter reporter, DriversView drivers) {
+    return drivers
+        .warning(reporter.node().name())
+        .map(warning ->
+            Rule.CONNECTIONS_NEARLY_FULL.advice(
+                reporter.node().name(),
+                "%s runs out of connections for drivers. Raise its file limit and its heap, or cql.connections if that is set."
+                    .formatted(reporter.node()),
+                warning + ".",
+                reporter.command("weir status")));
   }
 
   /** The finding of a node whose {@code auth.revoked} has this problem. */
