@@ -9,7 +9,7 @@ import dev.weir.node.foundation.config.ConfigSection;
 import dev.weir.node.foundation.metrics.Metric;
 import dev.weir.node.foundation.metrics.MetricGroup;
 import dev.weir.node.foundation.metrics.StripedHistogram;
-import dev.weir.node.proxy.statistics.CqlMetrics;
+import dev.weir.node.proxy.statistics.CallMetrics;
 import dev.weir.node.server.config.NodeConfig;
 import dev.weir.node.server.operations.monitoring.Alert;
 import dev.weir.node.server.operations.monitoring.Alerts;
@@ -55,7 +55,7 @@ class ReferencePagesTest {
   void metricsPage_matchesTheMetrics() throws IOException {
     StringBuilder tables = new StringBuilder();
     List<MetricGroup> groups = new ArrayList<>(ExportedMetrics.GROUPS);
-    groups.add(groups.indexOf(CqlMetrics.METRICS) + 1, CopyMetrics.METRICS);
+    groups.add(groups.indexOf(CallMetrics.METRICS) + 1, CopyMetrics.METRICS);
     for (MetricGroup group : groups) {
       tables.append(heading(group.title(), "Metric", "Type", "Labels", "Description"));
       for (Metric metric : group.metrics()) {

@@ -176,7 +176,8 @@ public final class CqlEndpoint implements AutoCloseable {
     CqlMetrics.POOLED.observe(instruments.registry(), pools::connections);
     CqlMetrics.NODES_LEFT.observe(instruments.registry(), pools::nodesEjected);
     var access = new DriverAccess(security, database);
-    var statistics = new StatementStatistics(this::running, this::whySingly, ticker, wall);
+    var statistics =
+        new StatementStatistics(this::running, this::whySingly, metrics.calls, ticker, wall);
     var mirror = new Mirror(prepared, loops, ticker);
     this.context =
         new EndpointContext(

@@ -53,9 +53,12 @@ public final class CallerNames {
 
   /** Returns a driver's name in reports. */
   public static String label(String name, String login) {
-    return login.isEmpty()
-        ? name
-        : name + " as " + ControlCharacters.escape(login, MAX_SHOWN_LOGIN);
+    return login.isEmpty() ? name : name + " as " + shown(login);
+  }
+
+  /** Returns a login as reports and metrics show it. */
+  public static String shown(String login) {
+    return ControlCharacters.escape(login, MAX_SHOWN_LOGIN);
   }
 
   /**

@@ -114,6 +114,7 @@ public final class CqlMetrics {
   public final Counter retries;
   public final Counter reconnects;
   public final Counter evictions;
+  public final CallMetrics calls;
   private final Function<Refusal, Counter> refused;
 
   public CqlMetrics(
@@ -133,6 +134,7 @@ public final class CqlMetrics {
     retries = RETRIES.counter(registry);
     reconnects = RECONNECTS.counter(registry);
     evictions = EVICTIONS.counter(registry);
+    calls = new CallMetrics(registry);
     refused = REFUSED.counters(registry, Refusal.class);
     MEASURING.observe(registry, () -> coalescing == CoalescingMode.MEASURE ? 1 : 0);
     CONNECTIONS.observe(registry, connections);

@@ -31,6 +31,8 @@ import java.util.stream.Stream;
  * <p>A slice that leaves the window joins the totals since the start, so those cost a request
  * nothing. The totals keep the heaviest statements, and also the latest, which need time to gain
  * weight.
+ *
+ * <p>Once a second, the new calls go to {@link CallMetrics}, which sums them by table and by login.
  */
 public final class StatementStatistics {
 
@@ -38,6 +40,8 @@ public final class StatementStatistics {
 
   private static final long SLICE_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final int SLICES = 3;
+  private static final long EXPORT_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long EXPIRY_NANOS = TimeUnit.HOURS.toNanos(1);
 
   /** A report counts only the oldest running calls, because an outage makes all calls wait. */
   private static final int MAX_RUNNING = 4_096;
@@ -63,25 +67,31 @@ public final class StatementStatistics {
     }
 
     /** A count that races with its statement's removal may be lost. */
-    synchronized void trim() {
+    synchronized void trim(CallMetrics metrics) {
       if (statements.size() > MAX_STATEMENTS) {
         statements.entrySet().stream()
             .map(each -> Map.entry(each.getKey(), each.getValue().weight()))
             .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
             .skip(MAX_STATEMENTS / 2)
-            .forEach(
-                each -> Objects.requireNonNull(statements.remove(each.getKey())).addTo(others));
+            .forEach(each -> {
+              StripedStats dropped = Objects.requireNonNull(statements.remove(each.getKey()));
+              dropped.export(metrics);
+              dropped.addTo(others);
+            });
       }
     }
   }
 
   private final Supplier<List<Running>> running;
   private final Function<CqlRequest, String> whySingly;
+  private final CallMetrics metrics;
   private final Ticker ticker;
   private final InstantSource wall;
   private final long startNanos;
   private volatile History history;
   private volatile Slice current;
+  private long exportedNanos;
+  private long expiredNanos;
 
   /** The time of the latest tick, which saves each request a reading of the clock. */
   private volatile long nowMillis;
@@ -94,13 +104,17 @@ public final class StatementStatistics {
   public StatementStatistics(
       Supplier<List<Running>> running,
       Function<CqlRequest, String> whySingly,
+      CallMetrics metrics,
       Ticker ticker,
       InstantSource wall) {
     this.whySingly = whySingly;
     this.running = running;
+    this.metrics = metrics;
     this.ticker = ticker;
     this.wall = wall;
     this.startNanos = ticker.nanos();
+    this.exportedNanos = startNanos;
+    this.expiredNanos = startNanos;
     this.nowMillis = wall.millis();
     this.current = new Slice(startNanos);
     this.history = new History(List.of(current), new StatementSums());
@@ -136,7 +150,7 @@ public final class StatementStatistics {
   }
 
   private StripedStats add(long id, Slice slice) {
-    slice.trim();
+    slice.trim(metrics);
     StripedStats fresh =
         history.slices().stream()
             .flatMap(each -> Stream.ofNullable(each.statements().get(id)))
@@ -147,12 +161,15 @@ public final class StatementStatistics {
   }
 
   /**
-   * Moves the window. Call it several times a second while requests come, from one thread at a
-   * time.
+   * Moves the window, and updates the metrics. Call it several times a second while requests come,
+   * from one thread at a time.
    */
   public void tick() {
     nowMillis = wall.millis();
     long now = ticker.nanos();
+    if (now - exportedNanos >= EXPORT_NANOS) {
+      export(now);
+    }
     if (now - current.startNanos() < SLICE_NANOS) {
       return;
     }
@@ -165,6 +182,18 @@ public final class StatementStatistics {
     slices.addFirst(new Slice(now));
     history = new History(slices, earlier);
     current = slices.getFirst();
+  }
+
+  private void export(long now) {
+    exportedNanos = now;
+    // The previous slice has the calls of its last moments.
+    history.slices().stream()
+        .limit(2)
+        .forEach(slice -> slice.statements().values().forEach(stats -> stats.export(metrics)));
+    if (now - expiredNanos >= EXPIRY_NANOS) {
+      expiredNanos = now;
+      metrics.expire();
+    }
   }
 
   /** Lists up to {@code limit} statements, and then the sum of the others if there are any. */

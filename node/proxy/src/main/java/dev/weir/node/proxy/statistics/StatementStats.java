@@ -5,12 +5,15 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import dev.weir.node.foundation.metrics.LatencyHistogram;
 import dev.weir.node.proxy.protocol.ErrorFrames;
 import dev.weir.node.proxy.protocol.Frame;
+import dev.weir.node.proxy.protocol.RequestKind;
 import dev.weir.node.proxy.request.CqlRequest;
 import dev.weir.node.proxy.request.Source;
 import dev.weir.node.proxy.rules.ActiveRule;
 import dev.weir.node.proxy.statements.Fingerprint;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -35,6 +38,13 @@ final class StatementStats {
   private final long[] latencies = new long[LatencyHistogram.BUCKETS];
   private final BusiestCallers callers = new BusiestCallers(MAX_CALLERS);
   private final Set<String> rules = new TreeSet<>();
+
+  /** The calls that {@link #takeCalls} has not taken yet, by login. */
+  private Map<String, CallCounts> untaken = new HashMap<>();
+
+  /** The tables that those calls name. They need not exist. */
+  private List<String> namedTables = List.of();
+
   private List<ActiveRule> latestRules = List.of();
   private Text text = Text.NONE;
   private String whySingly = "";
@@ -63,10 +73,19 @@ final class StatementStats {
     learnText(request, answer);
     calls++;
     latencies[LatencyHistogram.bucket(outcome.nanos())]++;
+    if (untaken.isEmpty()) {
+      namedTables = request.statement().fingerprint().tables();
+    }
+    CallCounts ofLogin = untaken.computeIfAbsent(request.sender().login(), _ -> new CallCounts());
+    ofLogin.requests++;
+    ofLogin.nanos += outcome.nanos();
     if (ErrorFrames.isRefusedByRule(answer)) {
       refused++;
     } else if (answer.opcode() == Opcode.ERROR) {
       errors++;
+      ofLogin.errors++;
+    } else if (request.kind() == RequestKind.WRITE) {
+      ofLogin.writtenBytes += request.frame().length();
     }
     rows += answer.rowCount();
     bytes += answer.length();
@@ -82,6 +101,17 @@ final class StatementStats {
     if (outcome.matchedRules().maxAgeNanos() > maxAgeNanos && request.isCoalescable()) {
       maxAgeNanos = outcome.matchedRules().maxAgeNanos();
     }
+  }
+
+  /** Returns the calls since it last did so; empty if there are none. */
+  synchronized Optional<CallMetrics.Calls> takeCalls() {
+    if (untaken.isEmpty()) {
+      return Optional.empty();
+    }
+    var taken =
+        new CallMetrics.Calls(text.parsed() ? text.tables() : namedTables, text.parsed(), untaken);
+    untaken = new HashMap<>();
+    return Optional.of(taken);
   }
 
   /** Asks about one write for each value of {@code nowMillis}, which changes only with a tick. */

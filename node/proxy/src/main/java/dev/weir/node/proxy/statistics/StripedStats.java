@@ -31,6 +31,10 @@ final class StripedStats {
     stripes.forEach(stripe -> stripe.addTo(sum));
   }
 
+  void export(CallMetrics metrics) {
+    stripes.forEach(stripe -> stripe.takeCalls().ifPresent(metrics::add));
+  }
+
   long weight() {
     return stripes.sum(StatementStats::weight);
   }

@@ -10,6 +10,7 @@ import dev.weir.node.proxy.protocol.RequestKind;
 import dev.weir.node.proxy.request.CqlRequest;
 import dev.weir.node.proxy.statements.Statement;
 import dev.weir.node.proxy.upstream.OwnRequest;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -27,7 +28,11 @@ class StatementStatisticsTest {
   private long nanos;
   private final StatementStatistics statistics =
       new StatementStatistics(
-          List::of, _ -> "", () -> nanos, () -> Instant.ofEpochSecond(1, nanos));
+          List::of,
+          _ -> "",
+          new CallMetrics(new SimpleMeterRegistry()),
+          () -> nanos,
+          () -> Instant.ofEpochSecond(1, nanos));
 
   private Frame answer = DONE;
 

@@ -10,6 +10,7 @@ import dev.weir.node.foundation.eventloops.Activity;
 import dev.weir.node.foundation.metrics.CommonLabels;
 import dev.weir.node.foundation.metrics.LatencyBuckets;
 import dev.weir.node.foundation.metrics.MetricGroup;
+import dev.weir.node.proxy.statistics.CallMetrics;
 import dev.weir.node.proxy.statistics.CqlMetrics;
 import dev.weir.node.region.admission.AdmissionMetrics;
 import dev.weir.node.region.failover.FailoverMetrics;
@@ -50,6 +51,7 @@ public final class ExportedMetrics {
           ServerMetrics.METRICS,
           FlightMetrics.METRICS,
           CqlMetrics.METRICS,
+          CallMetrics.METRICS,
           RoutingMetrics.METRICS,
           HotChannelMetrics.METRICS,
           FailoverMetrics.METRICS,

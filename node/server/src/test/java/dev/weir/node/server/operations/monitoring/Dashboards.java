@@ -5,6 +5,7 @@ import dev.weir.node.chat.ids.LeaseMetrics;
 import dev.weir.node.chat.store.StoreMetrics;
 import dev.weir.node.foundation.metrics.CommonLabels;
 import dev.weir.node.foundation.metrics.Metric;
+import dev.weir.node.proxy.statistics.CallMetrics;
 import dev.weir.node.proxy.statistics.CqlMetrics;
 import dev.weir.node.region.admission.AdmissionMetrics;
 import dev.weir.node.region.failover.FailoverMetrics;
@@ -213,7 +214,44 @@ public final class Dashboards {
                   sum("sent", rate(of(LibraryMetrics.BYTES_SENT))),
                   sum("received", rate(of(LibraryMetrics.BYTES_RECEIVED))))));
 
-  public static final List<Dashboard> ALL = List.of(HEALTH, HOT, DATABASE);
+  private static final String ERRORS = "Includes the callers' mistakes, but no rule's refusals.";
+  private static final String BUSY = "The mean number of requests that wait for their answer.";
+  private static final String MEAN = "From a request's arrival to its answer.";
+  private static final String WRITTEN = "The size of the successful write requests.";
+
+  private static final Dashboard CALLS =
+      new Dashboard(
+          "weir-tables",
+          "Weir: Which tables and logins are busy?",
+          List.of(
+              panel(
+                  "Requests by table",
+                  PER_SECOND,
+                  "Each plot shows the ten highest. (other) has the tables without a series.",
+                  topRate(CallMetrics.TABLE_REQUESTS)),
+              panel("Errors by table", PER_SECOND, ERRORS, topRate(CallMetrics.TABLE_ERRORS)),
+              panel(
+                  "Mean latency by table",
+                  SECONDS,
+                  MEAN,
+                  topMean(CallMetrics.TABLE_SECONDS, CallMetrics.TABLE_REQUESTS)),
+              panel(
+                  "Requests by login",
+                  PER_SECOND,
+                  "weir cql statements shows the statements and their callers.",
+                  topRate(CallMetrics.LOGIN_REQUESTS)),
+              panel("Errors by login", PER_SECOND, ERRORS, topRate(CallMetrics.LOGIN_ERRORS)),
+              panel(
+                  "Mean latency by login",
+                  SECONDS,
+                  MEAN,
+                  topMean(CallMetrics.LOGIN_SECONDS, CallMetrics.LOGIN_REQUESTS)),
+              panel("In flight by table", COUNT, BUSY, topRate(CallMetrics.TABLE_SECONDS)),
+              panel("In flight by login", COUNT, BUSY, topRate(CallMetrics.LOGIN_SECONDS)),
+              panel("Written by table", "Bps", WRITTEN, topRate(CallMetrics.TABLE_WRITTEN)),
+              panel("Written by login", "Bps", WRITTEN, topRate(CallMetrics.LOGIN_WRITTEN))));
+
+  public static final List<Dashboard> ALL = List.of(HEALTH, HOT, DATABASE, CALLS);
 
   private Dashboards() {}
 
@@ -253,8 +291,26 @@ public final class Dashboards {
   }
 
   private static Query hotChannels(String at) {
-    Query all = sumBy("channel", of(HotChannelMetrics.READS).where("at", at));
+    return top(sumBy("channel", of(HotChannelMetrics.READS).where("at", at)));
+  }
+
+  private static Query top(Query all) {
     return new Query(all.legend(), "topk(10, %s)".formatted(all.expression()));
+  }
+
+  private static Query rateByLabel(Metric counter) {
+    return sumBy(counter.labels().getFirst().name(), rate(of(counter)));
+  }
+
+  private static Query topRate(Metric counter) {
+    return top(rateByLabel(counter));
+  }
+
+  /** Leaves out a series without requests, which has no mean. */
+  private static Query topMean(Metric total, Metric requests) {
+    Query sum = rateByLabel(total);
+    String mean = "%s / (%s > 0)".formatted(sum.expression(), rateByLabel(requests).expression());
+    return top(new Query(sum.legend(), mean));
   }
 
   /** An outcome's series appears with its first request, so a healthy region needs the zero. */
