@@ -9,6 +9,8 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
+import ch.qos.logback.core.filter.Filter;
+import ch.qos.logback.core.spi.FilterReply;
 import dev.weir.node.foundation.config.ConfigKey;
 import dev.weir.node.foundation.config.ConfigSection;
 import dev.weir.node.foundation.text.ControlCharacters;
@@ -62,6 +64,7 @@ public final class LogSetup {
     appender.start();
     Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     NonBlockingAppender waiting = new NonBlockingAppender(context);
+    waiting.addFilter(new HarmlessErrors());
     waiting.addAppender(appender);
     waiting.start();
     root.addAppender(waiting);
@@ -101,6 +104,20 @@ public final class LogSetup {
     encoder.setLayout(new TextLayout());
     encoder.start();
     return encoder;
+  }
+
+  /**
+   * Drops JGroups' error about a connection that the other member has closed first, which happens
+   * when a member joins. The node needs no announcement of a close.
+   */
+  static final class HarmlessErrors extends Filter<ILoggingEvent> {
+    @Override
+    public FilterReply decide(ILoggingEvent event) {
+      return event.getLoggerName().startsWith("dev.weir.node.region.cluster.")
+              && event.getFormattedMessage().contains(": failed sending graceful close to ")
+          ? FilterReply.DENY
+          : FilterReply.NEUTRAL;
+    }
   }
 
   private static final class JsonEncoder extends LogstashEncoder {

@@ -10,6 +10,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import ch.qos.logback.core.OutputStreamAppender;
+import ch.qos.logback.core.spi.FilterReply;
 import dev.weir.node.foundation.text.HostileText;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -64,6 +65,19 @@ final class LogSetupTest {
     event.setInstant(Instant.EPOCH);
     assertThat(new TextLayout().doLayout(event))
         .startsWith("1970-01-01T00:00:00.000Z INFO  dev.weir.audit - GET x\\nFORGED");
+  }
+
+  @Test
+  void failedAnnouncementOfAClose_isTheOnlyTransportErrorThatIsDropped() {
+    assertThat(decide("10.0.0.1:7500: failed sending graceful close to 10.0.0.2:7500: Broken pipe"))
+        .isEqualTo(FilterReply.DENY);
+    assertThat(decide("10.0.0.1:7500: failed handling message")).isEqualTo(FilterReply.NEUTRAL);
+  }
+
+  private FilterReply decide(String error) {
+    var transport = context.getLogger("dev.weir.node.region.cluster.AbruptCloseTcp");
+    return new LogSetup.HarmlessErrors()
+        .decide(new LoggingEvent("", transport, Level.ERROR, error, null, null));
   }
 
   private LoggingEvent event(@Nullable Throwable thrown) {
