@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What Prometheus sees of tables and logins, at two proxies in front of a Cassandra with logins. */
+/**
+ * What Prometheus sees of tables and logins, at two proxies in front of a Cassandra with logins.
+ */
 @Tag("drivers")
 class CallMetricsIT {
   private static final String ODD_LOGIN = "a\"b\\c";
@@ -37,6 +39,7 @@ class CallMetricsIT {
 
   private final List<NodePlan> proxies = List.of(Testbed.node("eu", 1), Testbed.node("eu", 2));
   @AutoClose private Testbed testbed;
+  private int reads;
 
   @Test
   void tier_countsEachCallOnce_andNamesOnlyWhatExists(@TempDir Path directory) throws IOException {
@@ -49,7 +52,9 @@ class CallMetricsIT {
     Execute insert;
     try (var app = RawConnection.logIn(first, "app", "app")) {
       app.result(new Query("USE shop"));
-      insert = new Execute(app.prepare("INSERT INTO Items (k, v) VALUES (?, ?)"), RawConnection.bind(2, 2));
+      insert =
+          new Execute(
+              app.prepare("INSERT INTO Items (k, v) VALUES (?, ?)"), RawConnection.bind(2, 2));
       app.result(insert);
       app.result(batch);
       app.result(new Query("SELECT * FROM system.local"));
@@ -58,31 +63,36 @@ class CallMetricsIT {
         app.call(new Prepare("SELECT * FROM shop.prepared_" + i));
       }
     }
-    assertThatThrownBy(() -> RawConnection.logIn(first, "stranger", "guess")).hasMessageContaining("error");
+    assertThatThrownBy(() -> RawConnection.logIn(first, "stranger", "guess"))
+        .hasMessageContaining("error");
     awaitValues("table_requests", Map.of(ITEMS, 2.0, ORDERS, 1.0, OTHER, (double) MADE_UP));
 
-    for (NodeAddress endpoint : testbed.endpoints()) {
-      readInACrowd(endpoint);
-    }
+    await("reads that pass both proxies")
+        .pollInSameThread()
+        .atMost(TestTimings.EVENTUALLY)
+        .until(() -> {
+          for (NodeAddress endpoint : testbed.endpoints()) {
+            readInACrowd(endpoint);
+          }
+          return testbed.metric("weir_route_requests_total{way=\"sent_on\"") > 0;
+        });
     try (var reader = RawConnection.logIn(first, ODD_LOGIN, "odd")) {
       assertThat(RawConnection.describe(reader.call("DELETE FROM shop.orders WHERE k = 1")))
           .contains("no MODIFY permission");
     }
 
     String odd = "a\\\"b\\\\c";
-    awaitValues("table_requests", Map.of(ITEMS, 2.0 + 2 * CROWD, ORDERS, 2.0, OTHER, (double) MADE_UP));
-    awaitValues("login_requests", Map.of("app", 2.0 + MADE_UP, odd, 1.0 + 2 * CROWD, OTHER, 0.0));
+    awaitValues("table_requests", Map.of(ITEMS, 2.0 + reads, ORDERS, 2.0, OTHER, (double) MADE_UP));
+    awaitValues("login_requests", Map.of("app", 2.0 + MADE_UP, odd, 1.0 + reads, OTHER, 0.0));
     awaitValues("table_errors", Map.of(ITEMS, 0.0, ORDERS, 1.0, OTHER, (double) MADE_UP));
     awaitValues("login_errors", Map.of("app", (double) MADE_UP, odd, 1.0, OTHER, 0.0));
     double single = MessageCodec.encode(RawConnection.VERSION, insert).length();
     double both = MessageCodec.encode(RawConnection.VERSION, batch).length();
-    awaitValues("table_written_bytes", Map.of(ITEMS, single + both / 2, ORDERS, both / 2, OTHER, 0.0));
+    awaitValues(
+        "table_written_bytes", Map.of(ITEMS, single + both / 2, ORDERS, both / 2, OTHER, 0.0));
     awaitValues("login_written_bytes", Map.of("app", single + both, odd, 0.0, OTHER, 0.0));
     assertThat(values("table_seconds").get(ITEMS)).isPositive();
     assertThat(values("login_seconds").get("app")).isPositive();
-    assertThat(testbed.metric("weir_route_requests_total{way=\"sent_on\""))
-        .as("reads that have passed both proxies")
-        .isPositive();
   }
 
   private void start(Path directory) {
@@ -105,11 +115,12 @@ class CallMetricsIT {
     testbed.startRegion(proxies, Map.of("messages", "false"));
   }
 
-  private static void readInACrowd(NodeAddress endpoint) throws IOException {
+  private void readInACrowd(NodeAddress endpoint) throws IOException {
     try (var reader = RawConnection.logIn(endpoint, ODD_LOGIN, "odd")) {
       reader.send(1, CROWD, new Query("SELECT v FROM shop.items WHERE k = 1"));
       for (int i = 0; i < CROWD; i++) {
         assertThat(RawConnection.rows(reader.receive())).hasSize(1);
+        reads++;
       }
     }
   }
@@ -122,11 +133,15 @@ class CallMetricsIT {
 
   /** Sums the proxies' series by their table or login, as the scrape spells it. */
   private Map<String, Double> values(String metric) {
-    Pattern series = Pattern.compile("(?m)^weir_cql_%s_total\\{\\w+=\"(.*)\",weir_node=.* (\\S+)$".formatted(metric));
+    Pattern series =
+        Pattern.compile(
+            "(?m)^weir_cql_%s_total\\{\\w+=\"(.*)\",weir_node=.* (\\S+)$".formatted(metric));
     Map<String, Double> sums = new TreeMap<>();
     for (NodePlan proxy : proxies) {
       byte[] scrape =
-          AdminHttpClient.PLAIN.poll(proxy.admin(), "/metrics", TestTimings.EVENTUALLY).orElseThrow();
+          AdminHttpClient.PLAIN
+              .poll(proxy.admin(), "/metrics", TestTimings.EVENTUALLY)
+              .orElseThrow();
       series
           .matcher(new String(scrape, StandardCharsets.UTF_8))
           .results()

@@ -39,7 +39,8 @@ class CallMetricsTest {
     request.describe(Statement.of(text, "ks"));
     statistics.countCall(
         request,
-        new StatementStatistics.Outcome(answer, 250_000_000, Source.OWN_QUERY, "", MatchedRules.NONE));
+        new StatementStatistics.Outcome(
+            answer, 250_000_000, Source.OWN_QUERY, "", MatchedRules.NONE));
   }
 
   private void read(String name) {
@@ -67,7 +68,8 @@ class CallMetricsTest {
     }
     pass(SECOND);
 
-    assertThat(values(CallMetrics.TABLE_REQUESTS)).isEqualTo(Map.of("ks.t", 20_000.0, "(other)", 0.0));
+    assertThat(values(CallMetrics.TABLE_REQUESTS))
+        .isEqualTo(Map.of("ks.t", 20_000.0, "(other)", 0.0));
     assertThat(values(CallMetrics.LOGIN_SECONDS))
         .isEqualTo(Map.of("rare", 1_250.0, "(none)", 3_750.0, "(other)", 0.0));
   }
@@ -92,8 +94,12 @@ class CallMetricsTest {
       read("t" + i);
       pass(SECOND);
     }
-    assertThat(values(CallMetrics.TABLE_REQUESTS)).hasSize(CallSeries.MAX_NAMES + 1).containsEntry("(other)", 5.0);
-    assertThat(values(CallMetrics.LOGIN_REQUESTS)).hasSize(CallSeries.MAX_NAMES + 1).containsEntry("(other)", 5.0);
+    assertThat(values(CallMetrics.TABLE_REQUESTS))
+        .hasSize(CallSeries.MAX_NAMES + 1)
+        .containsEntry("(other)", 5.0);
+    assertThat(values(CallMetrics.LOGIN_REQUESTS))
+        .hasSize(CallSeries.MAX_NAMES + 1)
+        .containsEntry("(other)", 5.0);
 
     pass(HOUR);
     read("t0");
