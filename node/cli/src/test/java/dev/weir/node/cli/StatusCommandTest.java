@@ -81,10 +81,20 @@ class StatusCommandTest {
 
   @Test
   void databaseNodes_areMergedFromAllMembers() {
-    var up = new DatabaseNodeView("db1:9042", "up", 3, Optional.of(1_500L), Optional.of("it is down"), Optional.of(185_000L));
+    var up =
+        new DatabaseNodeView(
+            "db1:9042",
+            "up",
+            3,
+            Optional.of(1_500L),
+            Optional.of("it is down"),
+            Optional.of(185_000L));
     var dead =
-        new DatabaseNodeView("db2:9042", "down", 0, Optional.empty(), Optional.of("refused"), Optional.of(900L));
-    var alive = new DatabaseNodeView("db2:9042", "up", 2, Optional.empty(), Optional.empty(), Optional.empty());
+        new DatabaseNodeView(
+            "db2:9042", "down", 0, Optional.empty(), Optional.of("refused"), Optional.of(900L));
+    var alive =
+        new DatabaseNodeView(
+            "db2:9042", "up", 2, Optional.empty(), Optional.empty(), Optional.empty());
     region.node("eu-1").database = new RegionView.Database(true, "healthy");
     region.node("eu-1").databaseNodes = List.of(up, alive);
     assertThat(status("--strict")).isZero();

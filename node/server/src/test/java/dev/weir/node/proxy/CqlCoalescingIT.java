@@ -62,8 +62,8 @@ class CqlCoalescingIT {
                   99,
                   false,
                   List.of(new CqlReport.Caller("127.0.0.1", 101)),
- 0,
- Map.of()));
+                  0,
+                  Map.of()));
     }
   }
 

@@ -92,6 +92,7 @@ final class TestEndpoint implements AutoCloseable {
 
   /** The keyspaces in the node's copy of the schema. */
   final List<UUID> replicas = new CopyOnWriteArrayList<>();
+
   final List<String> keyspaces = new CopyOnWriteArrayList<>();
 
   final AtomicBoolean draining = new AtomicBoolean();

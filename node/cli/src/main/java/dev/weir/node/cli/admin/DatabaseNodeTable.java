@@ -103,7 +103,8 @@ record DatabaseNodeTable(List<NodeView> members) {
     List<DatabaseNodeView> worstFirst =
         views.stream()
             .sorted(
-                Comparator.comparingInt((DatabaseNodeView node) -> -WORST_LAST.indexOf(node.state()))
+                Comparator.comparingInt(
+                        (DatabaseNodeView node) -> -WORST_LAST.indexOf(node.state()))
                     .thenComparingLong(node -> node.lastErrorAgoMillis().orElse(Long.MAX_VALUE)))
             .toList();
     Optional<DatabaseNodeView> failed =

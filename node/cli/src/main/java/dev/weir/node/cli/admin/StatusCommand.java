@@ -50,7 +50,8 @@ public final class StatusCommand implements CliCommand {
 
   @Option(
       names = "--strict",
-      description = "Also exit with 1 if a member is missing, or a database node is not up. Rules, throttled"
+      description =
+          "Also exit with 1 if a member is missing, or a database node is not up. Rules, throttled"
               + " partitions and callers' mistakes do not count; weir advise lists them.")
   private boolean strict;
 

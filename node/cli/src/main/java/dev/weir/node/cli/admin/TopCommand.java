@@ -37,7 +37,8 @@ import picocli.CommandLine.Option;
       "Sums the client reads and database reads of the last second over all members. NODES is above"
           + " 1 while a hot channel is spread. Showing names needs the read role and access to the"
           + " client ports. The partitions are the console's, of all regions, by their reads and"
-          + " writes. THROTTLED lists the channels and CQL partitions that congested their database shard in the last minute.",
+          + " writes. THROTTLED lists the channels and CQL partitions that congested their database"
+          + " shard in the last minute.",
     },
     exitCodeList = {
       " 0:done",
@@ -164,7 +165,8 @@ public final class TopCommand implements CliCommand {
     if (!hottest.channels().isEmpty()) {
       output.line("");
     }
-    TextTable table = TextTable.of("TABLE", "PARTITION", "READS/S", "DATABASE READS/S", "WRITES/S", "NODES");
+    TextTable table =
+        TextTable.of("TABLE", "PARTITION", "READS/S", "DATABASE READS/S", "WRITES/S", "NODES");
     for (HotKey each : hottest.partitions()) {
       table.row(
           Statement.quoted(each.table()),

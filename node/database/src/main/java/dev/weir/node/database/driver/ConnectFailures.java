@@ -52,7 +52,10 @@ final class ConnectFailures {
   void addTo(Channel channel) {
     channel
         .pipeline()
-        .addBefore(ChannelFactory.INFLIGHT_HANDLER_NAME, "connectFailures", new Connection(channel.eventLoop().ticker()));
+        .addBefore(
+            ChannelFactory.INFLIGHT_HANDLER_NAME,
+            "connectFailures",
+            new Connection(channel.eventLoop().ticker()));
   }
 
   /** Runs on its channel's event loop. */

@@ -335,7 +335,8 @@ public abstract class CqlRequest extends RequestProgress {
     }
     String table = String.join("", statement.fingerprint().tables());
     return Optional.of(
-        verb.toUpperCase(Locale.ROOT) + (TABLE.matcher(table).matches() ? " " + Statement.quoted(table) : ""));
+        verb.toUpperCase(Locale.ROOT)
+            + (TABLE.matcher(table).matches() ? " " + Statement.quoted(table) : ""));
   }
 
   /**

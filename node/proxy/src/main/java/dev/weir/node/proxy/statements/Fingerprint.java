@@ -77,7 +77,10 @@ public record Fingerprint(
     return complete && end == tokens.size() ? text : text + "…";
   }
 
-  /** Returns the formatted ids of the statements in a batch's {@link #shown} text; none for another text. */
+  /**
+   * Returns the formatted ids of the statements in a batch's {@link #shown} text; none for another
+   * text.
+   */
   public static List<String> idsInBatch(String text) {
     return text.startsWith(BATCH)
         ? Stream.of(text.substring(BATCH.length()).split(SEPARATOR, -1))

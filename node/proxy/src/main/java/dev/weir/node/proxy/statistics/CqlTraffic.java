@@ -10,7 +10,8 @@ import java.util.List;
  * @param savedByRules those of them that an operator's rule coalesced although {@code cql.share} is
  *     not {@code on}
  * @param refused connections that were shed because of load
- * @param partitions those with the most reads or writes, with their counts since the previous sample
+ * @param partitions those with the most reads or writes, with their counts since the previous
+ *     sample
  */
 public record CqlTraffic(
     boolean measuring,

@@ -130,7 +130,8 @@ public final class HotPartitions {
         .toList();
   }
 
-  private static CqlReport.Partition report(PartitionKey name, PartitionCounts.Reading part, boolean ofWrites) {
+  private static CqlReport.Partition report(
+      PartitionKey name, PartitionCounts.Reading part, boolean ofWrites) {
     return new CqlReport.Partition(
         name.table(),
         name.describe(),

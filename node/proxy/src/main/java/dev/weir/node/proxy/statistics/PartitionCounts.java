@@ -137,7 +137,8 @@ final class PartitionCounts {
     }
     Slot slot = slots[index];
     PartitionKey written = slot.written;
-    Function<Ring, PartitionKey> name = written == null ? slot.partition.copy()::name : _ -> written;
+    Function<Ring, PartitionKey> name =
+        written == null ? slot.partition.copy()::name : _ -> written;
     return Optional.of(
         new Reading(
             name,

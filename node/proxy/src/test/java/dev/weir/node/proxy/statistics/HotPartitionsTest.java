@@ -68,7 +68,8 @@ class HotPartitionsTest {
   }
 
   private static Partition counted(String key, long reads) {
-    return new Partition("k.t", key, reads, reads / 2, false, List.of(new Caller("shop", reads)), 0, Map.of());
+    return new Partition(
+        "k.t", key, reads, reads / 2, false, List.of(new Caller("shop", reads)), 0, Map.of());
   }
 
   @Test

@@ -44,7 +44,14 @@ public record NodeConsole(
     NodeAddress contact = config.advertise().orElse(listening);
     var sources =
         new Console.Sources(
-            config.banner(), contact, cql, snapshot, advice, database::list, names(), config.isProxy());
+            config.banner(),
+            contact,
+            cql,
+            snapshot,
+            advice,
+            database::list,
+            names(),
+            config.isProxy());
     return new Console(admin, sources, ground.wall());
   }
 

@@ -7,13 +7,13 @@ import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.cql.Statement;
+import dev.weir.node.TestAddresses;
 import dev.weir.node.cli.CommandsInProcess;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.node.embedded.EmbeddedCassandra;
 import dev.weir.node.embedded.TestSessions;
-import dev.weir.node.TestAddresses;
 import dev.weir.topology.NodeAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -122,9 +122,16 @@ class ConsoleFaultsIT {
     both =
         List.of(
             serve(chromium, Map.of(), "node", "--config", yaml.toString(), "--set", "id=eu-1"),
-            serve(chromium, Map.of("WEIR_SECRET_FILE", secret), "proxy", contact, "--secret", secret));
+            serve(
+                chromium,
+                Map.of("WEIR_SECRET_FILE", secret),
+                "proxy",
+                contact,
+                "--secret",
+                secret));
     var issuer = new CommandsInProcess(Map.of());
-    issuer.run("token", "issue", "--key", secret, "--subject", "anna", "--role", "inspect", "--for", "1h");
+    issuer.run(
+        "token", "issue", "--key", secret, "--subject", "anna", "--role", "inspect", "--for", "1h");
     ConsoleTab locked = both.getLast().tab();
     locked.page().fill("#token", issuer.out().strip());
     locked.page().keyboard().press("Enter");

@@ -39,7 +39,13 @@ final class PageTables {
 
   /** The only row of its table. */
   record Page(
-      Banner banner, String node, String region, String contact, Optional<String> cql, long atMillis, boolean proxy) {}
+      Banner banner,
+      String node,
+      String region,
+      String contact,
+      Optional<String> cql,
+      long atMillis,
+      boolean proxy) {}
 
   /** A slow request whose channel is text, because JavaScript's numbers have 53 bits. */
   record Slow(

@@ -117,7 +117,19 @@ public record HotKey(
       List<String> owners,
       int nodes,
       List<CallerRate> callers) {
-    this(kind, table, key, reads, queries, owners, nodes, callers, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+    this(
+        kind,
+        table,
+        key,
+        reads,
+        queries,
+        owners,
+        nodes,
+        callers,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   /**

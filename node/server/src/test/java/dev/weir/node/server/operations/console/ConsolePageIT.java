@@ -230,7 +230,8 @@ class ConsolePageIT {
       deployment.setEvents(
           List.of(
               new TimelineEvent(start, "eu", "eu-4", TimelineEvent.Kind.DATABASE, "is down", ""),
-              new TimelineEvent(start + 9_000, "eu", "eu-4", TimelineEvent.Kind.DATABASE, "is back", "")));
+              new TimelineEvent(
+                  start + 9_000, "eu", "eu-4", TimelineEvent.Kind.DATABASE, "is back", "")));
 
       tab.awaitText("#history .marks", "is back");
       assertThat(tab.text("#history .marks li")).matches("1 \\S+ eu: is down, \\S+ eu: is back");
@@ -361,7 +362,10 @@ class ConsolePageIT {
       var registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
       try (AdminServer _ =
           AdminServer.start(
-              new NodeAddress("127.0.0.1", port), Optional.empty(), registry, InstantSource.system())) {
+              new NodeAddress("127.0.0.1", port),
+              Optional.empty(),
+              registry,
+              InstantSource.system())) {
         tab.awaitText(STATE, "Node is starting");
       }
       try (SimulatedDeployment _ = deployment(port, "second")) {

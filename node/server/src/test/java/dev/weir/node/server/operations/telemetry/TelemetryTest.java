@@ -212,14 +212,32 @@ class TelemetryTest {
     assertThat(snapshot.hot().getFirst().savedPercent()).isEqualTo(50);
     assertThat(snapshot.regions().getFirst().rates())
         .isEqualTo(
-            new Rates(0, 510, 255, 0, 0, Optional.of(0L), Optional.empty(), Optional.empty(), Optional.empty()));
+            new Rates(
+                0,
+                510,
+                255,
+                0,
+                0,
+                Optional.of(0L),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty()));
     node.cql = cql(false, 1_000_610, partition("new", 100));
     DeploymentSnapshot measured = pass(1_000);
     assertThat(measured.hot()).extracting(HotKey::queries).containsExactly(100L);
     assertThat(measured.hot().getFirst().wouldSave()).contains(50L);
     assertThat(measured.regions().getFirst().rates())
         .isEqualTo(
-            new Rates(0, 100, 100, 0, 0, Optional.of(0L), Optional.of(50L), Optional.empty(), Optional.empty()));
+            new Rates(
+                0,
+                100,
+                100,
+                0,
+                0,
+                Optional.of(0L),
+                Optional.of(50L),
+                Optional.empty(),
+                Optional.empty()));
   }
 
   @Test
@@ -228,7 +246,16 @@ class TelemetryTest {
 
     assertThat(pass(1_000).regions().getFirst().rates())
         .isEqualTo(
-            new Rates(0, 100, 70, 0, 0, Optional.of(0L), Optional.of(20L), Optional.empty(), Optional.empty()));
+            new Rates(
+                0,
+                100,
+                70,
+                0,
+                0,
+                Optional.of(0L),
+                Optional.of(20L),
+                Optional.empty(),
+                Optional.empty()));
   }
 
   private static Optional<CqlTraffic> cql(
@@ -238,7 +265,8 @@ class TelemetryTest {
 
   private static CqlReport.Partition partition(String key, long reads) {
     var callers = List.of(new CqlReport.Caller("shop", reads));
-    return new CqlReport.Partition("chat.messages", key, reads, reads / 2, false, callers, 0, Map.of());
+    return new CqlReport.Partition(
+        "chat.messages", key, reads, reads / 2, false, callers, 0, Map.of());
   }
 
   private List<String> events() {

@@ -186,7 +186,8 @@ final class LoadRules {
     long queries = recent.stream().mapToLong(point -> point.rates().databaseReads()).sum();
     if (reads < (long) MIN_READS * SAVINGS_SECONDS * Math.max(1, snapshot.regions().size())
         || 100 * (reads - queries) >= SAVED_PERCENT * reads
-        || snapshot.hot().stream().anyMatch(hot -> hot.kind() == HotKey.Kind.PARTITION && hot.reads() > 0)) {
+        || snapshot.hot().stream()
+            .anyMatch(hot -> hot.kind() == HotKey.Kind.PARTITION && hot.reads() > 0)) {
       return Optional.empty();
     }
     return Optional.of(
