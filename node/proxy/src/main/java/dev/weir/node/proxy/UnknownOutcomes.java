@@ -1,5 +1,6 @@
 package dev.weir.node.proxy;
 
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.WriteType;
 import dev.weir.node.proxy.discovery.DriverKind;
@@ -53,6 +54,10 @@ final class UnknownOutcomes {
 
   /** Returns an answer as the driver gets it; empty if it gets none. */
   Optional<Frame> forDriver(DriverRequest request, Frame answer) {
+    if (isUncheckedPythonLogin(request, answer)) {
+      closingNanos = OptionalLong.of(context.ticker().nanos());
+      return Optional.empty();
+    }
     if (isRefusedCounterUpdate(request, answer)) {
       return Optional.of(
           asTimeout(
@@ -74,6 +79,17 @@ final class UnknownOutcomes {
       case SCYLLA_GO, UNNAMED, OTHER ->
           isIdempotent(request) ? Optional.of(answer) : withhold(answer);
     };
+  }
+
+  /**
+   * The Python driver takes any error after its password for a wrong password, and then never
+   * reconnects. After a closed connection it does.
+   */
+  private boolean isUncheckedPythonLogin(DriverRequest request, Frame answer) {
+    return request.arrived().opcode() == Opcode.AUTH_RESPONSE
+        && session.driver() == DriverKind.PYTHON
+        && answer.opcode() == Opcode.ERROR
+        && answer.errorCode() != ErrorCode.AUTH_ERROR;
   }
 
   /**

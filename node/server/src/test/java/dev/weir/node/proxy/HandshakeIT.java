@@ -4,6 +4,8 @@ import static dev.weir.node.proxy.TestEndpoint.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
+import com.datastax.oss.protocol.internal.response.Error;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.request.AuthResponse;
 import com.datastax.oss.protocol.internal.request.Startup;
@@ -83,6 +85,21 @@ class HandshakeIT {
     try (var weir = withCertificate(Map.of("cql.lend-certificate-role", "true"))) {
       askForLogins(weir, "MutualTlsAuthenticator");
       assertThat(logIn(weir.open()).opcode()).isEqualTo(Opcode.AUTH_SUCCESS);
+    }
+  }
+
+  @Test
+  void loginThatTheDatabaseHasNotJudged_closesPythonsConnection_andFailsOthers() throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      askForLogins(weir, "PasswordAuthenticator");
+      weir.relay.answer("secret", new Error(ErrorCode.OVERLOADED, "too many logins"));
+      assertThat(logIn(weir.open()).errorCode()).isEqualTo(ErrorCode.OVERLOADED);
+
+      RawDriver python = weir.open();
+      python.call(new Startup(Map.of("DRIVER_NAME", "DataStax Python Driver")));
+      python.send(1, new AuthResponse(UTF_8.encode("\0job\0secret")));
+
+      python.awaitClosed();
     }
   }
 

@@ -21,7 +21,7 @@ public final class Checks {
   public Checks(DatabasePools pools) {
     this.logins =
         new CheckCoalescer<>(
-            () -> LOGINS_PER_NODE * Math.max(1, pools.coordinators().all().size()), pools.ticker());
+            () -> LOGINS_PER_NODE * Math.max(1, pools.coordinators().preferred()), pools.ticker());
     this.prepares = new CheckCoalescer<>(() -> PREPARES, pools.ticker());
   }
 

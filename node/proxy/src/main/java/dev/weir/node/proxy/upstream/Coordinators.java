@@ -122,9 +122,15 @@ final class Coordinators {
     return replicas.isEmpty() ? allFor(request) : replicas;
   }
 
-  /** Returns the number of a request's replicas in this region; 0 if those are unknown. */
-  int replicaCount(CqlRequest request) {
-    return request.partition().map(partition -> replicasOf(partition).size()).orElse(0);
+  /** Counts the nodes that requests without a partition go to: the healthy ones of this rack. */
+  int preferred() {
+    List<Coordinator> healthy = all.stream().filter(Coordinator::isHealthy).toList();
+    int inRack = (int) healthy.stream().filter(this::isInRack).count();
+    return inRack > 0 ? inRack : healthy.size();
+  }
+
+  private boolean isInRack(Coordinator node) {
+    return node.node().rack().equals(database.rack().orElse(null));
   }
 
   DatabaseShard firstShardOf(Partition partition) {
@@ -239,7 +245,7 @@ final class Coordinators {
 
   private int drawbacks(Coordinator node, RandomGenerator random) {
     return (node.isBypassed(random) ? BYPASSED : 0)
-        + (node.node().rack().equals(database.rack().orElse(null)) ? 0 : OTHER_RACK);
+        + (isInRack(node) ? 0 : OTHER_RACK);
   }
 
   /** Returns the shard of a ScyllaDB node that owns a partition. */

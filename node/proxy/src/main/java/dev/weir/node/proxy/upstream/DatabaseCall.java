@@ -357,7 +357,7 @@ public final class DatabaseCall extends DatabasePools.Running {
     int level = new RequestStatements(request.frame()).consistency();
     return level != ConsistencyLevel.ALL
         && level != ConsistencyLevel.EACH_QUORUM
-        && ErrorFrames.requiredReplicas(error) <= pools.coordinators().replicaCount(request)
+        && ErrorFrames.requiredReplicas(error) <= candidates.size()
         && (node.isEjected()
             || pools.coordinators().all().stream().allMatch(Coordinator::isHealthy));
   }

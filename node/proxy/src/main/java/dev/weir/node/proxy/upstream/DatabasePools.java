@@ -81,12 +81,22 @@ public final class DatabasePools implements AutoCloseable {
     private static final Duration ADMIN_TIMEOUT = Duration.ofMinutes(2);
 
     private static final Duration MAX_STALL = Duration.ofMinutes(1);
+    private static final int PEER_PARTS = 4;
 
     /**
      * How long a connection may stall. A long timeout for statements must not keep a dead one open.
      */
     Duration stallTimeout() {
       return requestTimeout.compareTo(MAX_STALL) < 0 ? requestTimeout : MAX_STALL;
+    }
+
+    /** The pools to Weir nodes together must not take as many files again as the database's. */
+    Limits towardsPeers() {
+      return new Limits(
+          requestTimeout,
+          answerBytes,
+          lanes -> Math.ceilDiv(connections.applyAsInt(lanes), PEER_PARTS),
+          policy);
     }
 
     long timeoutNanos(RequestKind kind) {
@@ -211,12 +221,12 @@ public final class DatabasePools implements AutoCloseable {
     }
   }
 
-  /** Returns pools with the same limits and statements that lead to other Weir nodes. */
+  /** Returns pools with the same statements that lead to other Weir nodes. */
   DatabasePools towards(Database peers, Link kind) {
     return new DatabasePools(
         peers,
         kind,
-        limits,
+        limits.towardsPeers(),
         prepared,
         new Counts(() -> {}, () -> {}),
         loops,

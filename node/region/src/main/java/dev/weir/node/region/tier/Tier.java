@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This node's part in the tier's decisions. It reports to the oldest node, and keeps that node's
- * latest order. If that node is silent, the next oldest goes on from its last order.
+ * latest order. If that node is silent, the next oldest goes on from its last order. If that one is
+ * silent too, this node decides alone.
  *
  * <p>Thread-safe; no method blocks.
  */
@@ -27,6 +28,9 @@ public final class Tier {
   private static final long BUSY_NANOS = MILLISECONDS.toNanos(35);
 
   private static final long QUIET_NANOS = MILLISECONDS.toNanos(200);
+
+  /** Each further candidate would leave a node without an order for another silence. */
+  private static final int CANDIDATES = 2;
 
   /** The way to the region's other nodes. Any thread may call, and no method blocks. */
   public interface Peers {
@@ -128,13 +132,14 @@ public final class Tier {
   }
 
   private String leaderAmong(List<String> members) {
-    return members.stream().filter(node -> !silent.contains(node)).findFirst().orElse(self);
+    return members.stream().limit(CANDIDATES).filter(node -> !silent.contains(node)).findFirst().orElse(self);
   }
 
   public synchronized void receive(TierMessage message) {
     List<String> members = peers.members();
     if (message instanceof Order) {
-      silent.remove(message.node());
+      // The younger ones lead no more, and so would never be heard again.
+      members.stream().dropWhile(node -> !node.equals(message.node())).forEach(silent::remove);
     }
     String chosen = leaderAmong(members);
     if (message instanceof Report report && chosen.equals(self)) {
