@@ -51,6 +51,9 @@ public final class DecisionRun {
    */
   private static final long EXPIRY_NANOS = 8 * SECOND;
 
+  /** One seed in so many has a region whose nodes read only some of the claims. */
+  private static final int LARGE_EVERY = 11;
+
   /** The checked cases by invariant, and the first breach of each. */
   public record Result(
       long traceHash, Map<Invariant, Long> judged, List<InvariantBreach> breaches) {}
@@ -65,7 +68,7 @@ public final class DecisionRun {
   private final boolean hasOperator;
   private Orders orders = Orders.NONE;
 
-  private DecisionRun(long seed, Consumer<Throwable> failures) {
+  private DecisionRun(long seed, OptionalInt size, Consumer<Throwable> failures) {
     events = new EventQueue(failures);
     random = SeededRandom.of(seed, "decision");
     replicas = new SimClaimReplicas(events, random);
@@ -84,7 +87,7 @@ public final class DecisionRun {
             data,
             () -> orders,
             this::isRunning);
-    for (int number = SeededRandom.within(random, 2, 4); number > 0; number--) {
+    for (int number = size.orElseGet(() -> drawSize(seed)); number > 0; number--) {
       boolean older = hasOperator && random.nextInt(4) == 0;
       nodes.add(
           new DecidingNode(
@@ -96,6 +99,12 @@ public final class DecisionRun {
     }
   }
 
+  private int drawSize(long seed) {
+    return seed % LARGE_EVERY == 0
+        ? SeededRandom.within(random, 9, 24)
+        : SeededRandom.within(random, 2, 4);
+  }
+
   private boolean isRunning(String name) {
     return nodes.stream()
         .anyMatch(node -> node.id().name().equals(name) && node.process().isPresent());
@@ -103,7 +112,12 @@ public final class DecisionRun {
 
   /** Runs a seed on the calling thread. {@code failures} receives the exceptions of its tasks. */
   public static Result run(long seed, Consumer<Throwable> failures) {
-    return new DecisionRun(seed, failures).run();
+    return new DecisionRun(seed, OptionalInt.empty(), failures).run();
+  }
+
+  /** Runs a seed with this many nodes. */
+  static Result run(long seed, int size, Consumer<Throwable> failures) {
+    return new DecisionRun(seed, OptionalInt.of(size), failures).run();
   }
 
   private Result run() {

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -20,6 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -60,7 +62,12 @@ final class SimClaimReplicas {
     return new ClaimTable() {
       @Override
       public CompletionStage<Claims> read() {
-        return call(SimClaimReplicas.this::read);
+        return call(done -> select(_ -> true, done));
+      }
+
+      @Override
+      public CompletionStage<Claims> read(Set<Long> holders) {
+        return call(done -> select(holders::contains, done));
       }
 
       @Override
@@ -102,10 +109,14 @@ final class SimClaimReplicas {
     };
   }
 
-  private void read(Consumer<Claims> done) {
+  private void select(Predicate<Long> holders, Consumer<Claims> done) {
     List<Map<Long, Claim>> copies = new ArrayList<>();
     onQuorum(
-        replica -> copies.add(new TreeMap<>(replica)),
+        replica -> {
+          Map<Long, Claim> copy = new TreeMap<>(replica);
+          copy.keySet().removeIf(holders.negate());
+          copies.add(copy);
+        },
         () -> {
           Map<Long, Claim> merged = new TreeMap<>(copies.getFirst());
           merge(merged, copies.getLast().values());

@@ -2,6 +2,7 @@ package dev.weir.chaos.sim.zoo;
 
 import static dev.weir.chaos.mutation.BytecodeChange.callGives;
 import static dev.weir.chaos.mutation.BytecodeChange.fieldGives;
+import static dev.weir.chaos.mutation.BytecodeChange.neverJumps;
 import static dev.weir.chaos.mutation.BytecodeChange.returns;
 
 import dev.weir.chaos.checker.Invariant;
@@ -19,6 +20,7 @@ final class DecisionBugs {
   private static final String SCAN = CATCH_UP + "JournalScan";
   private static final String RANGE = CATCH_UP + "RangeRepair";
   private static final String CLAIMS = DECISION + "Claims";
+  private static final String KNOWN = DECISION + "KnownClaims";
   private static final String LOCK = DECISION + "RegionLock";
   private static final String STALE = Invariant.CQL_STALE.number();
   private static final String TWICE = Invariant.CQL_LOCK.number();
@@ -33,7 +35,18 @@ final class DecisionBugs {
   }
 
   static List<PlantedBug> all() {
-    return Stream.of(ofLock(), ofCatchUp(), ofStaleRows()).flatMap(List::stream).toList();
+    return Stream.of(ofLock(), ofWitnesses(), ofCatchUp(), ofStaleRows())
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private static List<PlantedBug> ofWitnesses() {
+    return List.of(
+        PlantedBug.of("witnesses-grant-right", "A read of some claims grants a right.", STALE)
+            .in(KNOWN, "nextRead", neverJumps(1))
+            .in(LOCK, "learn", callGives("Read.takesAll", ReplacementValue.of(true))),
+        PlantedBug.of("lost-witness-ignored", "A node finds a change two claims at a time.", "I12")
+            .in(KNOWN, "learn", callGives("List.isEmpty", ReplacementValue.of(true))));
   }
 
   private static List<PlantedBug> ofStaleRows() {

@@ -10,6 +10,7 @@ import dev.weir.node.region.failover.decision.LwtRegion;
 import dev.weir.node.region.failover.decision.RoutingMode;
 import dev.weir.topology.Region;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -42,6 +43,8 @@ class ClaimTableIT {
       table.markRepaired(List.of(claim(1, 4, 0)));
       table.write(claim(1, 6, 0));
       assertThat(read(table)).containsExactly(claim(1, 6, 5), claim(2, 1, 1));
+      assertThat(table.read(Set.of(2L, 3L)).toCompletableFuture().join().all())
+          .containsExactly(claim(2, 1, 1));
 
       table.delete(1);
       table.write(claim(1, 7, 0));

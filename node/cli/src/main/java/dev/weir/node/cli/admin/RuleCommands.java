@@ -93,7 +93,7 @@ final class RuleCommands extends CommandGroup {
     @Option(
         names = "--limit",
         paramLabel = "N",
-        description = "Let the region run at most N of them at once.")
+        description = "Let the region run at most N of them at once, but at least one a node.")
     private @Nullable String limit;
 
     @Option(

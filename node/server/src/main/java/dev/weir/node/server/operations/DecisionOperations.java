@@ -21,6 +21,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -70,6 +71,7 @@ public final class DecisionOperations {
   private final RegionLock lock;
   private final Supplier<Map<String, String>> endpoints;
   private final CatchUp catchUp;
+  private Set<String> present = Set.of();
 
   /**
    * Creates the operations of one node.
@@ -104,6 +106,15 @@ public final class DecisionOperations {
 
   public CatchUp catchUp() {
     return catchUp;
+  }
+
+  /** Call when the members' states have changed. One thread only. */
+  public void onMembersChanged() {
+    Set<String> now = Set.copyOf(endpoints.get().keySet());
+    if (!now.equals(present)) {
+      present = now;
+      lock.onMembersChanged();
+    }
   }
 
   private boolean isPresent(String node) {

@@ -118,7 +118,7 @@ public final class NodeCore implements AutoCloseable {
       this.requestMetrics = new RequestMetrics(platform.registry());
       observers.add(requestMetrics);
       observers.add(_ -> activity().used());
-      membership.onChange(activity()::used);
+      membership.onChange(this::onMembersChanged);
       this.certificates = new OwnCertificates(config);
       this.serverSecurity = serverSecurity();
       this.workerNumbers = platform.chat().map(chat -> started.add(newWorkerNumbers(chat)));
@@ -178,6 +178,11 @@ public final class NodeCore implements AutoCloseable {
         new DecisionOperations(self, localRegion, failoverRegion, lock, this::failoverSettings);
     operations.registerMetrics(platform.registry());
     return Optional.of(operations);
+  }
+
+  private void onMembersChanged() {
+    activity().used();
+    decision.ifPresent(DecisionOperations::onMembersChanged);
   }
 
   private Map<String, String> failoverSettings() {

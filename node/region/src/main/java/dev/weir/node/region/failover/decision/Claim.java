@@ -78,4 +78,8 @@ public record Claim(
   boolean needsRepair() {
     return outage > repaired;
   }
+
+  boolean hasMovedLwt() {
+    return moved > repaired;
+  }
 }

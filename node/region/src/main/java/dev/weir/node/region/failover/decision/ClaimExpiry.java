@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Expires the leased claims that their nodes have stopped renewing, so that a dead node cannot
@@ -20,21 +22,38 @@ final class ClaimExpiry {
   /** A claim that has missed a renewal will most likely expire. */
   private static final Duration OVERDUE = ClaimLease.RENEWAL.plusMillis(500);
 
-  private record Version(long holder, long number) {}
+  /**
+   * The latest version of one claim.
+   *
+   * @param firstNanos when the first read that showed it had ended
+   * @param lastNanos when the latest read that showed it had started
+   */
+  private record Sighting(long version, long firstNanos, long lastNanos) {}
 
-  /** When the first read that showed each version had ended. */
-  private Map<Version, Long> seenNanos = Map.of();
+  private final Map<Long, Sighting> byHolder = new HashMap<>();
 
   /**
    * Returns the claims of a read between these times, the expired ones without their routing mode.
    */
   Claims apply(Claims read, long startNanos, long endNanos) {
-    Map<Version, Long> latest = new HashMap<>();
     for (Claim claim : read.all()) {
-      latest.put(versionOf(claim), seenNanos.getOrDefault(versionOf(claim), endNanos));
+      long firstNanos = sightingOf(claim).map(Sighting::firstNanos).orElse(endNanos);
+      byHolder.put(claim.holder(), new Sighting(claim.version(), firstNanos, startNanos));
     }
-    seenNanos = latest;
     return expiring(read, UNCHANGED, startNanos);
+  }
+
+  /** Forgets the claims that a read of all has not shown. */
+  void retain(Claims read) {
+    byHolder.keySet().retainAll(read.all().stream().map(Claim::holder).collect(Collectors.toSet()));
+  }
+
+  /** Whether the claim had missed a renewal when it was last read. */
+  boolean wasOverdue(Claim claim) {
+    return claim.isLeased()
+        && sightingOf(claim)
+            .filter(seen -> seen.lastNanos() - seen.firstNanos() >= OVERDUE.toNanos())
+            .isPresent();
   }
 
   /** Returns the claims as they will be if the overdue ones expire. This grants no right. */
@@ -45,13 +64,14 @@ final class ClaimExpiry {
   private Claims expiring(Claims claims, Duration unchanged, long atNanos) {
     List<Claim> result = new ArrayList<>();
     for (Claim claim : claims.all()) {
-      long ageNanos = atNanos - seenNanos.getOrDefault(versionOf(claim), atNanos);
+      long ageNanos = atNanos - sightingOf(claim).map(Sighting::firstNanos).orElse(atNanos);
       result.add(claim.isLeased() && ageNanos >= unchanged.toNanos() ? claim.expired() : claim);
     }
     return new Claims(result);
   }
 
-  private static Version versionOf(Claim claim) {
-    return new Version(claim.holder(), claim.version());
+  private Optional<Sighting> sightingOf(Claim claim) {
+    return Optional.ofNullable(byHolder.get(claim.holder()))
+        .filter(seen -> seen.version() == claim.version());
   }
 }

@@ -1,6 +1,7 @@
 package dev.weir.node.region.failover.decision;
 
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -11,6 +12,9 @@ import java.util.concurrent.CompletionStage;
 public interface ClaimTable {
 
   CompletionStage<Claims> read();
+
+  /** Reads only these processes' claims. */
+  CompletionStage<Claims> read(Set<Long> holders);
 
   /** Stores all but {@link Claim#repaired}, unless the row has a higher version. */
   CompletionStage<?> write(Claim claim);

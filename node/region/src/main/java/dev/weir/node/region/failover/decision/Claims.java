@@ -5,8 +5,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * All claims of a region, as one read saw them. Each {@link Claim} says where one node runs {@code
- * LOCAL_*} statements. Together they decide which {@link RoutingMode} a node may take.
+ * Claims of one region. Each {@link Claim} says where one node runs {@code LOCAL_*} statements.
+ * Together they decide which {@link RoutingMode} a node may take. A new question about them needs a
+ * fact in {@link KnownClaims}.
  */
 public record Claims(List<Claim> all) {
 
@@ -85,7 +86,7 @@ public record Claims(List<Claim> all) {
 
   /** Whether only the failover region may know some LWT writes. */
   public boolean haveMovedLwt() {
-    return all.stream().anyMatch(claim -> claim.moved() > claim.repaired());
+    return all.stream().anyMatch(Claim::hasMovedLwt);
   }
 
   boolean has(RoutingMode routingMode) {

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
@@ -28,13 +29,22 @@ public final class CqlClaimTable implements ClaimTable {
     this.region = region.name();
   }
 
-  /** Fails on a claim that only a newer version can read, because it may exclude this node's. */
   @Override
   public CompletionStage<Claims> read() {
+    return select("", Set.of());
+  }
+
+  @Override
+  public CompletionStage<Claims> read(Set<Long> holders) {
+    return select(" AND holder IN (?" + ", ?".repeat(holders.size() - 1) + ")", holders);
+  }
+
+  /** Fails on a claim that only a newer version can read, because it may exclude this node's. */
+  private CompletionStage<Claims> select(String restriction, Set<Long> holders) {
     return failoverRegion
         .query(
-            "SELECT " + COLUMNS + ", repaired FROM " + table + " WHERE region = ?",
-            List.of(Cells.of(region)))
+            "SELECT " + COLUMNS + ", repaired FROM " + table + " WHERE region = ?" + restriction,
+            Stream.concat(Stream.of(Cells.of(region)), holders.stream().map(Cells::of)).toList())
         .thenApply(rows ->
             new Claims(
                 rows.stream()

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * time, so a read always starts after the write that it confirms. Statements take no monitor.
  *
  * <p>With {@code cql.failover: auto}, the routing mode lasts only as long as a {@link ClaimLease}.
- * The node renews it by the same write and read.
+ * The node renews it by a write and a read, which takes only some rows: see {@link KnownClaims}.
  */
 public final class RegionLock implements RegionDecision {
 
@@ -65,7 +65,7 @@ public final class RegionLock implements RegionDecision {
 
   private final String node;
   private final boolean leased;
-  private final ClaimExpiry expiry = new ClaimExpiry();
+  private final KnownClaims known;
   private final PeerHealth peers = new PeerHealth();
   private final Supplier<Orders> overrides;
   private final Ticker ticker;
@@ -130,6 +130,7 @@ public final class RegionLock implements RegionDecision {
       Ticker ticker,
       RandomGenerator random) {
     this.leased = leased;
+    this.known = new KnownClaims(leased);
     this.lease = leased ? ClaimLease.lapsed(ticker) : ClaimLease.ENDLESS;
     this.modeLeases = new ModeLeases(leased ? RoutingMode.FALLBACK : RoutingMode.BOTH);
     this.node = node.name();
@@ -167,8 +168,8 @@ public final class RegionLock implements RegionDecision {
   }
 
   /** Takes the catch-up's findings. */
-  public void setStaleRows(KnownStaleRows known) {
-    staleRows = known;
+  public void setStaleRows(KnownStaleRows findings) {
+    staleRows = findings;
   }
 
   @Override
@@ -184,6 +185,10 @@ public final class RegionLock implements RegionDecision {
       fresh = false;
     }
     leaving = leaves;
+    if (leased && healthy && (down || !isHealthy)) {
+      // Nodes may have died with the database, and a claim's expiry counts from its first read.
+      known.outdate();
+    }
     healthy = isHealthy && !down;
     orders = overrides.get();
     if (calling && ticker.nanos() - calledNanos >= CALL_TIMEOUT_NANOS) {
@@ -217,10 +222,11 @@ public final class RegionLock implements RegionDecision {
       write(wanted);
     } else if (fresh && leased && ticker.nanos() - writtenNanos >= ClaimLease.RENEWAL.toNanos()) {
       write(claimed);
-    } else if ((!fresh && problem.isEmpty())
+    } else if (((!fresh || known.needsRead(ticker.nanos())) && problem.isEmpty())
         || ticker.nanos() - calledNanos >= pollInterval().toNanos()) {
-      long startNanos = ticker.nanos();
-      call(read(), seen -> learn(seen, startNanos));
+      boolean confirms = stored && !claimed.equals(claimed.and(held));
+      KnownClaims.Read read = known.nextRead(holder, confirms, ticker.nanos());
+      call(withJournal(read.from(connected().claims())), seen -> learn(read, seen));
     }
   }
 
@@ -236,12 +242,8 @@ public final class RegionLock implements RegionDecision {
     call(connected().claims().write(nextClaim()), _ -> stored = true);
   }
 
-  /**
-   * Also looks for the journal's table until it is found, so that the first claim can promise a
-   * journal.
-   */
-  private CompletionStage<Claims> read() {
-    CompletionStage<Claims> read = connected().claims().read();
+  /** Looks for the journal's table until it is found, so that the first claim can promise one. */
+  private CompletionStage<Claims> withJournal(CompletionStage<Claims> read) {
     return journalExists
         ? read
         : read.thenCombine(
@@ -377,9 +379,7 @@ public final class RegionLock implements RegionDecision {
     }
     long now = ticker.nanos();
     return now - leavingSinceNanos < (leased ? 2 : 1) * WAIT_NANOS
-        || (leased
-            && problem.isEmpty()
-            && expiry.forecast(claims.without(holder), now).allowAway());
+        || (leased && problem.isEmpty() && known.forecast(holder, now).allowAway());
   }
 
   private boolean isBlocked() {
@@ -413,8 +413,9 @@ public final class RegionLock implements RegionDecision {
         0);
   }
 
-  private void learn(Claims seen, long startNanos) {
-    claims = withExpiry(seen, startNanos);
+  private void learn(KnownClaims.Read read, Claims seen) {
+    known.learn(holder, read, seen, ticker.nanos());
+    claims = known.claims();
     peers.onRead(claims.without(holder), ticker.nanos());
     fresh = true;
     Optional<Claim> own = seen.activeOf(holder);
@@ -422,19 +423,20 @@ public final class RegionLock implements RegionDecision {
       log.warn("this node's claim was removed, by weir region forget or a node with the same id");
       dropRights();
       holder = random.nextLong();
+      known.outdate();
     } else if (stored) {
       if (leased) {
         renewLease();
       }
       whole &= held.routingMode() == RoutingMode.HOME;
-      held = granted();
+      held = read.takesAll() ? granted() : held;
     }
     whole |= held.routingMode() == RoutingMode.HOME && !claims.needsRepair();
     if (own.isPresent() && own.get().repaired() >= outage) {
       outage = 0;
       moved = 0;
     }
-    tidy(connected().claims());
+    tidy(seen, connected().claims());
   }
 
   /** After a lapse, the node competes for its routing mode like a new one. */
@@ -462,9 +464,9 @@ public final class RegionLock implements RegionDecision {
         won.moved() || held.moved());
   }
 
-  /** Retires the claims of this node's earlier processes. The next read repeats a failed write. */
-  private void tidy(ClaimTable failoverRegion) {
-    for (Claim claim : claims.without(holder).all()) {
+  /** Retires the claims of this node's earlier processes. A later read repeats a failed write. */
+  private void tidy(Claims seen, ClaimTable failoverRegion) {
+    for (Claim claim : seen.without(holder).all()) {
       if (claim.isRetired() && !claim.needsRepair()) {
         var _ = failoverRegion.delete(claim.holder());
       } else if (!claim.isRetired() && claim.node().equals(node)) {
@@ -545,7 +547,11 @@ public final class RegionLock implements RegionDecision {
   }
 
   private synchronized Claims withExpiry(Claims read, long startNanos) {
-    return leased ? expiry.apply(read, startNanos, ticker.nanos()) : read;
+    Claims seen = known.withExpiry(read, startNanos, ticker.nanos());
+    if (!seen.outage().equals(claims.outage())) {
+      known.outdate();
+    }
+    return seen;
   }
 
   /** An entry that survives a failed deletion costs only space, or one more read. */
@@ -557,10 +563,7 @@ public final class RegionLock implements RegionDecision {
     }
   }
 
-  /**
-   * Retires the claim of a node that an operator reports dead. Completes with false if it has no
-   * claim.
-   */
+  /** Retires the claim of a node that an operator reports dead. Completes with false if none. */
   public CompletionStage<Boolean> forget(String dead) {
     ClaimTable failoverRegion = connected().claims();
     return failoverRegion
@@ -576,7 +579,13 @@ public final class RegionLock implements RegionDecision {
         });
   }
 
+  /** Call when a node has joined or left. Makes the next read take all claims. */
+  public synchronized void onMembersChanged() {
+    known.outdate();
+  }
+
   private synchronized boolean readAgain() {
+    known.outdate();
     fresh = false;
     advance();
     return true;

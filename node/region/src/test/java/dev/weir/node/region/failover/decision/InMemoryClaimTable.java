@@ -3,6 +3,7 @@ package dev.weir.node.region.failover.decision;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,6 +25,13 @@ public final class InMemoryClaimTable implements ClaimTable {
             rows.values().stream()
                 .map(row -> row.withRepaired(repaired.getOrDefault(row.holder(), 0L)))
                 .toList()));
+  }
+
+  @Override
+  public CompletionStage<Claims> read(Set<Long> holders) {
+    return read()
+        .thenApply(read ->
+            new Claims(read.all().stream().filter(row -> holders.contains(row.holder())).toList()));
   }
 
   @Override
