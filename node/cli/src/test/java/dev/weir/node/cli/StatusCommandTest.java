@@ -3,12 +3,12 @@ package dev.weir.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.weir.node.server.admin.DriversView;
 import dev.weir.node.cli.command.ExitStatus;
 import dev.weir.node.cli.command.SessionCliClient;
 import dev.weir.node.cli.command.StandardOutput;
 import dev.weir.node.server.admin.AdminServer;
 import dev.weir.node.server.admin.DatabaseNodeView;
+import dev.weir.node.server.admin.DriversView;
 import dev.weir.node.server.admin.EpochView;
 import dev.weir.node.server.admin.MemberView;
 import dev.weir.node.server.admin.ReadinessCheck;

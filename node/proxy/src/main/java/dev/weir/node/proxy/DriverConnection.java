@@ -1,17 +1,17 @@
 package dev.weir.node.proxy;
 
-import dev.weir.node.proxy.frontend.StallWatch;
-import dev.weir.node.proxy.frontend.DriverAccess;
 import com.datastax.oss.protocol.internal.Message;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.EventType;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.proxy.frontend.ConnectionTimers;
+import dev.weir.node.proxy.frontend.DriverAccess;
 import dev.weir.node.proxy.frontend.DriverEvents;
 import dev.weir.node.proxy.frontend.DriverRequest;
 import dev.weir.node.proxy.frontend.DriverSession;
 import dev.weir.node.proxy.frontend.RunningRequests;
+import dev.weir.node.proxy.frontend.StallWatch;
 import dev.weir.node.proxy.protocol.DriverCodec;
 import dev.weir.node.proxy.protocol.ErrorFrames;
 import dev.weir.node.proxy.protocol.ForwardFrames;
@@ -33,7 +33,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.handler.ssl.NotSslRecordException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -41,7 +40,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -134,7 +132,8 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
             channel.id().hashCode(), ((InetSocketAddress) channel.remoteAddress()).getHostString());
     events = new DriverEvents(session, codec);
     upstream =
-        new Upstream(context.pools(), context.checks(), context.regions(), channel.eventLoop(), this);
+        new Upstream(
+            context.pools(), context.checks(), context.regions(), channel.eventLoop(), this);
     router = new StatementRouter(context, session, upstream, channel.eventLoop());
     requests = new RequestQueue(context, session, writer, this::route, this::respond);
     unknownOutcomes = new UnknownOutcomes(context, session);

@@ -1,7 +1,7 @@
 package dev.weir.node.proxy;
 
-import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.WriteType;
 import dev.weir.node.proxy.discovery.DriverKind;
 import dev.weir.node.proxy.frontend.DriverRequest;

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.datastax.oss.protocol.internal.response.result.Prepared;
 import com.datastax.oss.protocol.internal.Message;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
@@ -13,6 +12,7 @@ import com.datastax.oss.protocol.internal.request.AuthResponse;
 import com.datastax.oss.protocol.internal.request.Prepare;
 import com.datastax.oss.protocol.internal.request.Query;
 import com.datastax.oss.protocol.internal.request.Startup;
+import com.datastax.oss.protocol.internal.response.result.Prepared;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.DatabaseTuning;
@@ -240,8 +240,7 @@ class CoalescedChecksIT {
     weir.relay.release();
 
     for (int i = 0; i < drivers.size(); i++) {
-      var answer =
- MessageCodec.decode(drivers.get(i).receive(), Prepared.class);
+      var answer = MessageCodec.decode(drivers.get(i).receive(), Prepared.class);
       assertThat(answer.resultMetadata.columnSpecs.getFirst().ksName).isEqualTo(keyspaces.get(i));
     }
   }

@@ -5,11 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
-import com.datastax.oss.protocol.internal.response.Error;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.request.AuthResponse;
 import com.datastax.oss.protocol.internal.request.Startup;
 import com.datastax.oss.protocol.internal.response.Authenticate;
+import com.datastax.oss.protocol.internal.response.Error;
 import dev.weir.node.embedded.SharedCassandra;
 import dev.weir.node.proxy.protocol.Frame;
 import java.io.IOException;
@@ -89,7 +89,8 @@ class HandshakeIT {
   }
 
   @Test
-  void loginThatTheDatabaseHasNotJudged_closesPythonsConnection_andFailsOthers() throws IOException {
+  void loginThatTheDatabaseHasNotJudged_closesPythonsConnection_andFailsOthers()
+      throws IOException {
     try (var weir = new TestEndpoint(Map.of())) {
       askForLogins(weir, "PasswordAuthenticator");
       weir.relay.answer("secret", new Error(ErrorCode.OVERLOADED, "too many logins"));

@@ -16,7 +16,9 @@ import java.util.Set;
  */
 public final class ConnectionPermits<C> {
 
-  /** With all drivers' permits taken, this many connections can still be on their way to STARTUP. */
+  /**
+   * With all drivers' permits taken, this many connections can still be on their way to STARTUP.
+   */
   static final int SPARE = 512;
 
   private final int maxDrivers;

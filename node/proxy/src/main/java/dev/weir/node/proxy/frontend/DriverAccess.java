@@ -1,10 +1,5 @@
 package dev.weir.node.proxy.frontend;
 
-import io.netty.handler.ssl.NotSslRecordException;
-import java.io.IOException;
-import javax.net.ssl.SSLException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import dev.weir.client.tls.Tls;
 import dev.weir.client.tls.TlsPeer;
 import dev.weir.messages.Payload;
@@ -20,9 +15,11 @@ import dev.weir.node.proxy.upstream.UpstreamTls;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.AbstractSniHandler;
+import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.Future;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -30,8 +27,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides which drivers may use the CQL endpoint. Where drivers can have client certificates, a

@@ -25,7 +25,8 @@ import java.util.concurrent.atomic.LongAdder;
  */
 public final class Mirror {
   private static final DatabasePools.Limits TARGET_LIMITS =
-      new DatabasePools.Limits(Duration.ofSeconds(5), 16 << 20, _ -> 2_048, FailurePolicy.FAIL_FAST);
+      new DatabasePools.Limits(
+          Duration.ofSeconds(5), 16 << 20, _ -> 2_048, FailurePolicy.FAIL_FAST);
   private static final DatabasePools.Counts UNCOUNTED =
       new DatabasePools.Counts(() -> {}, () -> {});
 

@@ -1,8 +1,5 @@
 package dev.weir.node.proxy.steps;
 
-import dev.weir.node.proxy.frontend.ConnectionPermits;
-import dev.weir.node.proxy.upstream.Checks;
-import io.netty.channel.Channel;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Version;
 import dev.weir.node.foundation.eventloops.BatchTicker;
 import dev.weir.node.foundation.requests.RequestObservers;
@@ -11,6 +8,7 @@ import dev.weir.node.proxy.coalesce.CoalescingStep;
 import dev.weir.node.proxy.config.CqlConfig;
 import dev.weir.node.proxy.discovery.CqlTopology;
 import dev.weir.node.proxy.frontend.BufferBudget;
+import dev.weir.node.proxy.frontend.ConnectionPermits;
 import dev.weir.node.proxy.frontend.DriverAccess;
 import dev.weir.node.proxy.frontend.FailedLogins;
 import dev.weir.node.proxy.mirror.Mirror;
@@ -20,11 +18,13 @@ import dev.weir.node.proxy.statements.PreparedStatements;
 import dev.weir.node.proxy.statistics.CqlMetrics;
 import dev.weir.node.proxy.statistics.HotPartitions;
 import dev.weir.node.proxy.statistics.StatementStatistics;
+import dev.weir.node.proxy.upstream.Checks;
 import dev.weir.node.proxy.upstream.Database;
 import dev.weir.node.proxy.upstream.DatabasePools;
 import dev.weir.node.proxy.upstream.OtherRegions;
 import dev.weir.node.proxy.upstream.PeerPools;
 import dev.weir.node.region.admission.SharedStages;
+import io.netty.channel.Channel;
 import java.time.InstantSource;
 import java.util.function.Supplier;
 

@@ -244,8 +244,7 @@ final class Coordinators {
   }
 
   private int drawbacks(Coordinator node, RandomGenerator random) {
-    return (node.isBypassed(random) ? BYPASSED : 0)
-        + (isInRack(node) ? 0 : OTHER_RACK);
+    return (node.isBypassed(random) ? BYPASSED : 0) + (isInRack(node) ? 0 : OTHER_RACK);
   }
 
   /** Returns the shard of a ScyllaDB node that owns a partition. */

@@ -1,7 +1,5 @@
 package dev.weir.node.proxy.upstream;
 
-import java.util.function.IntUnaryOperator;
-import dev.weir.node.proxy.routing.Sharding;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Version;
 import com.datastax.oss.protocol.internal.request.Options;
 import dev.weir.messages.Ticker;
@@ -20,6 +18,7 @@ import dev.weir.node.proxy.protocol.RequestKind;
 import dev.weir.node.proxy.request.CqlRequest;
 import dev.weir.node.proxy.request.Partitions;
 import dev.weir.node.proxy.request.WritePolicy;
+import dev.weir.node.proxy.routing.Sharding;
 import dev.weir.node.proxy.schema.Schema;
 import dev.weir.node.proxy.statements.PreparedStatements;
 import io.netty.channel.EventLoop;
@@ -36,6 +35,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntUnaryOperator;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,7 +75,10 @@ public final class DatabasePools implements AutoCloseable {
    * @param connections gives the most connections to a database with this many lanes
    */
   public record Limits(
-      Duration requestTimeout, int answerBytes, IntUnaryOperator connections, FailurePolicy policy) {
+      Duration requestTimeout,
+      int answerBytes,
+      IntUnaryOperator connections,
+      FailurePolicy policy) {
 
     /** Above the database's own timeout for TRUNCATE. */
     private static final Duration ADMIN_TIMEOUT = Duration.ofMinutes(2);

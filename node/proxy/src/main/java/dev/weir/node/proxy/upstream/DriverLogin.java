@@ -171,7 +171,11 @@ final class DriverLogin {
    * it.
    */
   private void callAlone(
-      DatabasePools target, Frame step, BooleanSupplier isGone, Accepted accepted, DatabaseCall.Ending ending) {
+      DatabasePools target,
+      Frame step,
+      BooleanSupplier isGone,
+      Accepted accepted,
+      DatabaseCall.Ending ending) {
     List<Frame> before = step.opcode() == Opcode.OPTIONS ? List.of() : steps;
     LoginPool alone =
         target.privatePool(new Login(step.version(), before, false).over(target.link()));

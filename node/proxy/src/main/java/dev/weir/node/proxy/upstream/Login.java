@@ -1,6 +1,5 @@
 package dev.weir.node.proxy.upstream;
 
-import java.util.stream.Stream;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.request.AuthResponse;
 import com.datastax.oss.protocol.internal.request.Startup;
@@ -17,6 +16,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The frames that log a new database connection in. The credentials stay in memory for that.

@@ -1,12 +1,11 @@
 package dev.weir.node.proxy.upstream;
 
-import java.nio.ByteBuffer;
-import dev.weir.node.foundation.requests.Outcome;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Version;
 import com.datastax.oss.protocol.internal.request.Options;
 import dev.weir.node.foundation.requests.Callback;
 import dev.weir.node.foundation.requests.DatabaseShard;
+import dev.weir.node.foundation.requests.Outcome;
 import dev.weir.node.foundation.requests.Outcome.Cause;
 import dev.weir.node.proxy.protocol.ErrorFrames;
 import dev.weir.node.proxy.protocol.ForwardFrames;
@@ -17,6 +16,7 @@ import dev.weir.node.proxy.request.CqlRequest;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;
 import io.netty.channel.EventLoop;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -132,7 +132,11 @@ public final class Tier {
   }
 
   private String leaderAmong(List<String> members) {
-    return members.stream().limit(CANDIDATES).filter(node -> !silent.contains(node)).findFirst().orElse(self);
+    return members.stream()
+        .limit(CANDIDATES)
+        .filter(node -> !silent.contains(node))
+        .findFirst()
+        .orElse(self);
   }
 
   public synchronized void receive(TierMessage message) {

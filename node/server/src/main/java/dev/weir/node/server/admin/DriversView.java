@@ -18,6 +18,9 @@ public record DriversView(int connections, int limit) {
         : Optional.of(
             "%s has %,d of at most %,d driver connections, and %s further drivers"
                 .formatted(
-                    node, connections, limit, connections < limit ? "will soon refuse" : "refuses"));
+                    node,
+                    connections,
+                    limit,
+                    connections < limit ? "will soon refuse" : "refuses"));
   }
 }

@@ -1,10 +1,10 @@
 package dev.weir.node.server.operations;
 
-import dev.weir.node.server.admin.DriversView;
 import dev.weir.node.proxy.CqlEndpoint;
 import dev.weir.node.proxy.rules.Action;
 import dev.weir.node.proxy.statistics.CqlReport;
 import dev.weir.node.server.admin.CqlView;
+import dev.weir.node.server.admin.DriversView;
 import dev.weir.node.server.admin.RecentRequests;
 import dev.weir.node.server.admin.RuleSavings;
 import dev.weir.node.server.operations.rules.RuleOptions;

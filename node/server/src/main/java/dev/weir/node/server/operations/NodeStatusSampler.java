@@ -1,11 +1,11 @@
 package dev.weir.node.server.operations;
 
-import dev.weir.node.server.admin.DriversView;
 import dev.weir.node.database.NodeDatabase;
 import dev.weir.node.database.driver.DatabaseTopology;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.region.failover.bridge.DatabaseHealth;
 import dev.weir.node.server.admin.DatabaseNodeView;
+import dev.weir.node.server.admin.DriversView;
 import dev.weir.node.server.admin.RecentRequests;
 import dev.weir.node.server.admin.RegionView;
 import dev.weir.node.server.admin.TrafficView;

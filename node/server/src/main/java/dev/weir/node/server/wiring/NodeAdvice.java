@@ -1,6 +1,5 @@
 package dev.weir.node.server.wiring;
 
-import dev.weir.node.server.operations.CqlViewMapper;
 import dev.weir.client.Ground;
 import dev.weir.messages.WeirException;
 import dev.weir.node.chat.store.CqlStore;
@@ -12,6 +11,7 @@ import dev.weir.node.region.failover.RegionStatus;
 import dev.weir.node.region.failover.bridge.RegionBridge;
 import dev.weir.node.server.admin.AdminServer;
 import dev.weir.node.server.config.NodeConfig;
+import dev.weir.node.server.operations.CqlViewMapper;
 import dev.weir.node.server.operations.DatabaseNodes;
 import dev.weir.node.server.operations.NodeStatusSampler;
 import dev.weir.node.server.operations.advice.Advice;
@@ -167,7 +167,8 @@ public final class NodeAdvice {
   }
 
   private Stream<Advice> connections(Optional<CqlEndpoint> cql) {
-    return cql.map(CqlViewMapper::drivers)
+    return cql
+        .map(CqlViewMapper::drivers)
         .flatMap(drivers -> HealthFindings.connections(reporter(), drivers))
         .stream();
   }

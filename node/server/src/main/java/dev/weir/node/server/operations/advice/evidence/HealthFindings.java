@@ -1,6 +1,5 @@
 package dev.weir.node.server.operations.advice.evidence;
 
-import dev.weir.node.server.admin.DriversView;
 import dev.weir.messages.WeirException;
 import dev.weir.node.database.driver.KnownDatabase;
 import dev.weir.node.foundation.auth.CertificateExpiry;
@@ -10,6 +9,7 @@ import dev.weir.node.region.ownership.OwnershipStatus;
 import dev.weir.node.region.ownership.OwnershipStatus.MemberStatus;
 import dev.weir.node.server.admin.DatabaseNodeView;
 import dev.weir.node.server.admin.DecisionView;
+import dev.weir.node.server.admin.DriversView;
 import dev.weir.node.server.operations.advice.Advice;
 import dev.weir.node.server.operations.advice.Rule;
 import dev.weir.topology.NodeId;
