@@ -153,7 +153,8 @@ class AdminServerTest {
                   "owned":4096,"standby":0,"foreign":null}],
                  "database":{"well":true,"detail":"healthy"},
                  "traffic":{"millis":10000,"requests":0,"errors":[],"p99_micros":0,"cql":null},
-                 "decision":null,"proxy":null,"database_nodes":[],"version":"0.2.0 (1a2b3c4d)"}\
+                 "decision":null,"proxy":null,"database_nodes":[],"version":"0.2.0 (1a2b3c4d)",
+                 "drivers":null}\
                 """));
     assertThat(AdminJson.read(answer.body().getBytes(StandardCharsets.UTF_8), NodeView.class))
         .isEqualTo(operations.status());
