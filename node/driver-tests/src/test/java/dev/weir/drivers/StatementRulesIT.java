@@ -309,7 +309,8 @@ class StatementRulesIT {
         .filteredOn(text -> text.contains("kinds"))
         .containsExactlyInAnyOrder(
             "INSERT INTO shop.kinds (k, t, n, b, d, m, f) VALUES (?, ?, ?, ?, ?, ?, ?)",
-            "BATCH UPDATE shop.kinds USING ttl ? SET m[?] = ? WHERE k IN ?");
+            "BATCH UPDATE shop.kinds USING ttl ? SET m[?] = ? WHERE k IN ?",
+            "SELECT shop.kinds…");
     assertThat(listed + operator.text("statements", "--limit", "100"))
         .doesNotContain("secret", "deadbeef");
   }
