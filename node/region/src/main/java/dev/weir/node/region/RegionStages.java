@@ -169,12 +169,8 @@ public final class RegionStages implements AutoCloseable {
             thread, ticks, () -> hasWork.getAsBoolean() ? 0 : failover.idleNanos(), activity);
   }
 
-  /**
-   * A node with remote regions is never idle, because its first request relies on the breaker to
-   * pick a region.
-   */
   private void stayActive(BooleanSupplier hasWork) {
-    if (!singleRegion || failover.suspectsLocal() || hasWork.getAsBoolean()) {
+    if (failover.suspectsLocal() || hasWork.getAsBoolean()) {
       activity.used();
     }
   }

@@ -182,6 +182,26 @@ class IdleNodeTest {
     assertThat(node.core().activity().isIdle()).isFalse();
   }
 
+  /** No probe has found the outage yet. */
+  @Test
+  void withTwoRegions_theFirstRequestAfterIdleness_failsOver() {
+    var network = new VirtualNetwork(time, 1);
+    var us = Map.of("id", "us-1", "region", "us", "ids.region", "1");
+    var eu = Map.of("id", "eu-1", "region", "eu", "regions.peers", "us/1 = 127.0.0.1:7402");
+    Store remote = new InMemoryStore(time, time, Duration.ofSeconds(60));
+    var _ = new VirtualNode(2, us, time, network, new VirtualRegion(), remote);
+    NodeCore core = new VirtualNode(1, eu, time, network, new VirtualRegion(), store()).core();
+    time.advance(Activity.PERIOD.multipliedBy(4));
+    assertThat(core.activity().isIdle()).isTrue();
+
+    hanging = Set.of("probe", "history");
+    var read = new History(new ChannelId(42), Slice.newest(), 50);
+    var answer = core.handler().handle(read, Call.by(Deadline.in(Duration.ofSeconds(2), time)));
+    pass(600);
+
+    assertThat(answer).isCompleted();
+  }
+
   @Test
   void aChangeOfTheMembers_endsTheIdleness() {
     untilIdle();

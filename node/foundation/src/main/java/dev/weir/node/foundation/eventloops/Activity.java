@@ -60,7 +60,8 @@ public final class Activity {
     return timer;
   }
 
-  void onWake(Runnable wakeUp) {
+  /** Adds a task for each end of idleness. It must not block. */
+  public void onWake(Runnable wakeUp) {
     wakeUps.add(wakeUp);
   }
 }

@@ -8,6 +8,8 @@ import org.jgroups.Address;
 import org.jgroups.PhysicalAddress;
 import org.jgroups.blocks.cs.Connection;
 import org.jgroups.protocols.TCP;
+import org.jgroups.util.DefaultThreadFactory;
+import org.jgroups.util.TimeScheduler3;
 
 /**
  * JGroups' TCP transport, which a member that has stopped reading cannot block. Broadcasts go
@@ -24,6 +26,16 @@ final class AbruptCloseTcp extends TCP {
 
   private final BroadcastQueues broadcasts =
       new BroadcastQueues((member, frame) -> send(member, frame, 0, frame.length));
+
+  /**
+   * Runs JGroups' timer on a platform thread. It fires about 15 times a second, and each sleep of a
+   * virtual thread ends by waking two threads.
+   */
+  @Override
+  public void init() throws Exception {
+    timer = new TimeScheduler3(thread_pool, new DefaultThreadFactory("weir-jgroups", true), false);
+    super.init();
+  }
 
   @Override
   protected void sendUnicasts(List<PhysicalAddress> members, byte[] data, int offset, int length) {

@@ -42,9 +42,7 @@ public record FailoverSettings(
                   + " another region. Raise it if short pauses of the database cause failovers.");
   private static final ConfigKey<Duration> PROBE_EVERY =
       KEYS.duration("failover.probe-every", "150ms", "10ms", "10s")
-          .help(
-              "The interval between probes of the database; at least 2.5 s on an idle node"
-                  + " without other regions.");
+          .help("The interval between probes of the database; at least 2.5 s on an idle node.");
   private static final ConfigKey<Duration> HOLD_DOWN =
       KEYS.duration("failover.hold-down", "2000ms", "100ms", "10m")
           .help(

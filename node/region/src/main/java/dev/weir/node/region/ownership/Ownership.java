@@ -2,7 +2,8 @@ package dev.weir.node.region.ownership;
 
 import dev.weir.messages.Ticker;
 import dev.weir.node.database.driver.DatabaseIdentity;
-import dev.weir.node.foundation.eventloops.PeriodicTask;
+import dev.weir.node.foundation.eventloops.Activity;
+import dev.weir.node.foundation.eventloops.AdaptiveTimer;
 import dev.weir.topology.Member;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;
@@ -37,6 +38,7 @@ public final class Ownership implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(Ownership.class);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+  private static final Duration IDLE_POLL_INTERVAL = Duration.ofSeconds(1);
   private static final long CLOSE_SECONDS = 1;
 
   private final OwnershipMachine machine;
@@ -46,6 +48,7 @@ public final class Ownership implements AutoCloseable {
   private final Ticker ticker;
   private final InstantSource wall;
   private final ScheduledExecutorService thread;
+  private final AdaptiveTimer polls;
   private final ExecutorService tables;
   private final ExecutorService records;
   private final AtomicReference<Optional<RangeTable>> tableToPut =
@@ -66,6 +69,7 @@ public final class Ownership implements AutoCloseable {
   private volatile DatabaseIdentity database = DatabaseIdentity.UNKNOWN;
   private volatile Consumer<RangeTable> listener = adopted -> {};
   private volatile Runnable statusListener = () -> {};
+  private volatile Activity activity = new Activity();
 
   private Ownership(OwnershipMachine machine, int weight, Dependencies dependencies) {
     this.machine = machine;
@@ -76,6 +80,9 @@ public final class Ownership implements AutoCloseable {
     this.thread = dependencies.thread();
     this.tables = dependencies.tables();
     this.records = dependencies.records();
+    this.polls =
+        new AdaptiveTimer(
+            thread, this::pollMap, () -> activity.isIdle() ? IDLE_POLL_INTERVAL : POLL_INTERVAL);
     this.metrics = new OwnershipMetrics(machine.node(), dependencies.registry(), () -> status);
   }
 
@@ -112,9 +119,10 @@ public final class Ownership implements AutoCloseable {
 
   private void start() {
     if (map.isShared()) {
-      PeriodicTask.schedule(thread, POLL_INTERVAL, POLL_INTERVAL, this::pollMap);
+      polls.wake();
+    } else {
+      thread.execute(this::pollMap);
     }
-    thread.execute(this::pollMap);
     map.onView(view -> {
       metrics.viewChanged();
       log.info(
@@ -249,6 +257,14 @@ public final class Ownership implements AutoCloseable {
     statusListener = changed;
   }
 
+  /** Polls the map only once a second while the node is idle. A new view is read at once. */
+  public void follow(Activity ofNode) {
+    if (map.isShared()) {
+      activity = ofNode;
+      ofNode.onWake(polls::wake);
+    }
+  }
+
   /** Leaves the region. */
   @Override
   public void close() {
@@ -364,7 +380,7 @@ public final class Ownership implements AutoCloseable {
     Optional<T> value = latest.getAndSet(Optional.empty());
     try {
       value.ifPresent(put);
-      if (!map.isShared()) {
+      if (!map.isShared() || activity.isIdle()) {
         run(this::pollMap);
       }
     } catch (RuntimeException e) {

@@ -7,6 +7,7 @@ import dev.weir.messages.Call;
 import dev.weir.messages.Request;
 import dev.weir.messages.Served;
 import dev.weir.node.database.driver.DatabaseIdentity;
+import dev.weir.node.foundation.eventloops.Activity;
 import dev.weir.node.region.ownership.MemberPhase;
 import dev.weir.node.region.ownership.Ownership;
 import dev.weir.node.region.ownership.OwnershipStatus;
@@ -211,6 +212,11 @@ public final class Membership implements AutoCloseable {
   /** Sets the listener for changes of the {@link #status}. It must not block. */
   public void onChange(Runnable listener) {
     ownership.onChange(listener);
+  }
+
+  /** Lets the node look for its peers' changes less often while it is idle. */
+  public void follow(Activity activity) {
+    ownership.follow(activity);
   }
 
   /** Whether this node is draining or drained. */

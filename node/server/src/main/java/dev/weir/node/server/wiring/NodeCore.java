@@ -119,6 +119,7 @@ public final class NodeCore implements AutoCloseable {
       observers.add(requestMetrics);
       observers.add(_ -> activity().used());
       membership.onChange(this::onMembersChanged);
+      membership.follow(activity());
       this.certificates = new OwnCertificates(config);
       this.serverSecurity = serverSecurity();
       this.workerNumbers = platform.chat().map(chat -> started.add(newWorkerNumbers(chat)));
@@ -224,6 +225,10 @@ public final class NodeCore implements AutoCloseable {
             stages.failover(), membership, config.failover().slowCall(), platform.ticker());
     List<Runnable> ticks = new ArrayList<>(List.of(isolation::tick));
     pipeline.ifPresent(own -> ticks.addAll(own.ticks()));
+    if (decision.isPresent()) {
+      // An idle node would renew its lease late, and its peers would wait for it in a failover.
+      ticks.add(activity()::used);
+    }
     stages.start(
         platform.thread("weir-flights"),
         ticks,

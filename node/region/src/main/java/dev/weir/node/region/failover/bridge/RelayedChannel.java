@@ -131,9 +131,14 @@ final class RelayedChannel implements AutoCloseable {
     channel.send(message(bytes));
   }
 
-  /** Sent out of band: order is irrelevant, because only the latest message counts. */
+  /**
+   * Bypasses ordering, repetition and flow control, because only the latest message counts. JGroups
+   * would follow each reliable broadcast with another one, which repeats its sequence number.
+   */
   private static Message message(byte[] bytes) {
-    return new BytesMessage(null, bytes).setFlag(Message.Flag.OOB);
+    return new BytesMessage(null, bytes)
+        .setFlag(Message.Flag.OOB, Message.Flag.NO_RELIABILITY, Message.Flag.NO_FC)
+        .setFlag(Message.TransientFlag.DONT_BLOCK);
   }
 
   @Override
