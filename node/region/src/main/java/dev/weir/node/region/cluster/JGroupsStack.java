@@ -41,7 +41,9 @@ public final class JGroupsStack {
   /** A suspect may need a new connection to answer, so this exceeds {@link #CONNECT_MILLIS}. */
   private static final int VERIFY_MILLIS = 700;
 
-  private static final int RESEND_MILLIS = 200;
+  /** Each stack has two timers at this pace. TCP loses a message only with its connection. */
+  private static final int RESEND_MILLIS = 500;
+
   private static final int STABLE_MILLIS = 5_000;
   private static final int STABLE_BYTES = 1_000_000;
   private static final int JOIN_MILLIS = 2_000;
