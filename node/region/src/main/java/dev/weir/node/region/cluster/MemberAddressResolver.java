@@ -83,6 +83,9 @@ final class MemberAddressResolver {
     private final NodeAddress member;
     private volatile List<PhysicalAddress> known = List.of();
 
+    /** Whether the host is an IP address. A tier's nodes would look each one up every 2 s. */
+    private volatile boolean isLiteral;
+
     /** Whether a warning about this name was logged. Accessed by one lookup at a time. */
     private boolean isMissing;
 
@@ -93,10 +96,10 @@ final class MemberAddressResolver {
       this.member = member;
     }
 
-    /** Starts a lookup, unless one is running. */
+    /** Starts a lookup, unless one is running or its result cannot change. */
     synchronized CompletableFuture<Void> startLookup() {
       CompletableFuture<Void> running = lookup;
-      if (running == null || running.isDone()) {
+      if (running == null || (running.isDone() && !isLiteral)) {
         running = CompletableFuture.runAsync(this::resolve, threads);
         lookup = running;
       }
@@ -108,6 +111,7 @@ final class MemberAddressResolver {
         List<PhysicalAddress> found = new ArrayList<>();
         for (InetAddress address : resolver.resolve(member.host())) {
           found.add(new IpAddress(address, member.port()));
+          isLiteral = address.getHostAddress().equals(member.host());
         }
         known = found;
         if (isMissing) {
