@@ -31,12 +31,6 @@ import java.util.Optional;
 final class ProxyTier {
   static final String REGION = "eu";
 
-  /**
-   * Whether the proxies have TLS between them, and the default failure timeout of 3 s. With eight
-   * proxies on each processor, a healthy one can then starve for longer than that.
-   */
-  private static final boolean STRICT = System.getProperty("weir.tier.strict") != null;
-
   private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(30);
   private static final Path KEPT_LOGS =
       Path.of(System.getProperty("weir.home"), "chaos-tests/target/chaos/tier");
@@ -52,18 +46,14 @@ final class ProxyTier {
     hosts = started.add(RegionHosts.create(List.of(REGION), size, 0, System::nanoTime));
     RegionPlan bare = hosts.plans().getFirst().withEndpoints();
     Map<String, String> settings = settings(bare);
-    ClientConfig.Security security = ClientConfig.Security.NONE;
-    if (STRICT) {
-      Path secret = directory.resolve("weir.secret");
-      var _ = SecretFile.create(secret);
-      settings.putAll(
-          Map.of("insecure", "false", "secret-file", secret.toString(), "cql.plaintext", "true"));
-      Tls tls = Tls.ofSecret(secret);
-      tls.refresh();
-      security = new ClientConfig.Security(Optional.of(tls), security.credentials());
-    } else {
-      settings.put("cluster.failure-timeout", "10s");
-    }
+    Path secret = directory.resolve("weir.secret");
+    var _ = SecretFile.create(secret);
+    settings.putAll(
+        Map.of("insecure", "false", "secret-file", secret.toString(), "cql.plaintext", "true"));
+    Tls tls = Tls.ofSecret(secret);
+    tls.refresh();
+    var security =
+        new ClientConfig.Security(Optional.of(tls), ClientConfig.Security.NONE.credentials());
     plan = bare.with(settings);
     cluster = LocalCluster.startDatabases(List.of(plan), ClusterTuning.SMALL, directory, _ -> {});
     started.add(cluster);

@@ -16,6 +16,9 @@ final class FingerprintParser {
   private static final Set<String> BEFORE_TABLE = Set.of("from", "into", "update");
   private static final Set<String> CONSTANTS = Set.of("true", "false", "null", "nan", "infinity");
 
+  private static final Set<String> BEFORE_VALUE =
+      Set.of("=", "<", ">", "like", "contains", "between", "values");
+
   private static final Set<String> AFTER_STRING =
       Statement.words("as from and group order per limit allow bypass using");
 
@@ -93,8 +96,15 @@ final class FingerprintParser {
         complete && !parts.isEmpty());
   }
 
-  /** Returns the position of the first stray word after a string, or else the number of tokens. */
+  /**
+   * Returns the position of the first word that may belong to a value with wrong or missing quotes,
+   * or else the number of tokens.
+   */
   static int firstMisquoted(List<String> tokens) {
+    return Math.min(firstAfterString(tokens), new FingerprintParser(tokens, "").firstBareValue());
+  }
+
+  private static int firstAfterString(List<String> tokens) {
     for (int i = 1; i < tokens.size(); i++) {
       String token = tokens.get(i);
       if (tokens.get(i - 1).startsWith("'")
@@ -104,6 +114,37 @@ final class FingerprintParser {
       }
     }
     return tokens.size();
+  }
+
+  /** Finds a name where only a value can stand, as in {@code WHERE email = "ann@example.org"}. */
+  private int firstBareValue() {
+    boolean expected = false;
+    int depth = 0;
+    while (position < tokens.size()) {
+      String token = peek(0);
+      if (skipValue()) {
+        expected = false;
+        continue;
+      }
+      boolean inValue = expected || depth > 0;
+      if (inValue && CqlTokenizer.isName(token) && !mayPrecedeValue(token)) {
+        return position;
+      }
+      depth += inValue && token.equals("(") ? 1 : depth > 0 && token.equals(")") ? -1 : 0;
+      expected =
+          BEFORE_VALUE.contains(token)
+              || (expected && !KEYWORDS.containsKey(token) && !"(){}[],".contains(token));
+      position++;
+    }
+    return tokens.size();
+  }
+
+  /** Whether a name is a keyword, a function, or the column in {@code n = n + 1}. */
+  private boolean mayPrecedeValue(String name) {
+    return KEYWORDS.containsKey(name)
+        || (name.equals("key") && peek(-1).equals("contains"))
+        || (peek(1).equals("(") && !name.startsWith("\""))
+        || (position > 1 && name.equals(peek(-2)));
   }
 
   private Fingerprint parse(boolean complete) {

@@ -357,7 +357,8 @@ public final class DatabaseCall extends DatabasePools.Running {
     int level = new RequestStatements(request.frame()).consistency();
     return level != ConsistencyLevel.ALL
         && level != ConsistencyLevel.EACH_QUORUM
-        && ErrorFrames.requiredReplicas(error) <= candidates.size()
+        && ErrorFrames.requiredReplicas(error)
+            <= (request.partition().isPresent() ? candidates.size() : 0)
         && (node.isEjected()
             || pools.coordinators().all().stream().allMatch(Coordinator::isHealthy));
   }

@@ -109,4 +109,24 @@ class FingerprintTest {
     assertThat(fingerprint("CREATE ROLE secret WITH PASSWORD = 'secret'"))
         .isEqualTo(Fingerprint.NONE);
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          SELECT v FROM t WHERE k = "ann@example.org" | SELECT v FROM ks.t WHERE k =…
+          SELECT v FROM t WHERE k >= hunter2 | SELECT v FROM ks.t WHERE k >=…
+          SELECT v FROM t WHERE m CONTAINS KEY hunter2 | SELECT v FROM ks.t WHERE m CONTAINS key…
+          SELECT v FROM t WHERE token(k) > token(hunter2) | SELECT v FROM ks.t WHERE token(k) > token(…
+          INSERT INTO t (k, v) VALUES (now(), "hunter2") | INSERT INTO ks.t (k, v) VALUES (now(),…
+          UPDATE t SET s = s + "hunter2" | UPDATE ks.t SET s = s +…
+          UPDATE t SET n = n + 1, b = true WHERE k = now() | UPDATE ks.t SET n = n + ?, b = ? WHERE k = now()
+          SELECT v FROM t WHERE (a, b) > (1, -2) AND c = :c | SELECT v FROM ks.t WHERE (a, b) > (?, ?) AND c = ?
+          SELECT v FROM t WHERE k = deadbeef-feed-4ace-babe-facadedecade | SELECT v FROM ks.t WHERE k = ?
+          """)
+  void excerpt_endsBeforeANameWhereAValueBelongs(String text, String shown) {
+    assertThat(Fingerprint.excerpt(text, "ks", true)).isEqualTo(shown);
+  }
 }

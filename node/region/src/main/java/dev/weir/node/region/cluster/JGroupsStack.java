@@ -51,7 +51,9 @@ public final class JGroupsStack {
   private static final int MERGE_LIMIT_MILLIS = 5_000;
   private static final int CREDITS = 4_000_000;
   private static final double CREDIT_THRESHOLD = 0.4;
-  private static final int FRAGMENT_BYTES = 60_000;
+
+  /** A longer message travels in several parts. */
+  public static final int FRAGMENT_BYTES = 60_000;
 
   private final ClusterConfig config;
   private final MemberAddressResolver members;

@@ -134,11 +134,15 @@ final class RelayedChannel implements AutoCloseable {
   /**
    * Bypasses ordering, repetition and flow control, because only the latest message counts. JGroups
    * would follow each reliable broadcast with another one, which repeats its sequence number.
+   * Fragments stay reliable, because the receiver would keep those of an incomplete message.
    */
   private static Message message(byte[] bytes) {
-    return new BytesMessage(null, bytes)
-        .setFlag(Message.Flag.OOB, Message.Flag.NO_RELIABILITY, Message.Flag.NO_FC)
-        .setFlag(Message.TransientFlag.DONT_BLOCK);
+    Message message = new BytesMessage(null, bytes).setFlag(Message.Flag.OOB);
+    return bytes.length > JGroupsStack.FRAGMENT_BYTES
+        ? message
+        : message
+            .setFlag(Message.Flag.NO_RELIABILITY, Message.Flag.NO_FC)
+            .setFlag(Message.TransientFlag.DONT_BLOCK);
   }
 
   @Override

@@ -25,7 +25,7 @@ export function state(region) {
   if (region.database.condition === 'DOWN') return ['bad', 'database down'];
   if (region.split) return ['bad', 'split'];
   if (region.ready_nodes === 0) return ['bad', 'no node ready'];
-  const errors = region.rates.failed + region.rates.refused;
+  const errors = region.rates.failed - (region.rates.rejected ?? 0) + region.rates.refused;
   if (errors > 0 && errors >= FAILING * region.rates.requests) return ['bad', 'requests fail'];
   if (region.override) return ['warning', 'evacuated'];
   if (region.database.condition === 'RECOVERING') return ['warning', 'recovering'];

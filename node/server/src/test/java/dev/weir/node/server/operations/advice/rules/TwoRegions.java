@@ -43,6 +43,7 @@ final class TwoRegions {
   List<HotKey> hot = List.of();
   List<ThrottledView> held = List.of();
   List<Advice> findings = List.of();
+  List<DeploymentSnapshot.Slow> slow = List.of();
 
   static HotKey hot(HotKey.Kind kind, long reads, long queries) {
     var callers = List.of(new HotKey.CallerRate("%s bot", 900));
@@ -60,7 +61,7 @@ final class TwoRegions {
         List.of(eu.node("eu", 1), node("us", 1), node("us", 2)).subList(0, hasSecondNode ? 3 : 2),
         Collections.nCopies(60, new HistoryPoint(0, total, 0, 0)),
         hot,
-        List.of(),
+        slow,
         List.of(),
         findings,
         held,
