@@ -84,6 +84,10 @@ final class Ledger {
 
   void end(Request request, Outcome outcome) {
     request.outcome = outcome;
+    request.closedInOutage =
+        outcome == Outcome.CLOSED
+            && database.nodes(request.driver.endpoint.node.region()).stream()
+                .noneMatch(node -> node.describe().up());
     request.latency = Duration.ofNanos(events.nanos() - request.sentNanos);
   }
 
@@ -97,11 +101,11 @@ final class Ledger {
   }
 
   private void check(Request request) {
-
+    // A coalesced query can find no database node after its driver's own read has had an answer.
     require(
         Check.ONE_ANSWER,
         request,
-        request.outcome != Outcome.CLOSED || mayBeClosed(request.driver));
+        request.outcome != Outcome.CLOSED || request.closedInOutage || mayBeClosed(request.driver));
     List<Execution> runs = database.executionsOf(request);
     for (Execution run : runs) {
       require(

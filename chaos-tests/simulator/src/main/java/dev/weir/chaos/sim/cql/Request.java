@@ -35,6 +35,9 @@ final class Request {
   Optional<Frame> answer = Optional.empty();
   Duration latency = Duration.ZERO;
 
+  /** Whether all database nodes of its endpoint's region were down when the connection closed. */
+  boolean closedInOutage;
+
   Request(
       long number,
       ScriptedDriver driver,
