@@ -93,6 +93,23 @@ class CatchUpTest extends VirtualRegion {
     assertThat(repairedTokens()).containsOnlyOnce(last.token());
   }
 
+  /** A counter's read waits for all this, and a Java driver leaves it 20 round trips. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3, 4, 5})
+  void firstRepairAfterTheReturn_waitsForNoTick(int phase) {
+    JournalEntry last = orders(MANY).getLast();
+    begin(this, 2, orders(MANY));
+    IntStream.range(0, phase).forEach(_ -> step(_ -> true));
+    step("eu-1"::equals);
+    int roundTrips = 0;
+    for (; stale().overlaps(last); roundTrips++) {
+      var _ = stale().repair(last);
+      step(_ -> false);
+    }
+
+    assertThat(roundTrips).isLessThanOrEqualTo(8);
+  }
+
   @Test
   void relapse_makesARepairedPartitionStaleAgain() {
     JournalEntry last = orders(MANY).getLast();

@@ -33,6 +33,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -167,16 +168,21 @@ class VirtualRegion {
     }
   }
 
+  /** Lets one round trip pass. */
+  void step(Predicate<String> lacksDatabase) {
+    nanos += STEP.toNanos();
+    answer();
+    running.forEach((name, node) -> {
+      node.lock().tick(lacksDatabase.test(name), !lacksDatabase.test(name), true);
+      if (nanos / STEP.toNanos() % STEPS_PER_TICK == 0) {
+        node.catchUp().tick(dependencies.get(name));
+      }
+    });
+  }
+
   List<RoutingMode> stancesAfter(int seconds) {
     for (long end = nanos + Duration.ofSeconds(seconds).toNanos(); nanos < end; ) {
-      nanos += STEP.toNanos();
-      answer();
-      running.forEach((name, node) -> {
-        node.lock().tick(down, !down, true);
-        if (nanos / STEP.toNanos() % STEPS_PER_TICK == 0) {
-          node.catchUp().tick(dependencies.get(name));
-        }
-      });
+      step(_ -> down);
     }
     return running.values().stream().map(node -> node.lock().current().routingMode()).toList();
   }

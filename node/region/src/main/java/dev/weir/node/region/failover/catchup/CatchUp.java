@@ -4,6 +4,7 @@ import dev.weir.node.region.failover.Clocks;
 import dev.weir.node.region.failover.decision.Claims;
 import dev.weir.node.region.failover.decision.JournalTable;
 import dev.weir.node.region.failover.decision.KnownStaleRows;
+import dev.weir.node.region.failover.decision.ModeLease;
 import dev.weir.node.region.failover.decision.RegionLock;
 import dev.weir.node.region.failover.decision.StaleRows;
 import java.time.Duration;
@@ -53,6 +54,9 @@ public final class CatchUp {
   /** Null unless this node takes part in a catch-up. */
   private @Nullable JournalScan scan;
 
+  /** The latest mode lease whose end may start a catch-up. */
+  private @Nullable ModeLease watched;
+
   private volatile Optional<CatchUpProgress> progress = Optional.empty();
 
   public CatchUp(String node, RegionLock lock, Predicate<String> isPresent) {
@@ -100,6 +104,7 @@ public final class CatchUp {
               .map(reason -> StaleRows.all("the region needs a full repair, because " + reason))
               .map(rows -> new KnownStaleRows(claims.outage(), rows))
               .orElse(KnownStaleRows.NONE));
+      watch(status.modeLease(), dependencies);
       return;
     }
     if (scan == null) {
@@ -116,6 +121,21 @@ public final class CatchUp {
     progress = Optional.of(now);
     if (scan.isFinished()) {
       var _ = lock.markRepaired(scan.outage());
+    }
+  }
+
+  /** Some statements wait for the catch-up's start, so that must not wait for the next tick. */
+  private void watch(ModeLease modeLease, Dependencies dependencies) {
+    if (!modeLease.equals(watched)) {
+      watched = modeLease;
+      var _ =
+          modeLease.replaced().thenRunAsync(() -> startIfDue(dependencies), dependencies.thread());
+    }
+  }
+
+  private void startIfDue(Dependencies dependencies) {
+    if (scan == null) {
+      tick(dependencies);
     }
   }
 }

@@ -129,6 +129,7 @@ final class JournalScan {
           description -> {
             describedNanos.put(table, nanos());
             table.onDescribed(description);
+            stale.ifPresent(StalePartitions::refresh);
             plan();
           });
     }

@@ -39,7 +39,7 @@ final class StalePartitions implements StaleRows {
   /** The running repairs, and those on their way to the catch-up's thread. */
   private final Set<JournalEntry> wanted = ConcurrentHashMap.newKeySet();
 
-  /** Why repairs have failed since the latest tick. */
+  /** Why repairs have failed since the latest {@link #refresh}. */
   private final Map<JournalEntry, String> failures = new ConcurrentHashMap<>();
 
   private final Cache<JournalEntry, Boolean> repaired =
@@ -102,10 +102,14 @@ final class StalePartitions implements StaleRows {
     advance.run();
   }
 
-  /** Lets failed repairs run again. */
   void tick() {
-    failures.clear();
     queue.tick(/* delayed= */ false);
+    refresh();
+  }
+
+  /** Lets failed repairs run again, and takes the grace periods from the tables' descriptions. */
+  void refresh() {
+    failures.clear();
     deadlines =
         tables.values().stream()
             .flatMap(table ->

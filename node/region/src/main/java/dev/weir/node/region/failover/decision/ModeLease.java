@@ -51,6 +51,7 @@ public final class ModeLease {
   private final BooleanSupplier lease;
   private final Journal journal;
   private final AtomicInteger statements = new AtomicInteger();
+  private final CompletableFuture<Boolean> replaced = new CompletableFuture<>();
   private volatile boolean written;
   private volatile boolean revoked;
 
@@ -75,6 +76,15 @@ public final class ModeLease {
 
   Terms terms() {
     return terms;
+  }
+
+  /** Completes once another mode lease is current, under the monitor of {@link RegionLock}. */
+  public CompletionStage<?> replaced() {
+    return replaced;
+  }
+
+  void onReplaced() {
+    replaced.complete(true);
   }
 
   /** Whether no node of the region can write in the failover region alone. */

@@ -43,8 +43,10 @@ final class ModeLeases {
 
   void begin(ModeLease next, long nowNanos) {
     ended.removeIf(each -> each.modeLease().isEmpty());
-    ended.add(new Ended(current, nowNanos));
+    ModeLease old = current;
+    ended.add(new Ended(old, nowNanos));
     current = next;
+    old.onReplaced();
   }
 
   /**

@@ -384,7 +384,8 @@ public final class RegionLock implements RegionDecision {
 
   private boolean isBlocked() {
     return held.lwtRegion() == LwtRegion.NOWHERE
-        || (leaving && held.routingMode() != RoutingMode.AWAY);
+        || (leaving && held.routingMode() != RoutingMode.AWAY)
+        || (held.routingMode() == RoutingMode.BOTH && claims.has(RoutingMode.AWAY));
   }
 
   private Duration pollInterval() {
