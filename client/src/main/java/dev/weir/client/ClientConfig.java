@@ -2,6 +2,10 @@ package dev.weir.client;
 
 import dev.weir.client.protocol.Query;
 import dev.weir.client.tls.Tls;
+import dev.weir.client.transport.RegionSettings;
+import dev.weir.client.transport.RequestLimits;
+import dev.weir.client.transport.SystemPlatform;
+import dev.weir.client.transport.Timing;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Payload;
@@ -95,11 +99,11 @@ public record ClientConfig(
     public static final Connecting DEFAULT =
         new Connecting(
             Duration.ofSeconds(5),
-            Duration.ofSeconds(2),
-            Duration.ofMillis(100),
-            Duration.ofSeconds(3),
-            Duration.ofSeconds(10),
-            Duration.ofMillis(200));
+            Timing.DEFAULT.attemptTimeout(),
+            Timing.DEFAULT.minBackoff(),
+            Timing.DEFAULT.maxBackoff(),
+            Timing.DEFAULT.pingInterval(),
+            Timing.DEFAULT.suspectAfter());
 
     public Connecting {
       List<String> problems = new ArrayList<>();
@@ -117,9 +121,8 @@ public record ClientConfig(
       throwIfAny(problems);
     }
 
-    Connecting withDetection(Duration pingInterval, Duration suspectAfter) {
-      return new Connecting(
-          timeout, attemptTimeout, minBackoff, maxBackoff, pingInterval, suspectAfter);
+    Timing timing() {
+      return new Timing(attemptTimeout, minBackoff, maxBackoff, pingInterval, suspectAfter);
     }
   }
 
@@ -132,17 +135,25 @@ public record ClientConfig(
    */
   public record Security(Optional<Tls> tls, Supplier<Payload> credentials) {
 
-    static final Supplier<Payload> NO_CREDENTIALS = () -> Payload.EMPTY;
+    private static final Supplier<Payload> NO_CREDENTIALS = () -> Payload.EMPTY;
 
     /** No TLS and no credentials, for loopback or closed test networks. */
     public static final Security NONE = new Security(Optional.empty(), NO_CREDENTIALS);
 
     private static final int MAX_CREDENTIALS = 3 << 10;
 
-    static void requireBounds(Payload credentials) {
+    /** Empty if the client has none. */
+    private Optional<Supplier<Payload>> checkedCredentials() {
+      return credentials.equals(NO_CREDENTIALS)
+          ? Optional.empty()
+          : Optional.of(() -> requireBounds(credentials.get()));
+    }
+
+    private static Payload requireBounds(Payload credentials) {
       List<String> problems = new ArrayList<>();
       checkWithin("credentials' size", credentials.size(), 0, MAX_CREDENTIALS, problems);
       throwIfAny(problems);
+      return credentials;
     }
   }
 
@@ -157,7 +168,11 @@ public record ClientConfig(
   public record Limits(int inFlight, int bytesInFlight, int tries) {
 
     /** Defaults for one process of a service. */
-    public static final Limits DEFAULT = new Limits(4_096, 64 << 20, 3);
+    public static final Limits DEFAULT =
+        new Limits(
+            RequestLimits.DEFAULT.inFlight(),
+            RequestLimits.DEFAULT.bytesInFlight(),
+            RequestLimits.DEFAULT.tries());
 
     public Limits {
       List<String> problems = new ArrayList<>();
@@ -264,8 +279,8 @@ public record ClientConfig(
    *     {@link #withTls}
    */
   public ClientConfig withCredentials(Payload credentials) {
-    Security.requireBounds(credentials);
-    return withCredentials(() -> credentials);
+    Payload checked = Security.requireBounds(credentials);
+    return withCredentials(() -> checked);
   }
 
   /**
@@ -323,6 +338,27 @@ public record ClientConfig(
   private ClientConfig withExecutor(Executor executor) {
     return new ClientConfig(
         contacts, elsewhere, name, security, timeout, connecting, limits, executor);
+  }
+
+  /** The local region, then the remote regions in failover order. */
+  List<RegionSettings> regions() {
+    var local =
+        new RegionSettings(
+            Optional.empty(),
+            contacts,
+            name,
+            security.checkedCredentials(),
+            security.tls().isEmpty(),
+            connecting.timing(),
+            Optional.empty());
+    return Stream.concat(
+            Stream.of(local),
+            elsewhere.stream().map(each -> local.forRemote(each.region(), each.contacts())))
+        .toList();
+  }
+
+  RequestLimits requestLimits() {
+    return new RequestLimits(limits.inFlight(), limits.bytesInFlight(), limits.tries());
   }
 
   /** Omits the credentials, so the result is safe to log. */

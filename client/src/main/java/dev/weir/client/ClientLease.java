@@ -1,13 +1,16 @@
 package dev.weir.client;
 
+import dev.weir.client.ids.Grant;
+import dev.weir.client.ids.LeaseKeeper;
+import dev.weir.client.ids.MessageNamer;
+import dev.weir.client.ids.WorkerLease;
 import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.Reply;
+import dev.weir.client.transport.RegionLink;
+import dev.weir.client.transport.RequestDispatcher;
+import dev.weir.client.transport.Timers;
 import dev.weir.messages.Deadline;
-import dev.weir.messages.Grant;
-import dev.weir.messages.LeaseKeeper;
-import dev.weir.messages.MessageNamer;
 import dev.weir.messages.Ticker;
-import dev.weir.messages.WorkerLease;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.UUID;
@@ -76,7 +79,7 @@ final class ClientLease {
    */
   private CompletionStage<Grant> request(OptionalInt kept) {
     OptionalInt eighth = kept.isPresent() ? generator.eighth() : OptionalInt.empty();
-    return WeirClient.mapped(
+    return RequestDispatcher.mapped(
             send(new Query.LeaseEighth(holder, kept, eighth)), ClientLease::grantOf)
         .thenApply(seen::requireNotFarAhead);
   }

@@ -4,9 +4,10 @@ import dev.weir.client.CursorState.NextPage;
 import dev.weir.client.CursorState.Rescan;
 import dev.weir.client.CursorState.RescanResult;
 import dev.weir.client.CursorState.SendTime;
-import dev.weir.client.RequestDispatcher.Sender;
 import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.Reply;
+import dev.weir.client.transport.RequestDispatcher;
+import dev.weir.client.transport.RequestDispatcher.Sender;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.History;
@@ -87,7 +88,7 @@ final class CursorReader {
         pages.submit(Query.of(request, call), call.deadline(), callbacks);
     List<Rescan> due = known.map(state -> state.due(now)).orElse(List.of());
     if (due.isEmpty()) {
-      return WeirClient.mapped(page, reply -> trackCursorOnce(request, reply, known, now));
+      return RequestDispatcher.mapped(page, reply -> trackCursorOnce(request, reply, known, now));
     }
     CompletableFuture<Reply> outcome = new CompletableFuture<>();
     CompletableFuture<Reply> unused =

@@ -1,5 +1,6 @@
 package dev.weir.client;
 
+import dev.weir.client.transport.SystemPlatform;
 import dev.weir.messages.Slice;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;

@@ -1,11 +1,12 @@
 package dev.weir.client;
 
+import dev.weir.client.ids.EighthGrant;
+import dev.weir.client.ids.HybridClock;
+import dev.weir.client.ids.MessageNamer;
+import dev.weir.client.transport.EventLoop;
 import dev.weir.messages.Deadline;
-import dev.weir.messages.EighthGrant;
 import dev.weir.messages.ErrorCode;
-import dev.weir.messages.HybridClock;
 import dev.weir.messages.MessageId;
-import dev.weir.messages.MessageNamer;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import java.time.Duration;

@@ -1,12 +1,12 @@
 package dev.weir.client;
 
-import dev.weir.client.RequestDispatcher.Sender;
+import dev.weir.client.ids.MessageNamer;
 import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.Reply;
+import dev.weir.client.transport.RequestDispatcher.Sender;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.MessageId;
-import dev.weir.messages.MessageNamer;
 import dev.weir.messages.WeirException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

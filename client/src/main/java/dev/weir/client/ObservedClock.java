@@ -1,11 +1,11 @@
 package dev.weir.client;
 
+import dev.weir.client.ids.Grant;
+import dev.weir.client.ids.HybridClock;
 import dev.weir.client.protocol.Reply;
 import dev.weir.client.protocol.ResponseFrame;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Found;
-import dev.weir.messages.Grant;
-import dev.weir.messages.HybridClock;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;

@@ -1,7 +1,7 @@
 package dev.weir.client;
 
+import dev.weir.client.ids.HybridClock;
 import dev.weir.messages.Degraded;
-import dev.weir.messages.HybridClock;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.Token;
 import dev.weir.messages.Tokens;

@@ -1,22 +1,25 @@
 package dev.weir.client;
 
+import dev.weir.client.ids.HybridClock;
+import dev.weir.client.ids.MessageNamer;
+import dev.weir.client.ids.WorkerLease;
 import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.Reply;
+import dev.weir.client.transport.Ground;
+import dev.weir.client.transport.RequestDispatcher;
+import dev.weir.client.transport.SystemPlatform;
 import dev.weir.messages.Answer;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.History;
-import dev.weir.messages.HybridClock;
 import dev.weir.messages.MessageId;
-import dev.weir.messages.MessageNamer;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
-import dev.weir.messages.WorkerLease;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +32,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
@@ -93,8 +95,8 @@ public final class WeirClient implements RequestHandler, AutoCloseable {
     Ground secured = config.security().tls().map(platform::withTls).orElse(platform);
     this.dispatcher =
         new RequestDispatcher(
-            RegionSettings.of(config),
-            config.limits(),
+            config.regions(),
+            config.requestLimits(),
             /* failFast= */ false,
             secured,
             (node, frame) -> seen.observe(frame));
@@ -124,12 +126,13 @@ public final class WeirClient implements RequestHandler, AutoCloseable {
   }
 
   /**
-   * Starts a client on the given platform. Does not block: requests wait for a connection until
-   * their deadline.
+   * Starts a client on the given platform, for Weir's own tools: the module does not export that
+   * type. Does not block: requests wait for a connection until their deadline.
    *
    * <p>On a single-threaded platform, use only the asynchronous methods. Set {@link
    * ClientConfig#callbacks} to {@code Runnable::run} or to an executor of that platform.
    */
+  @SuppressWarnings("exports")
   public static WeirClient on(ClientConfig config, Ground platform) {
     return new WeirClient(config, platform);
   }
@@ -179,10 +182,9 @@ public final class WeirClient implements RequestHandler, AutoCloseable {
 
   /**
    * Generates a message id that sorts after everything the client has read. An append with this id
-   * can be retried after any failure. After a few messages the client leases {@linkplain
-   * dev.weir.messages.EighthGrant a part of the id space} and generates ids locally, 128,000 a
-   * second. Faster requests wait their turn. Without a lease, a node generates the id within the
-   * configured timeout, and this call blocks.
+   * can be retried after any failure. After a few messages the client leases a part of the id space
+   * and generates ids locally, 128,000 a second. Faster requests wait their turn. Without a lease,
+   * a node generates the id within the configured timeout, and this call blocks.
    */
   public MessageId newMessageId() {
     return generateId(call());
@@ -210,12 +212,15 @@ public final class WeirClient implements RequestHandler, AutoCloseable {
    * second old. Does not block.
    */
   public List<RegionState> regions() {
-    return dispatcher.router().states();
+    return dispatcher.regions().stream()
+        .map(each ->
+            new RegionState(each.region(), each.isLocal(), each.reachable(), each.percent()))
+        .toList();
   }
 
   /** Returns the number of requests that count against {@link ClientConfig.Limits#inFlight}. */
   public int inFlight() {
-    return dispatcher.limit().requests();
+    return dispatcher.inFlight();
   }
 
   /**
@@ -254,7 +259,7 @@ public final class WeirClient implements RequestHandler, AutoCloseable {
    */
   <A extends Answer> CompletionStage<Served<A>> send(
       Request<A> request, Call call, UnaryOperator<Receipt> receipts) {
-    return mapped(
+    return RequestDispatcher.mapped(
         submit(
             request,
             call,
@@ -263,7 +268,7 @@ public final class WeirClient implements RequestHandler, AutoCloseable {
               Receipt unused = receipts.apply(receipt);
             }),
         reply -> {
-          Served<A> served = servedOf(request, reply);
+          Served<A> served = RequestDispatcher.servedOf(request, reply);
           Receipt receipt = receipts.apply(served.receipt());
           return receipt.degraded().isEmpty() ? served : Served.of(served.answer(), receipt);
         });
@@ -272,7 +277,8 @@ public final class WeirClient implements RequestHandler, AutoCloseable {
   /** Blocks for the answer. Its receipt is the last one passed to {@code receipts}. */
   <A extends Answer> Served<A> submitAndWait(
       Request<A> request, Call call, Consumer<Receipt> receipts) {
-    Served<A> served = servedOf(request, await(submit(request, call, Runnable::run, receipts)));
+    Served<A> served =
+        RequestDispatcher.servedOf(request, await(submit(request, call, Runnable::run, receipts)));
     receipts.accept(served.receipt());
     return served;
   }
@@ -298,7 +304,7 @@ public final class WeirClient implements RequestHandler, AutoCloseable {
       dispatcher.connected().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
       close();
-      throw dispatcher.router().notConnected();
+      throw dispatcher.notConnected();
     } catch (ExecutionException e) {
       close();
       throw failureOf(e);
@@ -348,29 +354,5 @@ public final class WeirClient implements RequestHandler, AutoCloseable {
     return e.getCause() instanceof WeirException failure
         ? failure
         : new WeirException(ErrorCode.INTERNAL, String.valueOf(e.getMessage()), e);
-  }
-
-  /** Like {@code thenApply}, but does not wrap failures. */
-  static <A> CompletableFuture<A> mapped(
-      CompletableFuture<Reply> outcome, Function<Reply, A> answerOf) {
-    CompletableFuture<A> answer = new CompletableFuture<>();
-    CompletableFuture<Reply> unused =
-        outcome.whenComplete((reply, failure) -> {
-          if (failure != null) {
-            answer.completeExceptionally(failure);
-            return;
-          }
-          try {
-            answer.complete(answerOf.apply(reply));
-          } catch (RuntimeException | Error e) {
-            answer.completeExceptionally(WeirException.of(e));
-          }
-        });
-    return answer;
-  }
-
-  static <A extends Answer> Served<A> servedOf(Request<A> request, Reply reply) {
-    Reply.Answered answered = (Reply.Answered) reply;
-    return Served.of(request.answerType().cast(answered.answer()), answered.receipt());
   }
 }

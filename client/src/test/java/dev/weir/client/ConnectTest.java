@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.weir.client.protocol.Reply;
+import dev.weir.client.transport.SystemPlatform;
 import dev.weir.messages.Acknowledged;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;

@@ -3,6 +3,8 @@ package dev.weir.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.weir.client.transport.Ground;
+import dev.weir.client.transport.SystemPlatform;
 import dev.weir.messages.Acknowledged;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Payload;

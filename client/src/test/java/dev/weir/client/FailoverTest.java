@@ -7,6 +7,7 @@ import dev.weir.client.protocol.Codec;
 import dev.weir.client.protocol.Reply;
 import dev.weir.client.protocol.RequestFrame;
 import dev.weir.client.protocol.ResponseFrame;
+import dev.weir.client.transport.SystemPlatform;
 import dev.weir.messages.Acknowledged;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Found;

@@ -2,6 +2,7 @@ package dev.weir.client;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.weir.client.ids.WorkerLease;
 import dev.weir.client.protocol.Codec;
 import dev.weir.client.protocol.Feature;
 import dev.weir.client.protocol.Handshake;
@@ -14,7 +15,6 @@ import dev.weir.messages.Acknowledged;
 import dev.weir.messages.Answer;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.MessageId;
-import dev.weir.messages.WorkerLease;
 import dev.weir.topology.Member;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;

@@ -1,5 +1,6 @@
 package dev.weir.client;
 
+import dev.weir.client.transport.Ground;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.ConnectException;

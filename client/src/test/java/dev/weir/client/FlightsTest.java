@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.weir.client.ScriptedNode.Health;
 import dev.weir.client.ScriptedNode.HeldRequest;
 import dev.weir.client.protocol.Reply;
+import dev.weir.client.transport.Flights;
 import dev.weir.messages.Body;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;

@@ -3,12 +3,12 @@ package dev.weir.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.weir.client.ids.HybridClock;
+import dev.weir.client.ids.WorkerGrant;
+import dev.weir.client.ids.WorkerLease;
 import dev.weir.client.protocol.Reply;
 import dev.weir.client.protocol.ResponseFrame;
-import dev.weir.messages.HybridClock;
 import dev.weir.messages.MessageId;
-import dev.weir.messages.WorkerGrant;
-import dev.weir.messages.WorkerLease;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

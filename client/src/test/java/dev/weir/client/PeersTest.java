@@ -3,6 +3,8 @@ package dev.weir.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.weir.client.transport.Peers;
+import dev.weir.client.transport.PeersConfig;
 import dev.weir.messages.Acknowledged;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
@@ -120,7 +122,7 @@ class PeersTest extends RegionFixture {
     return closing(
         Peers.start(
             PeersConfig.of(self.name())
-                .withConnecting(impatient(suspectAfter, config(second).connecting()))));
+                .withTiming(impatient(suspectAfter, config(second).connecting()).timing())));
   }
 
   private Peers connected(Duration suspectAfter) {

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.RequestFrame;
+import dev.weir.client.transport.RegionLink;
+import dev.weir.client.transport.SystemPlatform;
 import dev.weir.messages.Acknowledged;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
@@ -223,12 +225,12 @@ class RegionLinkTest extends RegionFixture {
   }
 
   private RegionLink link(String region, NodeAddress... contacts) {
-    Elsewhere elsewhere = new Elsewhere(new Region(region), List.of(contacts));
-
     return closing(
         new RegionLink(
-            elsewhere,
-            impatient(suspectAfter, connecting(Duration.ofSeconds(10), Duration.ofSeconds(10))),
+            new Region(region),
+            List.of(contacts),
+            impatient(suspectAfter, connecting(Duration.ofSeconds(10), Duration.ofSeconds(10)))
+                .timing(),
             Runnable::run,
             new SystemPlatform(System::nanoTime, InstantSource.system(), new SplittableRandom(1))));
   }

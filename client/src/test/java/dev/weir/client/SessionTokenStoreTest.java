@@ -2,7 +2,7 @@ package dev.weir.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.messages.HybridClock;
+import dev.weir.client.ids.HybridClock;
 import dev.weir.messages.Token;
 import dev.weir.messages.Tokens;
 import dev.weir.topology.ChannelId;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.RequestFrame;
 import dev.weir.client.protocol.Spread;
+import dev.weir.client.transport.SystemPlatform;
 import dev.weir.messages.Acknowledged;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.weir.client.ScriptedNode.Health;
+import dev.weir.client.transport.Peers;
+import dev.weir.client.transport.PeersConfig;
+import dev.weir.client.transport.RegionLink;
 import dev.weir.messages.Acknowledged;
 import dev.weir.messages.Append;
 import dev.weir.messages.Body;

@@ -3,11 +3,12 @@ package dev.weir.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.weir.client.ids.WorkerLease;
 import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.Reply;
+import dev.weir.client.transport.SystemPlatform;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.MessageId;
-import dev.weir.messages.WorkerLease;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.OptionalInt;

@@ -4,9 +4,9 @@ import static dev.weir.spring.StartupException.checking;
 
 import dev.weir.client.ClientConfig;
 import dev.weir.client.Elsewhere;
-import dev.weir.client.Ground;
 import dev.weir.client.WeirClient;
 import dev.weir.client.protocol.Query;
+import dev.weir.client.transport.Ground;
 import dev.weir.messages.WeirException;
 import dev.weir.topology.NodeAddress;
 import java.util.List;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.weir.client.ClientConfig;
-import dev.weir.client.Ground;
 import dev.weir.client.TokenFile;
 import dev.weir.client.WeirClient;
+import dev.weir.client.transport.Ground;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

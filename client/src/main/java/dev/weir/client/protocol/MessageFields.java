@@ -1,5 +1,6 @@
 package dev.weir.client.protocol;
 
+import dev.weir.client.ids.WorkerLease;
 import dev.weir.messages.Body;
 import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.ErrorCode;
@@ -7,7 +8,6 @@ import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Payload;
 import dev.weir.messages.WeirException;
-import dev.weir.messages.WorkerLease;
 import dev.weir.topology.ChannelId;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,15 +1,15 @@
 package dev.weir.client.protocol;
 
+import dev.weir.client.ids.EighthGrant;
+import dev.weir.client.ids.WorkerLease;
 import dev.weir.messages.Call;
 import dev.weir.messages.Durability;
-import dev.weir.messages.EighthGrant;
 import dev.weir.messages.Payload;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
 import dev.weir.messages.Tokens;
 import dev.weir.messages.TraceContext;
 import dev.weir.messages.WeirException;
-import dev.weir.messages.WorkerLease;
 import dev.weir.topology.Epoch;
 import java.util.Optional;
 import java.util.OptionalInt;

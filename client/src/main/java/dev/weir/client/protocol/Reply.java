@@ -1,12 +1,12 @@
 package dev.weir.client.protocol;
 
+import dev.weir.client.ids.EighthGrant;
+import dev.weir.client.ids.WorkerLease;
 import dev.weir.messages.Answer;
-import dev.weir.messages.EighthGrant;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.WeirException;
-import dev.weir.messages.WorkerLease;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.RangeTable;
 import dev.weir.topology.Region;

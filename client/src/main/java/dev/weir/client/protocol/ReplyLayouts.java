@@ -1,12 +1,12 @@
 package dev.weir.client.protocol;
 
+import dev.weir.client.ids.EighthGrant;
 import dev.weir.messages.Acknowledged;
 import dev.weir.messages.BulkProgress;
 import dev.weir.messages.ChannelNames;
 import dev.weir.messages.ChannelPage;
 import dev.weir.messages.Channels;
 import dev.weir.messages.DeleteBulk;
-import dev.weir.messages.EighthGrant;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Found;
 import dev.weir.messages.History;

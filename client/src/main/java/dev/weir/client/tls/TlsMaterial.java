@@ -1,5 +1,6 @@
 package dev.weir.client.tls;
 
+import dev.weir.client.pem.Pem;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import java.io.IOException;

@@ -1,5 +1,7 @@
 package dev.weir.client.protocol;
 
+import dev.weir.client.ids.EighthGrant;
+import dev.weir.client.ids.WorkerLease;
 import dev.weir.messages.Acknowledged;
 import dev.weir.messages.Answer;
 import dev.weir.messages.Append;
@@ -15,7 +17,6 @@ import dev.weir.messages.Delete;
 import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.Durability;
 import dev.weir.messages.Edit;
-import dev.weir.messages.EighthGrant;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Explanation;
 import dev.weir.messages.FindUsedChannels;
@@ -39,7 +40,6 @@ import dev.weir.messages.Slice;
 import dev.weir.messages.Token;
 import dev.weir.messages.Tokens;
 import dev.weir.messages.TraceContext;
-import dev.weir.messages.WorkerLease;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.Epoch;
 import dev.weir.topology.Member;

@@ -1,9 +1,9 @@
 package dev.weir.node.chat;
 
-import dev.weir.client.Ground;
+import dev.weir.client.ids.HybridClock;
+import dev.weir.client.transport.Ground;
 import dev.weir.messages.Answer;
 import dev.weir.messages.Call;
-import dev.weir.messages.HybridClock;
 import dev.weir.messages.Request;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;

@@ -1,10 +1,10 @@
 package dev.weir.node.chat;
 
+import dev.weir.client.ids.HybridClock;
 import dev.weir.messages.Answer;
 import dev.weir.messages.Body;
 import dev.weir.messages.Call;
 import dev.weir.messages.ErrorCode;
-import dev.weir.messages.HybridClock;
 import dev.weir.messages.Request;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;

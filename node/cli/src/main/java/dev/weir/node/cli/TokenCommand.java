@@ -1,6 +1,6 @@
 package dev.weir.node.cli;
 
-import dev.weir.client.tls.Pem;
+import dev.weir.client.pem.Pem;
 import dev.weir.messages.WeirException;
 import dev.weir.node.cli.command.CliCommand;
 import dev.weir.node.cli.command.CommandContext;

@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.partitioningBy;
 import static java.util.stream.Collectors.toSet;
 
-import dev.weir.client.Ground;
+import dev.weir.client.transport.Ground;
 import dev.weir.node.copy.rows.CopyClock;
 import dev.weir.node.region.failover.bridge.NodeReport;
 import dev.weir.node.region.failover.bridge.RegionBridge;

@@ -1,6 +1,6 @@
 package dev.weir.node.copy;
 
-import dev.weir.client.Ground;
+import dev.weir.client.transport.Ground;
 import dev.weir.messages.Answer;
 import dev.weir.messages.AppendAll;
 import dev.weir.messages.Call;

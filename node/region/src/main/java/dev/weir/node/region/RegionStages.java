@@ -1,6 +1,6 @@
 package dev.weir.node.region;
 
-import dev.weir.client.Ground;
+import dev.weir.client.transport.Ground;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Ticker;
 import dev.weir.node.database.LocalDatabase;

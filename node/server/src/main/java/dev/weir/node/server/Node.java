@@ -1,7 +1,7 @@
 package dev.weir.node.server;
 
-import dev.weir.client.Ground;
-import dev.weir.client.tls.Pem;
+import dev.weir.client.pem.Pem;
+import dev.weir.client.transport.Ground;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;

@@ -37,7 +37,7 @@ public final class ArchitectureRules {
   public static void checkTimeIsAnArgument(JavaClasses classes) {
     noClasses()
         .that()
-        .resideOutsideOfPackages("dev.weir.node.cli..", "dev.weir.client")
+        .resideOutsideOfPackages("dev.weir.node.cli..", "dev.weir.client.transport")
         .should()
         .callMethod(System.class, "nanoTime")
         .orShould()

@@ -2,15 +2,15 @@ package dev.weir.node.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.client.ids.HybridClock;
+import dev.weir.client.ids.MessageNamer;
+import dev.weir.client.ids.WorkerGrant;
+import dev.weir.client.ids.WorkerLease;
 import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.Reply;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
-import dev.weir.messages.HybridClock;
-import dev.weir.messages.MessageNamer;
 import dev.weir.messages.WeirException;
-import dev.weir.messages.WorkerGrant;
-import dev.weir.messages.WorkerLease;
 import dev.weir.node.VirtualTime;
 import dev.weir.node.chat.ids.OwnWorkerLease;
 import dev.weir.node.chat.ids.ServerSideMessageIds;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.weir.client.ClientConfig;
-import dev.weir.client.Ground;
 import dev.weir.client.WeirClient;
 import dev.weir.client.tls.Tls;
+import dev.weir.client.transport.Ground;
 import dev.weir.messages.Found;
 import dev.weir.messages.Get;
 import dev.weir.messages.MessageId;

@@ -1,6 +1,6 @@
 package dev.weir.node.server;
 
-import dev.weir.client.Ground;
+import dev.weir.client.transport.Ground;
 import dev.weir.messages.Ticker;
 import dev.weir.node.VirtualTime;
 import dev.weir.node.server.port.InMemoryConnection;

@@ -2,7 +2,7 @@ package dev.weir.chaos.bench.fanout;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.weir.client.Ground;
+import dev.weir.client.transport.Ground;
 import dev.weir.messages.AppendAll;
 import dev.weir.messages.Body;
 import dev.weir.messages.Call;

@@ -2,7 +2,7 @@ package dev.weir.chaos.sim.cluster;
 
 import dev.weir.chaos.sim.kernel.SimHost;
 import dev.weir.chaos.sim.kernel.SimNetwork;
-import dev.weir.client.Ground;
+import dev.weir.client.transport.Ground;
 import dev.weir.messages.Ticker;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -2,7 +2,7 @@ package dev.weir.chaos.sim.cluster;
 
 import dev.weir.chaos.sim.kernel.SimNetwork;
 import dev.weir.chaos.sim.kernel.SimTcpEndpoint;
-import dev.weir.client.Ground;
+import dev.weir.client.transport.Ground;
 import dev.weir.topology.NodeAddress;
 import java.io.IOException;
 import java.net.ConnectException;

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 final class ClientBugs {
 
   private static final String CLIENT = "dev.weir.client.";
-  private static final String MESSAGES = "dev.weir.messages.";
+  private static final String IDS = CLIENT + "ids.";
   private static final String NODE = "dev.weir.node.";
 
   private ClientBugs() {}
@@ -58,13 +58,16 @@ final class ClientBugs {
                 "I6",
                 "I7")
             .in(
-                CLIENT + "NodeConnection",
+                CLIENT + "transport.NodeConnection",
                 "handleResponse",
                 callGoesTo("RequestWindow.sent", BuggyMethods.class, "oldest")),
         PlantedBug.of("deadline-ignored", "A client goes on waiting after the deadline.", "I13")
-            .in(CLIENT + "RequestDispatcher", "onDeadline", returns(ReplacementValue.none())),
+            .in(
+                CLIENT + "transport.RequestDispatcher",
+                "onDeadline",
+                returns(ReplacementValue.none())),
         PlantedBug.of("failure-never-told", "A failed request is never completed.", "I13")
-            .in(CLIENT + "PendingRequest", "fail", returns(ReplacementValue.none())),
+            .in(CLIENT + "transport.PendingRequest", "fail", returns(ReplacementValue.none())),
         PlantedBug.of("answered-twice", "A request is answered twice.", "I13")
             .in(
                 NODE + "server.port.ConnectionRequests",
@@ -81,7 +84,7 @@ final class ClientBugs {
                 "I3",
                 "I4",
                 "I5")
-            .in(MESSAGES + "HybridClock", "observe(long)", returns(ReplacementValue.none())),
+            .in(IDS + "HybridClock", "observe(long)", returns(ReplacementValue.none())),
         PlantedBug.of(
                 "wall-clock",
                 "Writes take their timestamps from the machine's clock alone.",
@@ -89,7 +92,7 @@ final class ClientBugs {
                 "I3",
                 "I4",
                 "I5")
-            .in(MESSAGES + "HybridClock", "nextMicros", bodyIs(BuggyMethods.class, "wallMicros")),
+            .in(IDS + "HybridClock", "nextMicros", bodyIs(BuggyMethods.class, "wallMicros")),
         PlantedBug.of(
                 "clock-left-behind",
                 "A restored session loses its clock, so new writes lose to older ones.",
@@ -123,7 +126,7 @@ final class ClientBugs {
                 2),
         PlantedBug.of("eighth-ignored", "Every client counts in the first eighth.", "I8")
             .in(
-                MESSAGES + "MessageNamer",
+                IDS + "MessageNamer",
                 "countIn",
                 callGives("OptionalInt.orElse", ReplacementValue.of(0))));
   }

@@ -12,8 +12,8 @@ import java.util.List;
 /** Bugs in the client's flights, with the replacement methods that their mutants call. */
 public final class CoalescingBugs {
 
-  private static final String FLIGHT = "dev.weir.client.Flight";
-  private static final String FLIGHTS = "dev.weir.client.Flights";
+  private static final String FLIGHT = "dev.weir.client.transport.Flight";
+  private static final String FLIGHTS = "dev.weir.client.transport.Flights";
 
   private CoalescingBugs() {}
 
@@ -33,7 +33,7 @@ public final class CoalescingBugs {
                 "I5",
                 "I9")
             .in(
-                "dev.weir.client.RequestDispatcher",
+                "dev.weir.client.transport.RequestDispatcher",
                 "requestOf",
                 callGoesTo("Flight.query", CoalescingBugs.class, "withoutSharedTokens")),
         PlantedBug.of(

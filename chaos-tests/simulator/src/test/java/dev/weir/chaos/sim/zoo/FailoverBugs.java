@@ -40,7 +40,7 @@ final class FailoverBugs {
                 callGoesTo("Call.stay", BuggyMethods.class, "asItWas"),
                 2)
             .in(
-                "dev.weir.client.RegionLink",
+                "dev.weir.client.transport.RegionLink",
                 "handle",
                 callGoesTo("Call.stay", BuggyMethods.class, "asItWas")),
         PlantedBug.of(

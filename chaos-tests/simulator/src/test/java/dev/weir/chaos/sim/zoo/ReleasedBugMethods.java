@@ -1,13 +1,13 @@
 package dev.weir.chaos.sim.zoo;
 
 import dev.weir.client.WeirClient;
+import dev.weir.client.ids.HybridClock;
 import dev.weir.messages.Append;
 import dev.weir.messages.AppendAll;
 import dev.weir.messages.Call;
 import dev.weir.messages.Delete;
 import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.Edit;
-import dev.weir.messages.HybridClock;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Request;
 import dev.weir.messages.RequestHandler;

@@ -1,8 +1,8 @@
 package dev.weir.node.chat.ids;
 
+import dev.weir.client.ids.EighthGrant;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
-import dev.weir.messages.EighthGrant;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Ticker;
 import dev.weir.node.chat.store.lease.LeaseRow;

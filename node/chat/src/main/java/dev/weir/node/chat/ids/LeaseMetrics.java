@@ -1,10 +1,10 @@
 package dev.weir.node.chat.ids;
 
+import dev.weir.client.ids.EighthGrant;
+import dev.weir.client.ids.Grant;
+import dev.weir.client.ids.WorkerGrant;
 import dev.weir.messages.Deadline;
-import dev.weir.messages.EighthGrant;
-import dev.weir.messages.Grant;
 import dev.weir.messages.Ticker;
-import dev.weir.messages.WorkerGrant;
 import dev.weir.node.chat.store.lease.LeaseSlots;
 import dev.weir.node.chat.store.lease.WorkerLeases;
 import dev.weir.node.foundation.metrics.Metric;

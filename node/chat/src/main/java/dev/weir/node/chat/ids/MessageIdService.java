@@ -1,9 +1,9 @@
 package dev.weir.node.chat.ids;
 
+import dev.weir.client.ids.HybridClock;
+import dev.weir.client.ids.MessageNamer;
 import dev.weir.messages.ErrorCode;
-import dev.weir.messages.HybridClock;
 import dev.weir.messages.MessageId;
-import dev.weir.messages.MessageNamer;
 import dev.weir.messages.WeirException;
 import java.time.Duration;
 import java.time.Instant;

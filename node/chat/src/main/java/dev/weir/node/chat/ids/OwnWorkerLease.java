@@ -1,13 +1,13 @@
 package dev.weir.node.chat.ids;
 
+import dev.weir.client.ids.LeaseKeeper;
+import dev.weir.client.ids.MessageNamer;
+import dev.weir.client.ids.WorkerGrant;
+import dev.weir.client.ids.WorkerLease;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
-import dev.weir.messages.LeaseKeeper;
-import dev.weir.messages.MessageNamer;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
-import dev.weir.messages.WorkerGrant;
-import dev.weir.messages.WorkerLease;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.UUID;

@@ -1,14 +1,14 @@
 package dev.weir.node.chat.ids;
 
-import dev.weir.client.Ground;
+import dev.weir.client.ids.HybridClock;
+import dev.weir.client.ids.MessageNamer;
+import dev.weir.client.ids.WorkerGrant;
+import dev.weir.client.ids.WorkerLease;
+import dev.weir.client.transport.Ground;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
-import dev.weir.messages.HybridClock;
 import dev.weir.messages.MessageId;
-import dev.weir.messages.MessageNamer;
 import dev.weir.messages.WeirException;
-import dev.weir.messages.WorkerGrant;
-import dev.weir.messages.WorkerLease;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.OptionalInt;

@@ -1,13 +1,13 @@
 package dev.weir.node.chat.ids;
 
+import dev.weir.client.ids.Grant;
+import dev.weir.client.ids.WorkerGrant;
 import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.Reply;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
-import dev.weir.messages.Grant;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
-import dev.weir.messages.WorkerGrant;
 import dev.weir.node.chat.store.lease.LeaseSlots;
 import dev.weir.node.chat.store.lease.WorkerLeases;
 import io.micrometer.core.instrument.MeterRegistry;

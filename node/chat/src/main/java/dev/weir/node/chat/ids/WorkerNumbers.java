@@ -1,9 +1,9 @@
 package dev.weir.node.chat.ids;
 
-import dev.weir.client.Ground;
+import dev.weir.client.ids.WorkerGrant;
+import dev.weir.client.ids.WorkerLease;
+import dev.weir.client.transport.Ground;
 import dev.weir.messages.Deadline;
-import dev.weir.messages.WorkerGrant;
-import dev.weir.messages.WorkerLease;
 import dev.weir.node.chat.store.lease.WorkerLeases;
 import dev.weir.node.region.failover.RegionClients;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -3,13 +3,13 @@ package dev.weir.node.chat.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.weir.client.ids.HybridClock;
+import dev.weir.client.ids.MessageNamer;
+import dev.weir.client.ids.WorkerLease;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
-import dev.weir.messages.HybridClock;
 import dev.weir.messages.MessageId;
-import dev.weir.messages.MessageNamer;
 import dev.weir.messages.WeirException;
-import dev.weir.messages.WorkerLease;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;

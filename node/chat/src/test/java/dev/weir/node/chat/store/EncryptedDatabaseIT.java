@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.weir.client.tls.Pem;
+import dev.weir.client.pem.Pem;
 import dev.weir.client.tls.Tls;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;

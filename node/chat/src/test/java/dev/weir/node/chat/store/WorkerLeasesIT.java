@@ -2,13 +2,13 @@ package dev.weir.node.chat.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.client.ids.WorkerGrant;
+import dev.weir.client.ids.WorkerLease;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.Durability;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.messages.WorkerGrant;
-import dev.weir.messages.WorkerLease;
 import dev.weir.node.TestSeeds;
 import dev.weir.node.chat.store.lease.LeaseOutcome;
 import dev.weir.node.chat.store.lease.LeaseRow;

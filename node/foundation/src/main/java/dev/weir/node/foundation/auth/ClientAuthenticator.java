@@ -1,6 +1,6 @@
 package dev.weir.node.foundation.auth;
 
-import dev.weir.client.tls.Pem;
+import dev.weir.client.pem.Pem;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Payload;
 import dev.weir.messages.WeirException;

@@ -1,10 +1,10 @@
 package dev.weir.node.region.failover;
 
-import dev.weir.client.Ground;
-import dev.weir.client.RegionLink;
+import dev.weir.client.ids.WorkerGrant;
+import dev.weir.client.transport.Ground;
+import dev.weir.client.transport.RegionLink;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.RequestHandler;
-import dev.weir.messages.WorkerGrant;
 import dev.weir.topology.Region;
 import java.time.Duration;
 import java.util.List;

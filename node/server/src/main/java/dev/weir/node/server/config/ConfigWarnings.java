@@ -1,6 +1,6 @@
 package dev.weir.node.server.config;
 
-import dev.weir.client.tls.Pem;
+import dev.weir.client.pem.Pem;
 import dev.weir.messages.WeirException;
 import dev.weir.node.database.driver.DatabaseTls;
 import dev.weir.node.database.driver.StoreConnection;

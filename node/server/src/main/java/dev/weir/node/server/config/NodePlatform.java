@@ -1,6 +1,6 @@
 package dev.weir.node.server.config;
 
-import dev.weir.client.Ground;
+import dev.weir.client.transport.Ground;
 import dev.weir.messages.Ticker;
 import dev.weir.node.chat.store.Store;
 import dev.weir.node.chat.store.lease.LeaseTable;

@@ -1,7 +1,7 @@
 package dev.weir.node.server.membership;
 
-import dev.weir.client.Peers;
-import dev.weir.client.PeersConfig;
+import dev.weir.client.transport.Peers;
+import dev.weir.client.transport.PeersConfig;
 import dev.weir.messages.Answer;
 import dev.weir.messages.Call;
 import dev.weir.messages.Request;

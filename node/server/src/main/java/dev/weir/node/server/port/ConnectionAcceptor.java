@@ -1,10 +1,10 @@
 package dev.weir.node.server.port;
 
+import dev.weir.client.ids.HybridClock;
 import dev.weir.client.protocol.Codec;
 import dev.weir.client.protocol.Reply;
 import dev.weir.client.protocol.ResponseFrame;
 import dev.weir.messages.ErrorCode;
-import dev.weir.messages.HybridClock;
 import dev.weir.messages.Ticker;
 import dev.weir.node.foundation.auth.ClientAuthenticator;
 import dev.weir.node.region.NodeIdentity;

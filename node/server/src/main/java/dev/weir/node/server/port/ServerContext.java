@@ -1,6 +1,6 @@
 package dev.weir.node.server.port;
 
-import dev.weir.messages.HybridClock;
+import dev.weir.client.ids.HybridClock;
 import dev.weir.messages.Ticker;
 import dev.weir.node.foundation.auth.ClientAuthenticator;
 import dev.weir.node.region.NodeIdentity;

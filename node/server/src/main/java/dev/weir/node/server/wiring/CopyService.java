@@ -1,6 +1,6 @@
 package dev.weir.node.server.wiring;
 
-import dev.weir.client.Ground;
+import dev.weir.client.transport.Ground;
 import dev.weir.node.chat.store.CqlStore;
 import dev.weir.node.proxy.CqlEndpoint;
 import dev.weir.node.region.failover.bridge.RegionBridge;

@@ -1,6 +1,6 @@
 package dev.weir.node.server.wiring;
 
-import dev.weir.client.Ground;
+import dev.weir.client.transport.Ground;
 import dev.weir.messages.WeirException;
 import dev.weir.node.foundation.StopList;
 import dev.weir.node.foundation.eventloops.PeriodicTask;

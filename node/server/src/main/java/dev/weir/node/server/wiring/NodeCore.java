@@ -1,8 +1,8 @@
 package dev.weir.node.server.wiring;
 
-import dev.weir.messages.HybridClock;
+import dev.weir.client.ids.HybridClock;
+import dev.weir.client.ids.WorkerLease;
 import dev.weir.messages.RequestHandler;
-import dev.weir.messages.WorkerLease;
 import dev.weir.node.chat.RequestPipeline;
 import dev.weir.node.chat.coalesce.Coalescer;
 import dev.weir.node.chat.ids.ServerSideMessageIds;

@@ -1,6 +1,6 @@
 package dev.weir.node.server.wiring;
 
-import dev.weir.client.Ground;
+import dev.weir.client.transport.Ground;
 import dev.weir.node.database.NodeDatabase;
 import dev.weir.node.foundation.eventloops.PeriodicTask;
 import dev.weir.node.foundation.metrics.Metric;

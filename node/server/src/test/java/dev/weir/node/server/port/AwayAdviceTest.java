@@ -2,8 +2,8 @@ package dev.weir.node.server.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.client.ids.HybridClock;
 import dev.weir.client.protocol.Query;
-import dev.weir.messages.HybridClock;
 import dev.weir.messages.MessageId;
 import dev.weir.node.foundation.auth.ClientAuthenticator;
 import dev.weir.node.region.NodeIdentity;

@@ -2,6 +2,7 @@ package dev.weir.node.server.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.client.ids.HybridClock;
 import dev.weir.client.protocol.Feature;
 import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.Reply;
@@ -9,7 +10,6 @@ import dev.weir.client.protocol.ResponseFrame;
 import dev.weir.messages.Answer;
 import dev.weir.messages.Body;
 import dev.weir.messages.History;
-import dev.weir.messages.HybridClock;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;

@@ -1,9 +1,9 @@
 package dev.weir.node.server.port;
 
+import dev.weir.client.ids.WorkerLease;
 import dev.weir.client.protocol.Reply;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.RequestHandler;
-import dev.weir.messages.WorkerLease;
 import dev.weir.node.foundation.requests.RequestObservers;
 import java.time.Duration;
 import java.util.Optional;

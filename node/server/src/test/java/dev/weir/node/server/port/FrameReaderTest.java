@@ -2,11 +2,11 @@ package dev.weir.node.server.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.client.ids.HybridClock;
 import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.RequestFrame;
 import dev.weir.messages.Append;
 import dev.weir.messages.Body;
-import dev.weir.messages.HybridClock;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
 import dev.weir.node.foundation.auth.ClientAuthenticator;

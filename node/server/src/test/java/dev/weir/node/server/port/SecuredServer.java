@@ -2,8 +2,8 @@ package dev.weir.node.server.port;
 
 import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
+import dev.weir.client.ids.HybridClock;
 import dev.weir.client.tls.Tls;
-import dev.weir.messages.HybridClock;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Payload;
 import dev.weir.node.foundation.auth.AccessConfig;

@@ -2,10 +2,10 @@ package dev.weir.node.server.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.client.ids.HybridClock;
 import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.Reply;
 import dev.weir.client.protocol.ResponseFrame;
-import dev.weir.messages.HybridClock;
 import dev.weir.messages.MessageId;
 import dev.weir.node.foundation.auth.ClientAuthenticator;
 import dev.weir.node.region.NodeIdentity;

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.weir.client.ClientConfig;
-import dev.weir.client.Ground;
-import dev.weir.client.Peers;
-import dev.weir.client.PeersConfig;
-import dev.weir.client.RegionLink;
 import dev.weir.client.WeirClient;
 import dev.weir.client.tls.Tls;
+import dev.weir.client.transport.Ground;
+import dev.weir.client.transport.Peers;
+import dev.weir.client.transport.PeersConfig;
+import dev.weir.client.transport.RegionLink;
 import dev.weir.messages.Acknowledged;
 import dev.weir.messages.Answer;
 import dev.weir.messages.Append;

@@ -3,12 +3,12 @@ package dev.weir.node.server.port;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.weir.client.ids.HybridClock;
 import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.RequestFrame;
 import dev.weir.messages.Answer;
 import dev.weir.messages.Call;
 import dev.weir.messages.Get;
-import dev.weir.messages.HybridClock;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;

@@ -1,6 +1,6 @@
 package dev.weir.node.chat.store.lease;
 
-import dev.weir.messages.WorkerLease;
+import dev.weir.client.ids.WorkerLease;
 import java.util.Optional;
 import java.util.UUID;
 

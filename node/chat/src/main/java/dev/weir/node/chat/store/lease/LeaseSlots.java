@@ -1,6 +1,6 @@
 package dev.weir.node.chat.store.lease;
 
-import dev.weir.messages.EighthGrant;
+import dev.weir.client.ids.EighthGrant;
 import dev.weir.messages.MessageId;
 
 /**

@@ -1,7 +1,7 @@
 package dev.weir.node.chat.store.lease;
 
+import dev.weir.client.ids.WorkerLease;
 import dev.weir.messages.Call;
-import dev.weir.messages.WorkerLease;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;

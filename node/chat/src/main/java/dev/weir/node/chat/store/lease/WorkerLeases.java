@@ -1,15 +1,15 @@
 package dev.weir.node.chat.store.lease;
 
+import dev.weir.client.ids.EighthGrant;
+import dev.weir.client.ids.WorkerGrant;
+import dev.weir.client.ids.WorkerLease;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
-import dev.weir.messages.EighthGrant;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
-import dev.weir.messages.WorkerGrant;
-import dev.weir.messages.WorkerLease;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;

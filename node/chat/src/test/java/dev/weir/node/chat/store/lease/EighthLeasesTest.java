@@ -2,13 +2,13 @@ package dev.weir.node.chat.store.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.client.ids.EighthGrant;
+import dev.weir.client.ids.Grant;
+import dev.weir.client.ids.WorkerLease;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
-import dev.weir.messages.EighthGrant;
 import dev.weir.messages.ErrorCode;
-import dev.weir.messages.Grant;
 import dev.weir.messages.WeirException;
-import dev.weir.messages.WorkerLease;
 import dev.weir.node.chat.store.memory.InMemoryLeases;
 import java.time.Duration;
 import java.time.Instant;

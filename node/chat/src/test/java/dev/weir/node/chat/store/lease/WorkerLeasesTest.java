@@ -2,11 +2,11 @@ package dev.weir.node.chat.store.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.client.ids.WorkerLease;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.messages.WorkerLease;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
