@@ -5,6 +5,7 @@ import dev.weir.messages.AppendAll;
 import dev.weir.messages.Body;
 import dev.weir.messages.BulkProgress;
 import dev.weir.messages.Call;
+import dev.weir.messages.Deadline;
 import dev.weir.messages.Delete;
 import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.Durability;
@@ -17,21 +18,31 @@ import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
 import dev.weir.topology.ChannelId;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /**
- * Reads and writes one channel in a {@link Session}, with the client's default timeout. For other
- * deadlines, send requests through the session itself.
+ * Reads and writes one channel in a {@link Session}, with the client's default timeout unless
+ * {@link #withTimeout} sets another.
  *
  * <p>Reads see what the session has written or read; {@link Session} describes the guarantees
  * across regions. {@link #at} changes the read level, {@link #withDurability} the durability of
@@ -49,15 +60,19 @@ public final class Channel {
   /** How far a deletion bound may be ahead of this client's clock. */
   private static final long NEAR_MICROS = TimeUnit.SECONDS.toMicros(1);
 
+  /** Few enough that many callers of {@link #getAll} stay within the client's limit. */
+  private static final int CONCURRENT_GETS = 50;
+
   private final WeirClient client;
   private final Session session;
   private final ChannelId id;
   private final ReadLevel level;
   private final Optional<Durability> durability;
+  private final Duration timeout;
 
   /** Uses the default read level and the deployment's durability. */
   Channel(WeirClient client, Session session, ChannelId id) {
-    this(client, session, id, ReadLevel.SESSION, Optional.empty());
+    this(client, session, id, ReadLevel.SESSION, Optional.empty(), client.timeout());
   }
 
   private Channel(
@@ -65,12 +80,14 @@ public final class Channel {
       Session session,
       ChannelId id,
       ReadLevel level,
-      Optional<Durability> durability) {
+      Optional<Durability> durability,
+      Duration timeout) {
     this.client = client;
     this.session = session;
     this.id = id;
     this.level = level;
     this.durability = durability;
+    this.timeout = timeout;
   }
 
   public ChannelId id() {
@@ -83,7 +100,7 @@ public final class Channel {
    * not affect writes.
    */
   public Channel at(ReadLevel other) {
-    return new Channel(client, session, id, other, durability);
+    return new Channel(client, session, id, other, durability, timeout);
   }
 
   /**
@@ -91,7 +108,19 @@ public final class Channel {
    * durability does not affect reads.
    */
   public Channel withDurability(Durability other) {
-    return new Channel(client, session, id, level, Optional.of(other));
+    return new Channel(client, session, id, level, Optional.of(other), timeout);
+  }
+
+  /**
+   * Returns this channel with another timeout for each of its calls.
+   *
+   * @param other 1 ms to 60 s
+   */
+  public Channel withTimeout(Duration other) {
+    if (other.compareTo(Duration.ofMillis(1)) < 0 || other.compareTo(Deadline.MAX) > 0) {
+      throw WeirException.invalid("timeout %s: choose 1 ms to 60 s".formatted(other));
+    }
+    return new Channel(client, session, id, level, durability, other);
   }
 
   /** Stores a text message and returns its generated id. */
@@ -103,7 +132,11 @@ public final class Channel {
   public MessageId append(long author, Body body) {
     Call call = writeCall();
     MessageId messageId = client.generateId(call);
-    session.execute(new Append(id, messageId, author, body), call);
+    try {
+      session.execute(new Append(id, messageId, author, body), call);
+    } catch (WeirException e) {
+      throw UnconfirmedAppend.of(e, messageId);
+    }
     return messageId;
   }
 
@@ -134,7 +167,12 @@ public final class Channel {
         .thenCompose(messageId ->
             session
                 .append(new Append(id, messageId, author, body), call)
-                .thenApply(acknowledged -> messageId));
+                .handle((acknowledged, failure) -> {
+                  if (failure != null) {
+                    throw UnconfirmedAppend.of(WeirException.of(failure), messageId);
+                  }
+                  return messageId;
+                }));
   }
 
   /** As {@link #append(MessageId, long, String)}, without blocking. */
@@ -179,17 +217,42 @@ public final class Channel {
   }
 
   /**
-   * Reads a page of the channel's history.
+   * Reads a page of the channel's history. The read goes on until the page is full or the channel
+   * ends. The page is {@linkplain Page#partial partial} only if the timeout nears first, or if a
+   * further request fails.
    *
    * @param limit 1 to {@value History#MAX_LIMIT}
    */
   public Page page(Slice slice, int limit) {
-    return session.execute(new History(id, slice, limit), call());
+    var request = new History(id, slice, limit);
+    Call call = call();
+    Page first = session.execute(request, call);
+    return first.partial()
+        ? session.await(requests -> client.filler(requests, request, call, timeout).fill(first))
+        : first;
   }
 
   /** As {@link #page}, without blocking. */
   public CompletionStage<Page> pageAsync(Slice slice, int limit) {
-    return failInStage(() -> session.history(new History(id, slice, limit), call()));
+    return failInStage(() -> {
+      var request = new History(id, slice, limit);
+      Call call = call();
+      return client.filler(session, request, call, timeout).read();
+    });
+  }
+
+  /**
+   * Streams the history across pages: from {@link Slice#after} towards the present, and from other
+   * slices towards the past. The stream blocks to read each page, with the timeout for each, and
+   * throws a {@link WeirException} if one fails. It does not wait for new messages.
+   *
+   * @param slice any but {@link Slice#around}
+   */
+  public Stream<Message> stream(Slice slice) {
+    return StreamSupport.stream(
+        Spliterators.spliteratorUnknownSize(
+            new HistoryIterator(this, slice), Spliterator.ORDERED | Spliterator.NONNULL),
+        /* parallel= */ false);
   }
 
   /** Reads one message; empty if it does not exist or is deleted. */
@@ -203,6 +266,19 @@ public final class Channel {
   }
 
   /**
+   * Reads several messages, {@value #CONCURRENT_GETS} at a time, with the timeout for each such
+   * step. Returns those that exist, in the order of {@code messages}.
+   */
+  public Map<MessageId, Message> getAll(Collection<MessageId> messages) {
+    return session.await(requests -> getAll(requests, messages));
+  }
+
+  /** As {@link #getAll}, without blocking. */
+  public CompletionStage<Map<MessageId, Message>> getAllAsync(Collection<MessageId> messages) {
+    return failInStage(() -> getAll(session, messages));
+  }
+
+  /**
    * Replaces a message's text and keeps its payload, which is read first. A newer payload that this
    * read misses is overwritten. If the read fails, the edit fails with its error and writes
    * nothing.
@@ -210,7 +286,7 @@ public final class Channel {
    * @throws WeirException INVALID_ARGUMENT if the message is deleted or not yet stored
    */
   public void edit(MessageId message, String text) {
-    textEdit(message, text).run();
+    session.await(requests -> editText(requests, message, text));
   }
 
   /** Replaces a message's text and payload, in one write and without a read. */
@@ -220,7 +296,7 @@ public final class Channel {
 
   /** As {@link #edit(MessageId, String)}, without blocking. */
   public CompletionStage<Void> editAsync(MessageId message, String text) {
-    return failInStage(() -> textEdit(message, text).start());
+    return failInStage(() -> editText(session, message, text));
   }
 
   /** As {@link #edit(MessageId, Body)}, without blocking. */
@@ -243,30 +319,28 @@ public final class Channel {
   }
 
   /**
-   * Deletes messages permanently. This may take several requests, each with the default timeout.
-   * After a failure, some messages may be deleted.
-   *
-   * @param messages 1 to {@value DeleteBulk#MAX_IDS}
+   * Deletes any number of messages permanently. This may take several requests, with the timeout
+   * for each. After a failure, some messages may be deleted.
    */
   public void deleteAll(List<MessageId> messages) {
-    deleteBulk(deletionOf(messages));
+    session.await(requests -> deleteAll(requests, messages));
   }
 
   /** As {@link #deleteAll}, without blocking. */
   public CompletionStage<Void> deleteAllAsync(List<MessageId> messages) {
-    return failInStage(() -> deleteBulkAsync(deletionOf(messages)));
+    return failInStage(() -> deleteAll(session, messages));
   }
 
   /**
    * Permanently deletes every message with an id below {@code message}. This may take several
-   * requests, each with the default timeout. After a failure, some messages may be deleted. Fails
-   * with UNAVAILABLE while a region of the database is unreachable, because that region may hold
-   * more messages.
+   * requests, with the timeout for each. After a failure, some messages may be deleted. Fails with
+   * UNAVAILABLE while a region of the database is unreachable, because that region may hold more
+   * messages.
    *
    * @param message the exclusive bound; need not exist
    */
   public void deleteBefore(MessageId message) {
-    deleteBulk(deletionBefore(message));
+    session.await(requests -> deleteBulk(requests, deletionBefore(message)));
   }
 
   /**
@@ -282,12 +356,12 @@ public final class Channel {
 
   /** As {@link #deleteBefore(MessageId)}, without blocking. */
   public CompletionStage<Void> deleteBeforeAsync(MessageId message) {
-    return failInStage(() -> deleteBulkAsync(deletionBefore(message)));
+    return failInStage(() -> deleteBulk(session, deletionBefore(message)));
   }
 
   /** As {@link #deleteBefore(Instant)}, without blocking. */
   public CompletionStage<Void> deleteBeforeAsync(Instant time) {
-    return failInStage(() -> deleteBulkAsync(deletionBefore(clampToNow(floor(time)))));
+    return failInStage(() -> deleteBulk(session, deletionBefore(clampToNow(floor(time)))));
   }
 
   @Override
@@ -297,7 +371,7 @@ public final class Channel {
   }
 
   private Call call() {
-    return client.call().at(level);
+    return client.call(timeout).at(level);
   }
 
   private Call writeCall() {
@@ -305,25 +379,56 @@ public final class Channel {
     return durability.map(call::withDurability).orElse(call);
   }
 
-  private TextEdit textEdit(MessageId message, String text) {
-    return new TextEdit(
-        session, new Edit(id, message, Body.of(text), timeAfter(message)), writeCall());
+  private CompletionStage<Void> editText(RequestHandler requests, MessageId message, String text) {
+    var edit = new Edit(id, message, Body.of(text), timeAfter(message));
+    return new TextEdit(requests, edit, writeCall()).start();
   }
 
-  private void deleteBulk(DeleteBulk first) {
-    Optional<DeleteBulk> next = Optional.of(first);
-    while (next.isPresent()) {
-      DeleteBulk step = next.get();
-      next = restOf(step, session.execute(step, writeCall()));
+  private CompletionStage<Map<MessageId, Message>> getAll(
+      RequestHandler requests, Collection<MessageId> messages) {
+    Map<MessageId, Message> found = new LinkedHashMap<>();
+    return inSteps(
+            messages,
+            CONCURRENT_GETS,
+            step -> {
+              Call call = call();
+              List<CompletableFuture<Found>> gets =
+                  step.stream()
+                      .map(each -> requests.get(new Get(id, each), call).toCompletableFuture())
+                      .toList();
+              return CompletableFuture.allOf(gets.toArray(CompletableFuture<?>[]::new))
+                  .thenRun(() ->
+                      gets.stream()
+                          .flatMap(get -> get.join().message().stream())
+                          .forEach(message -> found.put(message.id(), message)));
+            })
+        .thenApply(done -> Collections.unmodifiableMap(found));
+  }
+
+  private CompletionStage<Void> deleteAll(RequestHandler requests, List<MessageId> messages) {
+    return inSteps(messages, DeleteBulk.MAX_IDS, step -> deleteBulk(requests, deletionOf(step)));
+  }
+
+  /** Runs one step after the other, each with up to {@code size} distinct ids. */
+  private static CompletionStage<Void> inSteps(
+      Collection<MessageId> messages,
+      int size,
+      Function<List<MessageId>, CompletionStage<Void>> step) {
+    List<MessageId> all = messages.stream().distinct().toList();
+    CompletionStage<Void> done = CompletableFuture.completedFuture(null);
+    for (int from = 0; from < all.size(); from += size) {
+      List<MessageId> some = all.subList(from, Math.min(from + size, all.size()));
+      done = done.thenCompose(previous -> step.apply(some));
     }
+    return done;
   }
 
-  private CompletionStage<Void> deleteBulkAsync(DeleteBulk step) {
-    return session
+  private CompletionStage<Void> deleteBulk(RequestHandler requests, DeleteBulk step) {
+    return requests
         .deleteBulk(step, writeCall())
         .thenCompose(progress ->
             restOf(step, progress)
-                .map(this::deleteBulkAsync)
+                .map(rest -> deleteBulk(requests, rest))
                 .orElseGet(() -> CompletableFuture.completedStage(null)));
   }
 

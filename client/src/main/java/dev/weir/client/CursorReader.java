@@ -1,9 +1,6 @@
 package dev.weir.client;
 
-import dev.weir.client.CursorState.NextPage;
-import dev.weir.client.CursorState.Rescan;
 import dev.weir.client.CursorState.RescanResult;
-import dev.weir.client.CursorState.SendTime;
 import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.Reply;
 import dev.weir.client.transport.RequestDispatcher;
@@ -38,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *  4. m1 is stored, below the cursor
  * </pre>
  *
- * <p>Each returned cursor has a {@link CursorState}. With the next page, the client rescans the
+ * <p>Each returned cursor holds a {@link CursorState}. With the next page, the client rescans the
  * recent part of the channel and adds undelivered messages. A {@link Slice.After} that the
  * application built from an id yields only the messages above that id.
  *
@@ -53,13 +50,12 @@ final class CursorReader {
   private final Sender rescans;
   private final Ticker ticker;
   private final LongUnaryOperator nodeMillis;
-  private final CursorRegistry cursors = new CursorRegistry();
 
   /** Coalesced reads get the same reply, so they can share a cursor and its state too. */
   private volatile @Nullable Tracked lastTracked;
 
   /** The result of {@link #trackCursor} for a reply without rescans. */
-  private record Tracked(History request, Reply reply, Optional<CursorState> known, Reply result) {}
+  private record Tracked(History request, Reply reply, Reply result) {}
 
   /**
    * Creates a reader.
@@ -82,10 +78,19 @@ final class CursorReader {
    */
   CompletableFuture<Reply> readPage(
       History request, Call call, Executor callbacks, Consumer<Receipt> receipts) {
-    long now = ticker.nanos();
-    Optional<CursorState> known = progress(request);
-    CompletableFuture<Reply> page =
-        pages.submit(Query.of(request, call), call.deadline(), callbacks);
+    long now = nodeMillis.applyAsLong(ticker.nanos());
+    Optional<CursorState> known;
+    try {
+      known = progress(request);
+    } catch (WeirException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+    // Without the cursor's state, the reads of followers at one id coalesce.
+    History plain =
+        known
+            .map(state -> above(state.position(), request.channel(), request.limit()))
+            .orElse(request);
+    CompletableFuture<Reply> page = pages.submit(Query.of(plain, call), call.deadline(), callbacks);
     List<Rescan> due = known.map(state -> state.due(now)).orElse(List.of());
     if (due.isEmpty()) {
       return RequestDispatcher.mapped(page, reply -> trackCursorOnce(request, reply, known, now));
@@ -101,7 +106,7 @@ final class CursorReader {
     for (Rescan rescan : due) {
       results =
           results.thenCombine(
-              runRescan(rescan, now, request.channel(), call, callbacks), CursorReader::and);
+              runRescan(rescan, known.orElseThrow(), now, call, callbacks), CursorReader::and);
     }
     completeUnwrapped(
         page.thenCombine(
@@ -126,21 +131,37 @@ final class CursorReader {
         });
   }
 
-  private Optional<CursorState> progress(History request) {
-    return request.slice() instanceof Slice.After cursor
-        ? cursors.find(cursor).filter(state -> state.channel().equals(request.channel()))
-        : Optional.empty();
+  private static Optional<CursorState> progress(History request) {
+    if (!(request.slice() instanceof Slice.After cursor) || cursor.progress().isEmpty()) {
+      return Optional.empty();
+    }
+    Slice.Progress progress = cursor.progress().get();
+    CursorState state =
+        progress instanceof CursorState own ? own : SerializedCursor.parse(progress.token());
+    if (!state.channel().equals(request.channel()) || state.position() != cursor.id().value()) {
+      throw WeirException.invalid(
+          "the cursor is for channel %s after id %d, not for channel %s after id %s"
+              .formatted(state.channel(), state.position(), request.channel(), cursor.id()));
+    }
+    return Optional.of(state);
+  }
+
+  private static History above(long id, ChannelId channel, int limit) {
+    return new History(channel, new Slice.After(new MessageId(id)), limit);
+  }
+
+  /** Returns a page that was joined from several with a cursor that tracks all of it. */
+  Page track(History request, Page joined, long sentNanos) {
+    return CursorState.begin(request, joined, nodeMillis.applyAsLong(sentNanos));
   }
 
   /** Completes with an empty result if the read fails. */
   private CompletableFuture<Optional<RescanResult>> runRescan(
-      Rescan rescan, long nowNanos, ChannelId channel, Call call, Executor callbacks) {
+      Rescan rescan, CursorState state, long nowMillis, Call call, Executor callbacks) {
     Deadline rescanDeadline = Deadline.in(RESCAN_TIMEOUT, ticker);
     Deadline deadline =
         rescanDeadline.atNanos() - call.deadline().atNanos() < 0 ? rescanDeadline : call.deadline();
-    History again =
-        new History(
-            channel, new Slice.After(new MessageId(rescan.start(nowNanos))), History.MAX_LIMIT);
+    History again = above(state.readFrom(rescan, nowMillis), state.channel(), History.MAX_LIMIT);
     return rescans
         .submit(Query.of(again, call.within(deadline)), deadline, callbacks)
         .handle((reply, failure) ->
@@ -162,36 +183,29 @@ final class CursorReader {
 
   @SuppressWarnings("ReferenceEquality") // Equal replies of different requests may differ in age.
   private Reply trackCursorOnce(
-      History request, Reply reply, Optional<CursorState> known, long sentNanos) {
+      History request, Reply reply, Optional<CursorState> known, long sentMillis) {
     Tracked last = lastTracked;
-    if (last != null
-        && last.reply == reply
-        && last.known.equals(known)
-        && last.request.equals(request)) {
+    if (last != null && last.reply == reply && last.request.equals(request)) {
       return last.result;
     }
-    Reply result = trackCursor(request, reply, known, List.of(), sentNanos);
-    lastTracked = new Tracked(request, reply, known, result);
+    Reply result = trackCursor(request, reply, known, List.of(), sentMillis);
+    lastTracked = new Tracked(request, reply, result);
     return result;
   }
 
-  private Reply trackCursor(
+  private static Reply trackCursor(
       History request,
       Reply reply,
       Optional<CursorState> known,
       List<RescanResult> results,
-      long sentNanos) {
+      long sentMillis) {
     if (!(reply instanceof Reply.Answered answered && answered.answer() instanceof Page page)) {
       return reply;
     }
-    SendTime sent = new SendTime(nodeMillis.applyAsLong(sentNanos), sentNanos);
-    NextPage step =
-        known
-            .map(state -> state.next(request, page, results, sent))
-            .orElseGet(() -> CursorState.begin(request, page, sent));
-    if (step.state().isPresent()) {
-      cursors.put(step.page().newer().orElseThrow(), step.state().get());
-    }
-    return new Reply.Answered(step.page(), answered.receipt());
+    Page tracked =
+        known.isPresent()
+            ? known.get().next(page, request.limit(), results, sentMillis)
+            : CursorState.begin(request, page, sentMillis);
+    return new Reply.Answered(tracked, answered.receipt());
   }
 }

@@ -1,5 +1,6 @@
 package dev.weir.client;
 
+import dev.weir.client.Rescan.Lookback;
 import dev.weir.messages.History;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
@@ -7,66 +8,46 @@ import dev.weir.messages.Page;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Slice;
 import dev.weir.topology.ChannelId;
-import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The state behind a {@link Page#newer} cursor, with which an application (a follower) polls a
- * channel for new messages. It holds the cursor's position, and the delivered ids below it. The ids
- * are needed because a message can be stored after higher ids were read. Immutable.
+ * The state in a {@link Page#newer} cursor, with which an application (a follower) polls a channel
+ * for new messages. It holds the cursor's position, and the delivered ids below it. The ids are
+ * needed because a message can be stored after higher ids were read.
  *
  * <pre>
  *        long rescan            short rescan      position
  * ────────────┼──────────────────────┼───────────────┼──────────►  ids
  *   settled   │  re-read every 30 s  │ every second  │ not read yet
  * </pre>
+ *
+ * <p>The invariant: a message above the long rescan's lower bound counts as delivered only if it
+ * was. So a cursor that forgets ids repeats messages, and misses none.
+ *
+ * @param digests further delivered ids, of a restored cursor. A rescan of a digest's range replaces
+ *     it with those ids
  */
-final class CursorState {
+record CursorState(
+    ChannelId channel,
+    long position,
+    DeliveredIds delivered,
+    List<IdDigest> digests,
+    List<Rescan> rescans)
+    implements Slice.Progress {
 
-  /** How far back and how often a rescan reads. */
-  enum Lookback {
-
-    /** Finds nearly all late messages, within about a second. */
-    SHORT(Duration.ofSeconds(4), Duration.ofSeconds(1)),
-
-    /**
-     * Finds the rest. 130 s is the longest deadline (60 s), plus the default {@code
-     * limits.clock-drift} (60 s), plus 10 s for node clock skew and coalescing.
-     */
-    LONG(Duration.ofSeconds(130), Duration.ofSeconds(30));
-
-    private final long windowMillis;
-    private final long intervalNanos;
-
-    Lookback(Duration window, Duration interval) {
-      this.windowMillis = window.toMillis();
-      this.intervalNanos = interval.toNanos();
-    }
-
-    /** The highest id below the window. In whole seconds, so that followers' reads coalesce. */
-    long settled(SendTime now) {
-      long seconds = TimeUnit.MILLISECONDS.toSeconds(now.nodeMillis() - windowMillis);
-      return MessageId.floor(TimeUnit.SECONDS.toMillis(Math.max(0, seconds))).value() - 1;
-    }
-  }
-
-  /**
-   * When a request was sent.
-   *
-   * @param nodeMillis node time since 1970
-   * @param nanos ticker time
-   */
-  record SendTime(long nodeMillis, long nanos) {}
+  /** Keeps a database that is too slow for rescans from delaying every page. */
+  private static final long PAUSE_AFTER_FAILURE_MILLIS = 1_000;
 
   /** The page that a rescan read. */
   record RescanResult(Rescan rescan, Page page, Receipt receipt) {
 
-    /** The page is complete from the rescan's start up to this id. */
+    /** The page is complete from the read's start up to this id. */
     private long readTo() {
       boolean whole = page.messages().size() < History.MAX_LIMIT && !page.partial();
       return whole
@@ -75,43 +56,25 @@ final class CursorState {
     }
   }
 
-  /** A page for the application, with its cursor's state if messages can still arrive late. */
-  record NextPage(Page page, Optional<CursorState> state) {}
-
-  /** Keeps a database that is too slow for rescans from delaying every page. */
-  private static final long PAUSE_AFTER_FAILURE_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-  private final ChannelId channel;
-  private final long position;
-  private final DeliveredIds delivered;
-  private final List<Rescan> rescans;
-
-  private CursorState(
-      ChannelId channel, long position, DeliveredIds delivered, List<Rescan> rescans) {
-    this.channel = channel;
-    this.position = position;
-    this.delivered = delivered;
-    this.rescans = rescans;
-  }
-
-  /** Starts tracking with a first page. */
-  static NextPage begin(History request, Page page, SendTime sent) {
-    if (page.newer().isEmpty() || isSettled(page.newer().get(), sent)) {
-      return new NextPage(page, Optional.empty());
+  /** Returns a first page with a cursor that tracks it, if messages can still arrive late. */
+  static Page begin(History request, Page page, long sentMillis) {
+    if (page.newer().isEmpty()) {
+      return page;
     }
+    MessageId position = page.newer().get().id();
+    if (position.value() <= Lookback.LONG.settled(sentMillis)) {
+      return page;
+    }
+    // The earlier time is safe too, and it gives equal pages equal cursors.
+    long sinceMillis = Math.min(sentMillis, position.unixMillis());
     long first = beginning(request, page);
     List<Rescan> rescans =
         List.of(
-            Rescan.begin(Lookback.SHORT, first, sent), Rescan.begin(Lookback.LONG, first, sent));
-    Slice.After cursor = new Slice.After(page.newer().get().id());
-    Page own = new Page(page.messages(), page.older(), Optional.of(cursor), page.partial());
-    long position = cursor.id().value();
-    return new NextPage(
-        own, of(request.channel(), position, DeliveredIds.NONE, page.messages(), rescans));
-  }
-
-  private static boolean isSettled(Slice.After cursor, SendTime now) {
-    return cursor.id().value() <= Lookback.LONG.settled(now);
+            Rescan.begin(Lookback.SHORT, first, sinceMillis),
+            Rescan.begin(Lookback.LONG, first, sinceMillis));
+    return new CursorState(
+            request.channel(), position.value(), DeliveredIds.NONE, List.of(), rescans)
+        .delivering(page.messages(), page.older(), page.partial());
   }
 
   /**
@@ -123,87 +86,124 @@ final class CursorState {
         : page.older().map(older -> older.id().value() - 1).orElse(Long.MIN_VALUE);
   }
 
-  private static Optional<CursorState> of(
-      ChannelId channel,
-      long position,
-      DeliveredIds before,
-      List<Message> messages,
-      List<Rescan> rescans) {
+  /** Ids up to this one are no longer tracked. */
+  long lowest() {
     long lowest = Long.MAX_VALUE;
     for (Rescan rescan : rescans) {
       lowest = Math.min(lowest, rescan.from());
     }
-    if (lowest >= position) {
-      return Optional.empty();
-    }
-    DeliveredIds delivered = before.with(messages, lowest);
-    List<Rescan> remembered =
-        delivered.forgotten() <= lowest
-            ? rescans
-            : rescans.stream().map(rescan -> rescan.above(delivered.forgotten())).toList();
-    return Optional.of(new CursorState(channel, position, delivered, remembered));
+    return lowest;
   }
 
-  ChannelId channel() {
-    return channel;
+  /** Returns a page of these messages, whose cursor counts them as delivered. */
+  private Page delivering(List<Message> messages, Optional<Slice.Before> older, boolean partial) {
+    long lowest = lowest();
+    Optional<Slice.Progress> progress = Optional.empty();
+    if (lowest < position) {
+      DeliveredIds all = delivered.with(messages, lowest);
+      progress =
+          Optional.of(
+              new CursorState(
+                  channel,
+                  position,
+                  all,
+                  digests.isEmpty()
+                      ? digests
+                      : digests.stream().filter(each -> each.last() > lowest).toList(),
+                  all.forgotten() <= lowest
+                      ? rescans
+                      : rescans.stream().map(each -> each.above(all.forgotten())).toList()));
+    }
+    var newer = new Slice.After(new MessageId(position), progress);
+    return new Page(messages, older, Optional.of(newer), partial);
   }
 
   /** The rescans to run with the next page. */
-  List<Rescan> due(long nowNanos) {
-    return rescans.stream().filter(rescan -> rescan.isDue(position, nowNanos)).toList();
+  List<Rescan> due(long nowMillis) {
+    return rescans.stream().filter(rescan -> rescan.isDue(position, nowMillis)).toList();
+  }
+
+  /** The id above which a rescan reads. A digest can be compared only with its whole range. */
+  long readFrom(Rescan rescan, long nowMillis) {
+    long start = rescan.start(nowMillis);
+    return digests.stream()
+        .filter(digest -> digest.spans(start))
+        .mapToLong(digest -> digest.first() - 1)
+        .findAny()
+        .orElse(start);
+  }
+
+  /**
+   * The id up to which a rescan's page shows what is late. If the page ends within a digest, the
+   * next read begins with that digest, unless this one did.
+   */
+  private long checkedTo(RescanResult result, long sentMillis) {
+    long start = result.rescan.start(sentMillis);
+    long readTo = result.readTo();
+    return digests.stream()
+        .filter(digest -> digest.spans(readTo) && digest.first() - 1 > start)
+        .mapToLong(digest -> digest.first() - 1)
+        .findAny()
+        .orElse(Math.max(start, readTo));
   }
 
   /**
    * Adds late messages to the next page. If they exceed the limit, the newest messages move to the
    * following page.
    *
-   * @param request the request for messages above the position
-   * @param fetched its answer
+   * @param fetched the messages above the position
    * @param results the results of the concurrent rescans
    */
-  NextPage next(History request, Page fetched, List<RescanResult> results, SendTime sent) {
+  Page next(Page fetched, int limit, List<RescanResult> results, long sentMillis) {
     if (fetched.newer().isEmpty()) {
-      return new NextPage(fetched, Optional.empty());
+      return fetched;
     }
-    List<Message> late = late(results);
+    List<IdDigest> unread = new ArrayList<>(digests);
+    DeliveredIds known = delivered;
+    for (RescanResult result : results) {
+      known = known.with(takeDigests(unread, result, sentMillis), Long.MIN_VALUE);
+    }
+    List<Message> late = late(results, known, sentMillis);
     List<Message> all =
         late.isEmpty()
             ? fetched.messages()
             : Stream.concat(fetched.messages().stream(), late.stream()).toList();
-    boolean cut = all.size() > request.limit();
-    List<Message> messages = cut ? all.subList(all.size() - request.limit(), all.size()) : all;
-    long reached =
-        cut ? Math.max(position, messages.get(0).id().value()) : fetched.newer().get().id().value();
-    Page page =
-        new Page(
-            messages,
-            fetched.older(),
-            Optional.of(new Slice.After(new MessageId(reached))),
-            fetched.partial() && !cut);
+    boolean cut = all.size() > limit;
+    List<Message> messages = cut ? all.subList(all.size() - limit, all.size()) : all;
+    long deliveredTo = cut ? messages.get(0).id().value() : Long.MAX_VALUE;
+    long reached = cut ? Math.max(position, deliveredTo) : fetched.newer().get().id().value();
     List<Rescan> next =
-        rescans.stream()
-            .map(rescan -> cut ? rescan.repeated(position, sent) : after(rescan, results, sent))
-            .toList();
-    return new NextPage(page, of(channel, reached, delivered, messages, next));
+        rescans.stream().map(rescan -> after(rescan, results, deliveredTo, sentMillis)).toList();
+    return new CursorState(channel, reached, known, unread, next)
+        .delivering(messages, fetched.older(), fetched.partial() && !cut);
   }
 
-  private Rescan after(Rescan rescan, List<RescanResult> results, SendTime sent) {
-    for (RescanResult one : results) {
-      if (one.rescan.equals(rescan)) {
-        return rescan.after(one.readTo(), position, sent);
-      }
-    }
-    boolean failed = rescan.isDue(position, sent.nanos());
-    return failed ? rescan.dueAt(sent.nanos() + PAUSE_AFTER_FAILURE_NANOS) : rescan;
+  /**
+   * Removes the digests that a rescan has reached. Returns the messages that they prove delivered,
+   * newest first. A digest whose range the page holds only in part proves nothing.
+   */
+  private List<Message> takeDigests(List<IdDigest> unread, RescanResult result, long sentMillis) {
+    long start = result.rescan.start(sentMillis);
+    long end = checkedTo(result, sentMillis);
+    List<IdDigest> reached =
+        unread.stream().filter(digest -> digest.last() > start && digest.first() <= end).toList();
+    unread.removeAll(reached);
+    return reached.stream()
+        .filter(digest -> digest.last() <= result.readTo())
+        .flatMap(digest -> digest.deliveredAmong(result.page.messages()).stream())
+        .sorted(Comparator.comparing(Message::id).reversed())
+        .toList();
   }
 
   /** The undelivered messages up to the position, newest first. */
-  private List<Message> late(List<RescanResult> results) {
+  private List<Message> late(List<RescanResult> results, DeliveredIds known, long sentMillis) {
     NavigableMap<MessageId, Message> late = new TreeMap<>();
-    for (RescanResult one : results) {
-      for (Message message : one.page.messages()) {
+    for (RescanResult result : results) {
+      long start = result.rescan.start(sentMillis);
+      long end = Math.min(position, checkedTo(result, sentMillis));
+      for (Message message : result.page.messages()) {
         long id = message.id().value();
-        if (id <= position && !delivered.contains(id)) {
+        if (id > start && id <= end && !known.contains(id)) {
           late.put(message.id(), message);
         }
       }
@@ -211,59 +211,25 @@ final class CursorState {
     return List.copyOf(late.descendingMap().values());
   }
 
-  /**
-   * A periodic re-read of ids that a follower has passed, because messages may still arrive there.
-   *
-   * <p>A pass over a busy channel takes several reads, one with each of the follower's requests. If
-   * the next pass is due first, it starts over, so that the lower bound keeps up with the time.
-   *
-   * @param from the exclusive lower bound
-   * @param resume the id above which an unfinished pass continues; otherwise {@code from}
-   * @param dueNanos ticker time of the next pass
-   */
-  record Rescan(Lookback lookback, long from, long resume, long dueNanos) {
-
-    /** The first rescan of a follower that has just read everything above {@code from}. */
-    static Rescan begin(Lookback lookback, long from, SendTime sent) {
-      long lowest = Math.max(from, lookback.settled(sent));
-      return new Rescan(lookback, lowest, lowest, sent.nanos() + lookback.intervalNanos);
-    }
-
-    boolean isDue(long position, long nowNanos) {
-      return from < position && (resume > from || nowNanos - dueNanos >= 0);
-    }
-
-    /** The id above which a read at this time starts. */
-    long start(long nowNanos) {
-      return nowNanos - dueNanos >= 0 ? from : resume;
-    }
-
-    /** Advances past a read that covered ids up to {@code readTo}. */
-    Rescan after(long readTo, long position, SendTime sent) {
-      long lowest = from;
-      long next = dueNanos;
-      if (start(sent.nanos()) == from) {
-        long settled = lookback.settled(sent);
-        lowest = Math.max(from, Math.min(settled, readTo));
-        next = readTo < settled ? sent.nanos() : sent.nanos() + lookback.intervalNanos;
+  private Rescan after(
+      Rescan rescan, List<RescanResult> results, long deliveredTo, long sentMillis) {
+    for (RescanResult result : results) {
+      if (result.rescan.equals(rescan)) {
+        long doneTo = Math.min(checkedTo(result, sentMillis), deliveredTo);
+        return rescan.after(Math.max(doneTo, rescan.start(sentMillis)), position, sentMillis);
       }
-      return new Rescan(
-          lookback, lowest, readTo < position ? Math.max(lowest, readTo) : lowest, next);
     }
+    boolean failed = rescan.isDue(position, sentMillis);
+    return failed ? rescan.dueAt(sentMillis + PAUSE_AFTER_FAILURE_MILLIS) : rescan;
+  }
 
-    /** Reads with the next request, because the page had no room for all messages. */
-    Rescan repeated(long position, SendTime sent) {
-      return isDue(position, sent.nanos()) ? this : dueAt(sent.nanos());
-    }
+  @Override
+  public String token() {
+    return SerializedCursor.format(this);
+  }
 
-    /** Starts the next pass at this time, and reads nothing until then. */
-    Rescan dueAt(long atNanos) {
-      return new Rescan(lookback, from, from, atNanos);
-    }
-
-    /** Raises the lower bound to at least {@code least}. */
-    Rescan above(long least) {
-      return least <= from ? this : new Rescan(lookback, least, Math.max(least, resume), dueNanos);
-    }
+  @Override
+  public String toString() {
+    return token();
   }
 }

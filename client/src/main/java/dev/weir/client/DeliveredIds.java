@@ -40,6 +40,24 @@ final class DeliveredIds {
     return Arrays.binarySearch(latest, id) >= 0 || Arrays.binarySearch(most, id) >= 0;
   }
 
+  /** Returns the ids above {@code lowest}, in order. */
+  long[] above(long lowest) {
+    return above(merged(most, latest), lowest);
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof DeliveredIds ids
+        && forgotten == ids.forgotten
+        && Arrays.equals(latest, ids.latest)
+        && Arrays.equals(most, ids.most);
+  }
+
+  @Override
+  public int hashCode() {
+    return Arrays.hashCode(latest);
+  }
+
   /**
    * Returns a copy with the ids of more messages.
    *

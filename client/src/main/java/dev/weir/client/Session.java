@@ -14,7 +14,9 @@ import dev.weir.messages.Tokens;
 import dev.weir.topology.ChannelId;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * One user's consistent view of the messages. The session keeps a few session tokens, which mark
@@ -99,19 +101,35 @@ public final class Session implements RequestHandler {
    */
   @Override
   public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
+    return send(request, call, client.callbacks());
+  }
+
+  private <A extends Answer> CompletionStage<Served<A>> send(
+      Request<A> request, Call call, Executor callbacks) {
     SentRequest sent = attachTokens(request, call);
-    return client.send(request, sent.call(), receipt -> received(request, sent, receipt));
+    return client.send(
+        request, sent.call(), callbacks, receipt -> received(request, sent, receipt));
   }
 
   /** Sends a request and blocks for the answer. */
   <A extends Answer> A execute(Request<A> request, Call call) {
-    return executeWithReceipt(request, call).answer();
+    SentRequest sent = attachTokens(request, call);
+    return client
+        .submitAndWait(request, sent.call(), receipt -> received(request, sent, receipt))
+        .answer();
   }
 
-  /** As {@link #execute}, with the answer's receipt. */
-  <A extends Answer> Served<A> executeWithReceipt(Request<A> request, Call call) {
-    SentRequest sent = attachTokens(request, call);
-    return client.submitAndWait(request, sent.call(), receipt -> received(request, sent, receipt));
+  /** Blocks for an operation of several requests, whose steps all run on the calling thread. */
+  <T> T await(Function<RequestHandler, CompletionStage<T>> operation) {
+    return client.await(callbacks ->
+        operation.apply(
+            new RequestHandler() {
+              @Override
+              public <A extends Answer> CompletionStage<Served<A>> handle(
+                  Request<A> request, Call call) {
+                return send(request, call, callbacks);
+              }
+            }));
   }
 
   /**

@@ -7,6 +7,7 @@ import dev.weir.messages.Found;
 import dev.weir.messages.Get;
 import dev.weir.messages.Payload;
 import dev.weir.messages.ReadLevel;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
 import java.util.concurrent.CompletableFuture;
@@ -22,17 +23,9 @@ import java.util.concurrent.CompletionStage;
  * @param edit the new text, with an empty payload
  * @param write the edit's call; the reads share its deadline
  */
-record TextEdit(Session session, Edit edit, Call write) {
+record TextEdit(RequestHandler session, Edit edit, Call write) {
 
-  /** Reads the payload and writes the edit. Blocks. */
-  void run() {
-    Served<Found> local = session.executeWithReceipt(get(), readAt(ReadLevel.SESSION));
-    Found found =
-        suffices(local) ? local.answer() : session.execute(get(), readAt(ReadLevel.STRONG));
-    session.execute(withPayloadOf(found), write);
-  }
-
-  /** As {@link #run}, without blocking. */
+  /** Reads the payload and writes the edit. */
   CompletionStage<Void> start() {
     return session
         .handle(get(), readAt(ReadLevel.SESSION))

@@ -25,13 +25,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
@@ -143,12 +146,30 @@ public final class WeirClient implements RequestHandler, AutoCloseable {
    */
   @Override
   public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
-    return send(request, call, UnaryOperator.identity());
+    return send(request, call, config.callbacks(), UnaryOperator.identity());
   }
 
   /** Returns call options with the configured timeout from now, and this thread's trace. */
   public Call call() {
-    return TraceSource.attach(config, Call.by(Deadline.in(config.timeout(), ticker)));
+    return call(config.timeout());
+  }
+
+  Call call(Duration timeout) {
+    return TraceSource.attach(config, Call.by(Deadline.in(timeout, ticker)));
+  }
+
+  Duration timeout() {
+    return config.timeout();
+  }
+
+  Executor callbacks() {
+    return config.callbacks();
+  }
+
+  /** {@code call} must come from {@link #call(Duration)} with this timeout. */
+  PageFiller filler(RequestHandler requests, History request, Call call, Duration timeout) {
+    long startNanos = call.deadline().atNanos() - timeout.toNanos();
+    return new PageFiller(requests, historyReader, ticker, request, call, startNanos);
   }
 
   /** Creates an empty session. */
@@ -258,12 +279,12 @@ public final class WeirClient implements RequestHandler, AutoCloseable {
    * completes.
    */
   <A extends Answer> CompletionStage<Served<A>> send(
-      Request<A> request, Call call, UnaryOperator<Receipt> receipts) {
+      Request<A> request, Call call, Executor callbacks, UnaryOperator<Receipt> receipts) {
     return RequestDispatcher.mapped(
         submit(
             request,
             call,
-            config.callbacks(),
+            callbacks,
             receipt -> {
               Receipt unused = receipts.apply(receipt);
             }),
@@ -331,23 +352,45 @@ public final class WeirClient implements RequestHandler, AutoCloseable {
         this, new SessionTokenStore(ticker, seen, replacedMicros, SessionTokenStore.MAX_CHANNELS));
   }
 
-  private <T> T await(CompletableFuture<T> outcome) {
-    if (dispatcher.loop().mustNotWait()) {
-      throw new IllegalStateException(
-          "a blocking call on the client's event loop would deadlock: configure a"
-              + " callbacks executor with its own threads");
+  /** Blocks for an operation, and runs the tasks of the executor that it gets meanwhile. */
+  <T> T await(Function<Executor, CompletionStage<T>> operation) {
+    requireOwnThread();
+    BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
+    CompletableFuture<T> outcome = operation.apply(tasks::add).toCompletableFuture();
+    CompletableFuture<T> unused = outcome.whenComplete((answer, failure) -> tasks.add(() -> {}));
+    try {
+      while (!outcome.isDone()) {
+        tasks.take().run();
+      }
+    } catch (InterruptedException e) {
+      throw interrupted(e);
     }
+    return await(outcome);
+  }
+
+  private <T> T await(CompletableFuture<T> outcome) {
+    requireOwnThread();
     try {
       return outcome.get();
     } catch (ExecutionException e) {
       throw failureOf(e);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new WeirException(
-          ErrorCode.DEADLINE_EXCEEDED,
-          "interrupted while waiting; a write may have been applied",
-          e);
+      throw interrupted(e);
     }
+  }
+
+  private void requireOwnThread() {
+    if (dispatcher.loop().mustNotWait()) {
+      throw new IllegalStateException(
+          "a blocking call on the client's event loop would deadlock: configure a"
+              + " callbacks executor with its own threads");
+    }
+  }
+
+  private static WeirException interrupted(InterruptedException e) {
+    Thread.currentThread().interrupt();
+    return new WeirException(
+        ErrorCode.DEADLINE_EXCEEDED, "interrupted while waiting; a write may have been applied", e);
   }
 
   private static WeirException failureOf(ExecutionException e) {

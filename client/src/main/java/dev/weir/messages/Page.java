@@ -12,9 +12,9 @@ import java.util.Optional;
  *     After a complete {@link Slice.Since} page, it continues at that slice's id
  * @param newer the cursor towards the present; poll it to follow the channel. Empty only if the
  *     channel is empty. A slow write can store a message behind this cursor. The next page includes
- *     such messages if they were stored within two minutes of their id's time. That needs this very
- *     object, because the client tracks delivered messages by its identity. Late messages come last
- *     in the list, and {@code older} ignores them
+ *     such messages if they were stored within two minutes of their id's time. That needs this
+ *     cursor or its {@link Slice#token}, and not only its id. Late messages come last in the list,
+ *     and {@code older} ignores them
  * @param partial whether a node limit on rows, bytes, queries or time ended the page early. The
  *     cursors then lead to more, even if the page is empty
  */

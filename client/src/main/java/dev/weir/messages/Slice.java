@@ -1,5 +1,7 @@
 package dev.weir.messages;
 
+import java.util.Optional;
+
 /** Selects the part of a channel's history to read. Also serves as a page's cursor. */
 public sealed interface Slice {
 
@@ -10,10 +12,25 @@ public sealed interface Slice {
   record Before(MessageId id) implements Slice {}
 
   /**
-   * The earliest messages above {@code id}, which need not exist. As a {@link Page#newer} cursor,
-   * it also yields lower ids that were stored after that page was read.
+   * The earliest messages above {@code id}, which need not exist.
+   *
+   * @param progress present in a {@link Page#newer} cursor while messages can still arrive late.
+   *     The slice then also yields lower ids that were stored after that page was read
    */
-  record After(MessageId id) implements Slice {}
+  record After(MessageId id, Optional<Progress> progress) implements Slice {
+
+    /** Selects only higher ids. */
+    public After(MessageId id) {
+      this(id, Optional.empty());
+    }
+  }
+
+  /** Which of the recent messages a follower has received. Only the client implements it. */
+  interface Progress {
+
+    /** Its part of {@link Slice#token}. */
+    String token();
+  }
 
   /**
    * The latest messages above {@code id}, which need not exist, for a reader catching up. The page
@@ -28,6 +45,26 @@ public sealed interface Slice {
    * above it.
    */
   record Around(MessageId id) implements Slice {}
+
+  /**
+   * Returns this slice as a string for a URL, header or cookie, of at most 400 characters. {@link
+   * #parse} restores it in any process. The string holds no secret, and needs no signature.
+   */
+  default String token() {
+    return SliceToken.format(this);
+  }
+
+  /**
+   * Restores a slice. A restored {@link Page#newer} cursor misses no late message, but can repeat
+   * some.
+   *
+   * @param token the result of {@link #token}
+   * @throws WeirException INVALID_ARGUMENT for other text. Damage to a cursor's {@link Progress}
+   *     fails its read with that code
+   */
+  static Slice parse(String token) {
+    return SliceToken.parse(token);
+  }
 
   static Slice newest() {
     return new Newest();

@@ -86,6 +86,17 @@ public class WeirException extends RuntimeException {
     return code;
   }
 
+  /**
+   * Whether the same call may succeed later, and cannot store a message twice. Wait for {@link
+   * #retryAfter} first.
+   */
+  public boolean isSafeToRepeat() {
+    return switch (code) {
+      case DEADLINE_EXCEEDED, OVERLOADED, TOO_MANY_REQUESTS, WORKERS_EXHAUSTED -> true;
+      default -> code.isRetryable();
+    };
+  }
+
   /** What the user can do: the advice for this case, or else that of the {@link #code}. */
   public String advice() {
     return advice.isEmpty() ? code.advice() : advice;

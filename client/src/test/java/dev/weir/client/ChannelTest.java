@@ -19,9 +19,13 @@ import dev.weir.messages.WeirException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
@@ -174,13 +178,65 @@ class ChannelTest extends ClientFixture {
     assertThat(channel.get(ahead)).isEmpty();
   }
 
+  private List<MessageId> store(int count) {
+    List<MessageId> ids =
+        LongStream.range(0, count).mapToObj(i -> MessageId.floor(1_700_000_000_000L + i)).toList();
+    for (int from = 0; from < count; from += 500) {
+      channel.appendAll(
+          ids.subList(from, Math.min(count, from + 500)).stream()
+              .map(id -> Message.created(id, 7, Body.of("text")))
+              .toList());
+    }
+    return ids;
+  }
+
+  @Test
+  void deleteAll_takesAnyNumberOfIds() {
+    List<MessageId> ids = store(1_002);
+    channel.deleteAll(List.of());
+    channel.deleteAll(ids.subList(0, 501));
+    channel.deleteAllAsync(ids.subList(500, 1_001)).toCompletableFuture().join();
+
+    assertThat(channel.latest(50).messages()).extracting(Message::id).containsOnly(ids.get(1_001));
+  }
+
+  @Test
+  void getAll_returnsThoseThatExist_inTheGivenOrder() {
+    List<MessageId> wanted = new ArrayList<>(store(120));
+    Collections.shuffle(wanted, new Random(1));
+    channel.delete(wanted.get(60));
+    List<MessageId> left = new ArrayList<>(wanted);
+    left.remove(60);
+    wanted.add(wanted.get(0));
+
+    assertThat(channel.getAll(wanted).keySet()).containsExactlyElementsOf(left);
+    assertThat(channel.getAllAsync(wanted).toCompletableFuture().join().values())
+        .extracting(Message::id)
+        .isEqualTo(left);
+    assertThat(channel.getAll(List.of())).isEmpty();
+  }
+
+  @Test
+  void ownTimeout_endsTheCall_andOnlyAnAppendWithANewIdIsUnsafeToRepeat() {
+    MessageId id = channel.append(7, "first");
+    node.script(FakeNode.SILENCE);
+    Channel hasty = channel.withTimeout(Duration.ofMillis(50));
+
+    assertThat(failure(hasty.appendAsync(id, 7, "again").toCompletableFuture()))
+        .returns(ErrorCode.DEADLINE_EXCEEDED, WeirException::code)
+        .matches(WeirException::isSafeToRepeat);
+    assertThat(failure(hasty.appendAsync(7, "new").toCompletableFuture()).isSafeToRepeat())
+        .isFalse();
+    assertThatThrownBy(() -> hasty.append(7, "new"))
+        .isInstanceOfSatisfying(
+            WeirException.class, error -> assertThat(error.isSafeToRepeat()).isFalse());
+  }
+
   @Test
   void wrongArguments_areThrown_orFailTheStage() {
     assertFailsWith(ErrorCode.INVALID_ARGUMENT, () -> channel.latest(0));
     assertFails(channel.latestAsync(0).toCompletableFuture(), ErrorCode.INVALID_ARGUMENT);
-    assertFailsWith(ErrorCode.INVALID_ARGUMENT, () -> channel.deleteAll(List.of()));
-    assertFails(
-        channel.deleteAllAsync(List.of()).toCompletableFuture(), ErrorCode.INVALID_ARGUMENT);
+    assertFailsWith(ErrorCode.INVALID_ARGUMENT, () -> channel.withTimeout(Duration.ZERO));
     assertFailsWith(ErrorCode.INVALID_ARGUMENT, () -> channel.deleteBefore(Instant.MAX));
     assertFails(
         channel.deleteBeforeAsync(Instant.EPOCH.minusMillis(1)).toCompletableFuture(),

@@ -1,6 +1,7 @@
 package dev.weir.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.Reply;
@@ -24,10 +25,13 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Followers receive messages that are stored after higher ids were read. */
 class CursorReaderTest {
@@ -173,7 +177,7 @@ class CursorReaderTest {
     Page before = readPage(Slice.after(MessageId.MIN), 10);
     MessageId late = keep(Duration.ofMillis(600));
     Page after = readPage(Slice.after(MessageId.MIN), 10);
-    assertThat(before.newer()).isEqualTo(after.newer());
+    assertThat(before.newer()).isNotEqualTo(after.newer());
     pass(Duration.ofSeconds(1));
     assertThat(ids(next(before))).containsExactly(late);
     assertThat(ids(next(before))).as("asked again").containsExactly(late);
@@ -273,6 +277,91 @@ class CursorReaderTest {
       }
     }
     assertThat(storedAt).isEmpty();
+  }
+
+  /** Polls as a server without state does. */
+  private Page restored(Page page, int limit) {
+    String token = page.newer().orElseThrow().token();
+    assertThat(token).hasSizeLessThanOrEqualTo(400).matches("[\\w.-]+");
+    return readPage(Slice.parse(token), limit);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 0", "1, 1", "2, 2", "3, 6"})
+  void restoredCursor_repeatsNothingForUpToTwoLateMessages(int count, int delivered) {
+    for (int i = 0; i < 3; i++) {
+      keep(Duration.ofMillis(100 * i));
+    }
+    Page page = readPage(Slice.after(MessageId.MIN), 10);
+    List<MessageId> late = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      late.add(keep(Duration.ofMillis(50 + i)));
+    }
+    List<MessageId> had = new ArrayList<>();
+    for (int second = 0; second < 200; second++) {
+      pass(Duration.ofSeconds(1));
+      page = restored(page, 10);
+      had.addAll(ids(page));
+    }
+    assertThat(had).hasSize(delivered).containsAll(late);
+  }
+
+  /** One message in fifty is late, and some are deleted. Each pass can repeat a message once. */
+  @ParameterizedTest
+  @CsvSource({
+    "1, 2, 50, 1.3",
+    "10, 2, 50, 1.1",
+    "10, 120, 50, 10",
+    "10, 120, 3, 10",
+    "100, 120, 1000, 10"
+  })
+  void restoredCursor_missesNothing(int perSecond, int lateSeconds, int limit, double mostRepeats) {
+    var random = new Random(perSecond);
+    Page page = readPage(Slice.after(MessageId.floor(START - 1_000)), limit);
+    List<MessageId> had = new ArrayList<>();
+    for (int second = 0; second < 600; second++) {
+      pass(Duration.ofSeconds(1));
+      for (int i = 0; i < perSecond && second < 300; i++) {
+        int age =
+            random.nextInt(50) == 0 ? random.nextInt(Math.min(second + 1, lateSeconds) * 1_000) : i;
+        keep(Duration.ofMillis(age));
+      }
+      if (second % 100 == 50 && second < 300) {
+        kept.remove(had.get(had.size() - 5));
+      }
+      do {
+        rescansFail = random.nextInt(20) == 0;
+        page = restored(page, limit);
+        had.addAll(ids(page));
+      } while (page.messages().size() == limit);
+    }
+    System.out.printf("%d messages, %d deliveries%n", kept.size(), had.size());
+    assertThat(new TreeSet<>(had).containsAll(kept)).isTrue();
+    assertThat(had).hasSizeLessThan((int) (mostRepeats * kept.size()));
+  }
+
+  @Test
+  void equalPages_haveEqualCursors() {
+    keep(Duration.ofMillis(500));
+    Page page = readPage(Slice.newest(), 10);
+    pass(Duration.ofSeconds(20));
+    assertThat(readPage(Slice.newest(), 10)).isEqualTo(page);
+  }
+
+  @Test
+  void damagedCursor_orThatOfAnotherChannel_isRefused() {
+    keep(Duration.ofMillis(500));
+    String token = readPage(Slice.newest(), 10).newer().orElseThrow().token();
+    for (int at = 0; at < token.length() - 1; at++) {
+      String changed =
+          token.substring(0, at) + (token.charAt(at) == '1' ? '2' : '1') + token.substring(at + 1);
+      assertThatThrownBy(() -> readPage(Slice.parse(changed), 10)).hasMessageContaining("cursor");
+    }
+    var other = new History(new ChannelId(43), Slice.parse(token), 10);
+    assertThat(late.readPage(other, Call.by(new Deadline(0)), Runnable::run, receipt -> {}))
+        .failsWithin(Duration.ZERO)
+        .withThrowableThat()
+        .withMessageContaining("for channel 42");
   }
 
   /** More messages in two minutes than one read returns. */

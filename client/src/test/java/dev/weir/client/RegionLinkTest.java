@@ -1,7 +1,6 @@
 package dev.weir.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.weir.client.protocol.Query;
@@ -12,7 +11,6 @@ import dev.weir.messages.Acknowledged;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
-import dev.weir.messages.WeirException;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.Region;
 import java.time.Duration;
@@ -168,16 +166,6 @@ class RegionLinkTest extends RegionFixture {
     assertFails(
         link.lease(holder, OptionalInt.empty(), deadline).toCompletableFuture(),
         ErrorCode.NOT_CONNECTED);
-  }
-
-  @Test
-  void newContacts_takeThePlaceOfTheOld() throws Exception {
-    RegionLink link = connected(link("eu", owner));
-    link.contacts(List.of(standby.address()));
-    await().until(() -> owner.lastPeer().hasEnded() && link.isReachable());
-    answer(send(link, 7));
-    assertThat(flagsOf(standby, 7)).hasSize(1);
-    assertThatThrownBy(() -> link.contacts(List.of())).isInstanceOf(WeirException.class);
   }
 
   @Test

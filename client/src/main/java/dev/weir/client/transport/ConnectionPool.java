@@ -84,7 +84,7 @@ final class ConnectionPool {
   /** Includes draining connections, which belong to no endpoint. */
   private final Set<NodeConnection> open = new LinkedHashSet<>();
 
-  private List<NodeAddress> contacts;
+  private final List<NodeAddress> contacts;
   private List<NodeAddress> members = List.of();
   private long nextDialNanos;
   private Optional<Timers.Timer> nextCheck = Optional.empty();
@@ -121,12 +121,6 @@ final class ConnectionPool {
     resolver.close();
     open.forEach(NodeConnection::close);
     open.clear();
-  }
-
-  void setContacts(List<NodeAddress> addresses) {
-    contacts = addresses;
-    updateEndpoints();
-    ensureAnyConnection();
   }
 
   void setMembers(List<Member> all) {

@@ -129,14 +129,6 @@ public final class RegionLink implements RequestHandler, AutoCloseable {
     return dispatcher.router().lastFailure().map(WeirException::getMessage);
   }
 
-  /**
-   * Replaces the contact points. Connections to members of the range table stay open. Does not
-   * block.
-   */
-  public void contacts(List<NodeAddress> contacts) {
-    dispatcher.updateContacts(List.copyOf(contacts));
-  }
-
   /** The number of pending requests. */
   public int inFlight() {
     return dispatcher.inFlight();

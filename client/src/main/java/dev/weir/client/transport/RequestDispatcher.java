@@ -67,7 +67,6 @@ public final class RequestDispatcher implements EventLoop.Recovery {
   /** Requests that an unfinished recovery has not resubmitted yet. */
   private Set<PendingRequest> unrecovered = Set.of();
 
-  private Optional<List<NodeAddress>> replacedContacts = Optional.empty();
   private boolean closed;
 
   /**
@@ -188,14 +187,6 @@ public final class RequestDispatcher implements EventLoop.Recovery {
   /** Applies a range table of the local region, unless a newer one is known. */
   void updateTable(RangeTable table) {
     loop.execute(() -> router.local().updateTable(table));
-  }
-
-  /** Replaces the local region's contact points. */
-  void updateContacts(List<NodeAddress> contacts) {
-    loop.execute(() -> {
-      replacedContacts = Optional.of(contacts);
-      router.local().pool().setContacts(contacts);
-    });
   }
 
   /** Fails pending requests, closes all connections and stops the event loop. Idempotent. */
@@ -333,7 +324,6 @@ public final class RequestDispatcher implements EventLoop.Recovery {
     RequestRouter next = newRouter.get();
     router = next;
     previous.close();
-    replacedContacts.ifPresent(next.local().pool()::setContacts);
     previous.local().table().ifPresent(next.local()::updateTable);
     next.start();
     for (PendingRequest request : List.copyOf(all)) {

@@ -62,11 +62,6 @@ public record SystemPlatform(Ticker ticker, InstantSource wall, RandomGenerator 
     return new SystemLoopDriver(turns, ticker);
   }
 
-  /** The identity hash. Use it only for hash table slots, because it is not deterministic. */
-  public static int identityOf(Object object) {
-    return System.identityHashCode(object);
-  }
-
   /**
    * Creates an executor for tasks that may block. It grows to a maximum before tasks queue. The
    * common pool is unsuitable: it has one thread on two processors, and other code may block it.

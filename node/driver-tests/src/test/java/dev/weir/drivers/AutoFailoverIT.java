@@ -1,5 +1,6 @@
 package dev.weir.drivers;
 
+import static dev.weir.drivers.FailoverRegions.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -7,20 +8,14 @@ import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
 import dev.weir.chaos.checker.history.CqlCall;
 import dev.weir.chaos.cluster.ClusterFaults;
-import dev.weir.chaos.cluster.NodePlan;
-import dev.weir.chaos.cluster.RegionPlan;
-import dev.weir.chaos.cluster.TestPlans;
 import dev.weir.chaos.workload.cql.CqlApplication;
-import dev.weir.node.TestAddresses;
 import dev.weir.node.TestScale;
 import dev.weir.node.TestTimings;
 import dev.weir.node.server.admin.DecisionView;
-import dev.weir.topology.Region;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,14 +40,6 @@ class AutoFailoverIT {
   static void start() {
     regions = new FailoverRegions(List.of(plan("eu", 0, 3), plan("us", 1, 1)), "auto", directory);
     faults = regions.cluster.faults();
-  }
-
-  private static RegionPlan plan(String name, int number, int nodes) {
-    List<NodePlan> all =
-        IntStream.rangeClosed(1, nodes)
-            .mapToObj(index -> TestPlans.nodeWithEndpoint(name + "-" + index))
-            .toList();
-    return new RegionPlan(new Region(name), number, TestAddresses.host(), all);
   }
 
   @BeforeEach

@@ -59,8 +59,13 @@ final class DriverProcess implements AutoCloseable {
 
   /** Runs a main class with a quick start. */
   static ProcessBuilder java(String classPath, Class<?> main, String... arguments) {
+    return java(classPath, main.getName(), arguments);
+  }
+
+  /** {@code main} may also be a source file. */
+  static ProcessBuilder java(String classPath, String main, String... arguments) {
     List<String> flags = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
-    return new ProcessBuilder(JavaCommand.of(flags, classPath, main.getName(), List.of(arguments)));
+    return new ProcessBuilder(JavaCommand.of(flags, classPath, main, List.of(arguments)));
   }
 
   /** Runs a Node.js script that can require {@code cassandra-driver}. */

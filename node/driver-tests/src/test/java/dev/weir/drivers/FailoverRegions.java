@@ -11,12 +11,14 @@ import dev.weir.chaos.cluster.RegionOperator;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.chaos.cluster.TestPlans;
 import dev.weir.chaos.workload.cql.CqlApplication;
+import dev.weir.node.TestAddresses;
 import dev.weir.node.TestTimings;
 import dev.weir.node.cli.CommandsInProcess;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.node.server.admin.DecisionView;
 import dev.weir.topology.NodeAddress;
+import dev.weir.topology.Region;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -25,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Regions eu and us, each with a database and nodes with one {@code cql.failover}. The databases
@@ -66,6 +69,15 @@ final class FailoverRegions implements AutoCloseable {
       cluster.close();
       throw e;
     }
+  }
+
+  /** Plans a region on loopback. */
+  static RegionPlan plan(String name, int number, int nodes) {
+    List<NodePlan> all =
+        IntStream.rangeClosed(1, nodes)
+            .mapToObj(index -> TestPlans.nodeWithEndpoint(name + "-" + index))
+            .toList();
+    return new RegionPlan(new Region(name), number, TestAddresses.host(), all);
   }
 
   /** The timeout is that of Node.js, which outlasts {@code failover.region-delay}. */

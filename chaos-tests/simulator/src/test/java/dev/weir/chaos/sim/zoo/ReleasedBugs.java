@@ -50,7 +50,7 @@ final class ReleasedBugs {
                 "late-messages-missed",
                 "A follower never reads below its cursor, where slow appends arrive.",
                 "I1")
-            .in(CLIENT + "CursorState$Rescan", "isDue", returns(ReplacementValue.of(false))),
+            .in(CLIENT + "Rescan", "isDue", returns(ReplacementValue.of(false))),
         PlantedBug.of("imports-share-a-channel", "Two imports are granted the same channel.", "I11")
             .in(
                 "dev.weir.node.chat.store.ImportClaimProtocol",

@@ -36,7 +36,7 @@ final class PageOverlap {
   /** The wanted part of a page; empty if the page does not cover all of it. */
   static Optional<PagePart> part(History asked, Page page, History wanted) {
     return switch (wanted.slice()) {
-      case Slice.After(MessageId after) -> after(asked, page, after, wanted.limit());
+      case Slice.After(MessageId after, _) -> after(asked, page, after, wanted.limit());
       case Slice.Since(MessageId since) -> since(asked, page, since, wanted.limit());
       case Slice.Newest _, Slice.Before _, Slice.Around _ ->
           Optional.of(first(page, wanted.limit()));
@@ -63,7 +63,7 @@ final class PageOverlap {
   /** Empty if the request is no tail read. */
   static Optional<MessageId> cursorOf(History wanted) {
     return switch (wanted.slice()) {
-      case Slice.After(MessageId id) -> Optional.of(id);
+      case Slice.After(MessageId id, _) -> Optional.of(id);
       case Slice.Since(MessageId id) -> Optional.of(id);
       case Slice.Newest _, Slice.Before _, Slice.Around _ -> Optional.empty();
     };

@@ -97,7 +97,7 @@ final class ReplicationProgress {
           switch (history.slice()) {
             case Slice.Newest _, Slice.Since _ -> true;
             case Slice.Before(MessageId id) -> id.compareTo(from) > 0;
-            case Slice.After(MessageId id) -> id.compareTo(from) >= 0;
+            case Slice.After(MessageId id, _) -> id.compareTo(from) >= 0;
             case Slice.Around(MessageId id) -> id.compareTo(from) >= 0;
           };
       default -> false;

@@ -114,7 +114,7 @@ final class HistoryReader {
     return switch (request.slice()) {
       case Slice.Newest() -> side(source.down(Long.MAX_VALUE), all).thenApply(this::newestPage);
       case Slice.Before(MessageId id) -> before(source, id, all);
-      case Slice.After(MessageId id) ->
+      case Slice.After(MessageId id, _) ->
           above(source, id, all)
               .thenCompose(
                   side -> unlessEmpty(source, side, ScanResult.pageAfter(id, side.result)));

@@ -69,7 +69,7 @@ final class ChannelStates {
       case Slice.Newest() -> first(state, limit);
       case Slice.Before(MessageId bound) ->
           first(select(state, id -> id.compareTo(bound) < 0), limit);
-      case Slice.After(MessageId bound) -> last(above(state, bound), limit);
+      case Slice.After(MessageId bound, _) -> last(above(state, bound), limit);
       case Slice.Since(MessageId bound) -> first(above(state, bound), limit);
       case Slice.Around(MessageId middle) -> {
         int atOrBelow = (limit + 1) / 2;

@@ -9,6 +9,7 @@ import dev.weir.messages.GetChannelNames;
 import dev.weir.messages.History;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.NameChannels;
+import dev.weir.messages.Page;
 import dev.weir.messages.Request;
 import dev.weir.messages.Served;
 import dev.weir.messages.Slice;
@@ -24,9 +25,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Gatherers;
 
 /** Requests that only improve a command's output. Their failure never fails the command. */
 record BestEffortLookups(CliClient connection) {
+
+  private static final int CONCURRENT_READS = 32;
 
   /** The answer; empty if the request fails or the answer may lack another region's writes. */
   <A extends Answer> Optional<A> tryExecute(Request<A> request) {
@@ -59,6 +63,30 @@ record BestEffortLookups(CliClient connection) {
     return tryExecute(new History(channel, slice, 1))
         .filter(page -> page.messages().isEmpty() && !page.partial())
         .isPresent();
+  }
+
+  /**
+   * Leaves out the channels that a node confirms to be empty. The store's list keeps each channel
+   * that has ever held a message.
+   */
+  List<ChannelId> withoutEmptied(List<ChannelId> channels) {
+    return channels.stream()
+        .gather(Gatherers.mapConcurrent(CONCURRENT_READS, id -> Map.entry(id, isEmptied(id))))
+        .filter(each -> !each.getValue())
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private boolean isEmptied(ChannelId channel) {
+    Optional<? extends Slice> rest = Optional.of(Slice.newest());
+    while (rest.isPresent()) {
+      Optional<Page> page = tryExecute(new History(channel, rest.get(), 1));
+      if (page.isEmpty() || !page.get().messages().isEmpty()) {
+        return false;
+      }
+      rest = page.filter(Page::partial).flatMap(Page::older);
+    }
+    return true;
   }
 
   /** Whether a node confirms that a message does not exist. */

@@ -64,8 +64,10 @@ public final class ChannelsCommand implements CliCommand {
       do {
         int left = Math.min(limit - channels.size(), Channels.MAX_LIMIT);
         ChannelPage page = client.execute(new Channels(next, left));
-        channels.addAll(page.channels());
-        names.putAll(new BestEffortLookups(client).names(page.channels()));
+        var lookups = new BestEffortLookups(client);
+        List<ChannelId> used = lookups.withoutEmptied(page.channels());
+        channels.addAll(used);
+        names.putAll(lookups.names(used));
         next = page.next();
       } while (next.isPresent() && channels.size() < limit);
     }

@@ -204,7 +204,7 @@ class ExportCommandTest {
     }
     fixture.node.limitPages(100);
     fixture.node.failWhen(request -> {
-      if (request instanceof History(ChannelId channel, Slice.After(MessageId id), _)
+      if (request instanceof History(ChannelId channel, Slice.After(MessageId id, _), _)
           && channel.value() == 2
           && id.value() > 0) {
         fixture.signals.stop(Duration.ZERO);

@@ -258,6 +258,16 @@ class MessageCommandsTest {
   }
 
   @Test
+  void emptiedChannel_isNotListed() {
+    for (int i = 0; i < 4; i++) {
+      fixture.store(i, "2014-01-01T00:00:00Z", "text");
+    }
+    fixture.run("delete", "1", "--before", "2015-01-01", "--yes");
+    fixture.run("channels", "--limit", "2");
+    assertThat(fixture.out()).isEqualTo("0\n2\n");
+  }
+
+  @Test
   void channels_showNames_exceptToScripts() {
     fixture.run("append", "#ubuntu", "hi");
     fixture.run("channels");

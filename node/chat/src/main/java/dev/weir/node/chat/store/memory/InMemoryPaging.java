@@ -38,7 +38,7 @@ public final class InMemoryPaging {
       case Slice.Newest() ->
           ScanResult.newestPage(down(rows, Long.MAX_VALUE, limit, Page.MAX_BYTES));
       case Slice.Before(MessageId id) -> ScanResult.pageBefore(id, below(rows, id.value(), limit));
-      case Slice.After(MessageId id) ->
+      case Slice.After(MessageId id, _) ->
           ScanResult.pageAfter(id, above(rows, id.value(), limit, Page.MAX_BYTES));
       case Slice.Since(MessageId id) -> ScanResult.pageSince(id, downTo(rows, id.value(), limit));
       case Slice.Around(MessageId id) -> {
