@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -75,10 +76,15 @@ final class CursorReader {
    *
    * @param callbacks completes the outcome
    * @param receipts receives the session tokens of rescans
+   * @param then maps the reply, which saves the caller a stage
    */
-  CompletableFuture<Reply> readPage(
-      History request, Call call, Executor callbacks, Consumer<Receipt> receipts) {
-    long now = nodeMillis.applyAsLong(ticker.nanos());
+  <T> CompletableFuture<T> readPage(
+      History request,
+      Call call,
+      Executor callbacks,
+      Consumer<Receipt> receipts,
+      Function<Reply, T> then) {
+    long sentNanos = ticker.nanos();
     Optional<CursorState> known;
     try {
       known = progress(request);
@@ -87,48 +93,31 @@ final class CursorReader {
     }
     // Without the cursor's state, the reads of followers at one id coalesce.
     History plain =
-        known
-            .map(state -> above(state.position(), request.channel(), request.limit()))
-            .orElse(request);
+        known.isEmpty()
+            ? request
+            : above(known.get().position(), request.channel(), request.limit());
     CompletableFuture<Reply> page = pages.submit(Query.of(plain, call), call.deadline(), callbacks);
-    List<Rescan> due = known.map(state -> state.due(now)).orElse(List.of());
+    long now = known.isEmpty() ? 0 : nodeMillis.applyAsLong(sentNanos);
+    List<Rescan> due = known.isEmpty() ? List.of() : known.get().due(now);
     if (due.isEmpty()) {
-      return RequestDispatcher.mapped(page, reply -> trackCursorOnce(request, reply, known, now));
+      return RequestDispatcher.mapped(
+          page, reply -> then.apply(trackCursorOnce(request, reply, known, sentNanos)));
     }
-    CompletableFuture<Reply> outcome = new CompletableFuture<>();
-    CompletableFuture<Reply> unused =
-        page.whenComplete((reply, failure) -> {
-          if (failure != null) {
-            outcome.completeExceptionally(WeirException.of(failure));
-          }
-        });
     CompletableFuture<List<RescanResult>> results = CompletableFuture.completedFuture(List.of());
     for (Rescan rescan : due) {
       results =
           results.thenCombine(
               runRescan(rescan, known.orElseThrow(), now, call, callbacks), CursorReader::and);
     }
-    completeUnwrapped(
-        page.thenCombine(
-            results,
-            (reply, all) -> {
+    CompletableFuture<List<RescanResult>> rescanned = results;
+    // A failed page does not wait for the rescans.
+    return RequestDispatcher.mapped(
+        page.thenCompose(reply ->
+            rescanned.thenApply(all -> {
               all.forEach(one -> receipts.accept(tokenOf(one)));
               return trackCursor(request, reply, known, all, now);
-            }),
-        outcome);
-    return outcome;
-  }
-
-  private static void completeUnwrapped(
-      CompletableFuture<Reply> stage, CompletableFuture<Reply> outcome) {
-    CompletableFuture<Reply> unused =
-        stage.whenComplete((reply, failure) -> {
-          if (failure == null) {
-            outcome.complete(reply);
-          } else {
-            outcome.completeExceptionally(WeirException.of(failure));
-          }
-        });
+            })),
+        then);
   }
 
   private static Optional<CursorState> progress(History request) {
@@ -183,12 +172,12 @@ final class CursorReader {
 
   @SuppressWarnings("ReferenceEquality") // Equal replies of different requests may differ in age.
   private Reply trackCursorOnce(
-      History request, Reply reply, Optional<CursorState> known, long sentMillis) {
+      History request, Reply reply, Optional<CursorState> known, long sentNanos) {
     Tracked last = lastTracked;
     if (last != null && last.reply == reply && last.request.equals(request)) {
       return last.result;
     }
-    Reply result = trackCursor(request, reply, known, List.of(), sentMillis);
+    Reply result = trackCursor(request, reply, known, List.of(), nodeMillis.applyAsLong(sentNanos));
     lastTracked = new Tracked(request, reply, result);
     return result;
   }

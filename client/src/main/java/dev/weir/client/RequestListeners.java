@@ -1,7 +1,6 @@
 package dev.weir.client;
 
 import dev.weir.client.protocol.Query;
-import dev.weir.client.protocol.Reply;
 import dev.weir.client.transport.RequestDispatcher;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Ticker;
@@ -49,14 +48,14 @@ final class RequestListeners {
   }
 
   /** Submits a request of this type, and reports its outcome. */
-  CompletableFuture<Reply> observe(Class<?> type, Supplier<CompletableFuture<Reply>> submit) {
+  <T> CompletableFuture<T> observe(Class<?> type, Supplier<CompletableFuture<T>> submit) {
     if (listeners.isEmpty()) {
       return submit.get();
     }
     long startNanos = ticker.nanos();
     // A second future keeps the caller's callbacks out of the measured time.
-    CompletableFuture<Reply> reported = new CompletableFuture<>();
-    CompletableFuture<Reply> unused =
+    CompletableFuture<T> reported = new CompletableFuture<>();
+    CompletableFuture<T> unused =
         submit
             .get()
             .whenComplete((reply, failure) -> {

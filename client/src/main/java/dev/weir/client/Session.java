@@ -5,6 +5,8 @@ import dev.weir.messages.AppendAll;
 import dev.weir.messages.AppendBatches;
 import dev.weir.messages.Call;
 import dev.weir.messages.Degraded;
+import dev.weir.messages.History;
+import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
@@ -101,22 +103,25 @@ public final class Session implements RequestHandler {
    */
   @Override
   public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
-    return send(request, call, client.callbacks());
+    return send(request, call, client.callbacks(), served -> served);
   }
 
-  private <A extends Answer> CompletionStage<Served<A>> send(
-      Request<A> request, Call call, Executor callbacks) {
+  @Override
+  public CompletionStage<Page> history(History request, Call call) {
+    return send(request, call, client.callbacks(), Served::answer);
+  }
+
+  private <A extends Answer, T> CompletionStage<T> send(
+      Request<A> request, Call call, Executor callbacks, Function<Served<A>, T> result) {
     SentRequest sent = attachTokens(request, call);
     return client.send(
-        request, sent.call(), callbacks, receipt -> received(request, sent, receipt));
+        request, sent.call(), callbacks, receipt -> received(request, sent, receipt), result);
   }
 
   /** Sends a request and blocks for the answer. */
   <A extends Answer> A execute(Request<A> request, Call call) {
     SentRequest sent = attachTokens(request, call);
-    return client
-        .submitAndWait(request, sent.call(), receipt -> received(request, sent, receipt))
-        .answer();
+    return client.submitAndWait(request, sent.call(), receipt -> received(request, sent, receipt));
   }
 
   /** Blocks for an operation of several requests, whose steps all run on the calling thread. */
@@ -127,7 +132,7 @@ public final class Session implements RequestHandler {
               @Override
               public <A extends Answer> CompletionStage<Served<A>> handle(
                   Request<A> request, Call call) {
-                return send(request, call, callbacks);
+                return send(request, call, callbacks, served -> served);
               }
             }));
   }

@@ -14,6 +14,7 @@ import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.History;
 import dev.weir.messages.MessageId;
+import dev.weir.messages.Page;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
 import dev.weir.messages.RequestHandler;
@@ -146,7 +147,12 @@ public final class WeirClient implements RequestHandler, AutoCloseable {
    */
   @Override
   public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
-    return send(request, call, config.callbacks(), UnaryOperator.identity());
+    return send(request, call, config.callbacks(), UnaryOperator.identity(), served -> served);
+  }
+
+  @Override
+  public CompletionStage<Page> history(History request, Call call) {
+    return send(request, call, config.callbacks(), UnaryOperator.identity(), Served::answer);
   }
 
   /** Returns call options with the configured timeout from now, and this thread's trace. */
@@ -275,33 +281,44 @@ public final class WeirClient implements RequestHandler, AutoCloseable {
   }
 
   /**
-   * As {@link #handle(Request, Call)}; {@code receipts} maps the receipt before the stage
-   * completes.
+   * As {@link #handle(Request, Call)}.
+   *
+   * @param receipts maps the receipt before the stage completes
+   * @param result maps the response. It saves a stage, which is costly beside a coalesced read
    */
-  <A extends Answer> CompletionStage<Served<A>> send(
-      Request<A> request, Call call, Executor callbacks, UnaryOperator<Receipt> receipts) {
-    return RequestDispatcher.mapped(
-        submit(
-            request,
-            call,
-            callbacks,
-            receipt -> {
-              Receipt unused = receipts.apply(receipt);
-            }),
+  <A extends Answer, T> CompletionStage<T> send(
+      Request<A> request,
+      Call call,
+      Executor callbacks,
+      UnaryOperator<Receipt> receipts,
+      Function<Served<A>, T> result) {
+    return submit(
+        request,
+        call,
+        callbacks,
+        receipt -> {
+          Receipt unused = receipts.apply(receipt);
+        },
         reply -> {
           Served<A> served = RequestDispatcher.servedOf(request, reply);
           Receipt receipt = receipts.apply(served.receipt());
-          return receipt.degraded().isEmpty() ? served : Served.of(served.answer(), receipt);
+          return result.apply(
+              receipt.degraded().isEmpty() ? served : Served.of(served.answer(), receipt));
         });
   }
 
-  /** Blocks for the answer. Its receipt is the last one passed to {@code receipts}. */
-  <A extends Answer> Served<A> submitAndWait(
-      Request<A> request, Call call, Consumer<Receipt> receipts) {
+  /** Blocks for the answer, and passes each receipt on. */
+  <A extends Answer> A submitAndWait(Request<A> request, Call call, Consumer<Receipt> receipts) {
     Served<A> served =
-        RequestDispatcher.servedOf(request, await(submit(request, call, Runnable::run, receipts)));
+        await(
+            submit(
+                request,
+                call,
+                Runnable::run,
+                receipts,
+                reply -> RequestDispatcher.servedOf(request, reply)));
     receipts.accept(served.receipt());
-    return served;
+    return served.answer();
   }
 
   /** Blocks if a node has to generate the id, or if the client is at its rate of ids. */
@@ -336,15 +353,20 @@ public final class WeirClient implements RequestHandler, AutoCloseable {
     }
   }
 
-  private CompletableFuture<Reply> submit(
-      Request<?> request, Call given, Executor callbacks, Consumer<Receipt> receipts) {
+  private <T> CompletableFuture<T> submit(
+      Request<?> request,
+      Call given,
+      Executor callbacks,
+      Consumer<Receipt> receipts,
+      Function<Reply, T> then) {
     Call call = TraceSource.attach(config, given);
     return listeners.observe(
         request.getClass(),
         () ->
             request instanceof History history
-                ? historyReader.readPage(history, call, callbacks, receipts)
-                : dispatcher.submit(Query.of(request, call), call.deadline(), callbacks));
+                ? historyReader.readPage(history, call, callbacks, receipts, then)
+                : RequestDispatcher.mapped(
+                    dispatcher.submit(Query.of(request, call), call.deadline(), callbacks), then));
   }
 
   private Session session(TimedTokens seen, long replacedMicros) {

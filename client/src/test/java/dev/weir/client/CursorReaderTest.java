@@ -104,7 +104,12 @@ class CursorReaderTest {
   private Page readPage(Slice slice, int limit) {
     Call call = Call.by(new Deadline(nowMillis * 1_000_000 + 1_000_000_000));
     Reply reply =
-        late.readPage(new History(CHANNEL, slice, limit), call, Runnable::run, receipt -> {})
+        late.readPage(
+                new History(CHANNEL, slice, limit),
+                call,
+                Runnable::run,
+                receipt -> {},
+                each -> each)
             .join();
     return (Page) ((Reply.Answered) reply).answer();
   }
@@ -240,7 +245,8 @@ class CursorReaderTest {
     pagesFail = true;
     Call call = Call.by(new Deadline(nowMillis * 1_000_000 + 1_000_000_000));
     History next = new History(CHANNEL, page.newer().orElseThrow(), 10);
-    assertThat(late.readPage(next, call, Runnable::run, receipt -> {})).isCompletedExceptionally();
+    assertThat(late.readPage(next, call, Runnable::run, receipt -> {}, each -> each))
+        .isCompletedExceptionally();
   }
 
   @Test
@@ -358,7 +364,9 @@ class CursorReaderTest {
       assertThatThrownBy(() -> readPage(Slice.parse(changed), 10)).hasMessageContaining("cursor");
     }
     var other = new History(new ChannelId(43), Slice.parse(token), 10);
-    assertThat(late.readPage(other, Call.by(new Deadline(0)), Runnable::run, receipt -> {}))
+    assertThat(
+            late.readPage(
+                other, Call.by(new Deadline(0)), Runnable::run, receipt -> {}, each -> each))
         .failsWithin(Duration.ZERO)
         .withThrowableThat()
         .withMessageContaining("for channel 42");

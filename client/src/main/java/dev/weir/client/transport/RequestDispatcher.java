@@ -421,7 +421,7 @@ public final class RequestDispatcher implements EventLoop.Recovery {
     CompletableFuture<Reply> unused =
         outcome.whenComplete((reply, failure) -> {
           if (failure != null) {
-            answer.completeExceptionally(failure);
+            answer.completeExceptionally(WeirException.of(failure));
             return;
           }
           try {

@@ -161,9 +161,13 @@ final class ReleasedManualIT {
                 .withTls(Tls.of(SSLContext.getDefault()))
                 .withCredentials(new TokenFile(Path.of("me.token"))))
         .isNotEqualTo(config);
-    assertThatThrownBy(() -> Tls.trusting(missing)).hasMessageContaining("missing.pem");
-    assertThatThrownBy(() -> Tls.ofSecret(missing)).hasMessageContaining("missing.pem");
-    assertThatThrownBy(() -> Tls.systemDefault().withCertificate(missing, missing))
+    assertThatThrownBy(() -> WeirClient.connect(config.withTls(Tls.trusting(missing))))
+        .hasMessageContaining("missing.pem");
+    assertThatThrownBy(() -> WeirClient.connect(config.withTls(Tls.ofSecret(missing))))
+        .hasMessageContaining("missing.pem");
+    assertThatThrownBy(() ->
+            WeirClient.connect(
+                config.withTls(Tls.systemDefault().withCertificate(missing, missing))))
         .hasMessageContaining("missing.pem");
   }
 
