@@ -114,10 +114,10 @@ record Server(Backend backend) {
 
   /** The next cursor, and then a line for each message. */
   private static String lines(Page page) {
-    return page.newer().map(Slice::token).orElse(Slice.newest().token())
+    return page.newer().map(Slice::token).orElse(Slice.after(MessageId.MIN).token())
         + page.messages().stream()
             .map(each ->
-                "\n%s %d %s".formatted(each.id(), each.author(), each.content().replace('\n', ' ')))
+                "\n%s %d %s".formatted(each.id(), each.author(), each.content().replaceAll("\\R", " ")))
             .collect(Collectors.joining());
   }
 }

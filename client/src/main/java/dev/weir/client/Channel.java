@@ -218,8 +218,8 @@ public final class Channel {
 
   /**
    * Reads a page of the channel's history. The read goes on until the page is full or the channel
-   * ends. The page is {@linkplain Page#partial partial} only if the timeout nears first, or if a
-   * further request fails.
+   * ends. The page is {@linkplain Page#partial partial} only if the timeout nears first, if a
+   * further request fails, or if a read towards the present meets very many recent deletions.
    *
    * @param limit 1 to {@value History#MAX_LIMIT}
    */

@@ -99,7 +99,8 @@ final class CursorReader {
     CompletableFuture<Reply> page = pages.submit(Query.of(plain, call), call.deadline(), callbacks);
     long now = known.isEmpty() ? 0 : nodeMillis.applyAsLong(sentNanos);
     List<Rescan> due = known.isEmpty() ? List.of() : known.get().due(now);
-    if (due.isEmpty()) {
+    // Rescans are exempt from the in-flight limit, so a refused page must start none.
+    if (due.isEmpty() || page.isCompletedExceptionally()) {
       return RequestDispatcher.mapped(
           page, reply -> then.apply(trackCursorOnce(request, reply, known, sentNanos)));
     }

@@ -148,8 +148,8 @@ record CursorState(
   }
 
   /**
-   * Adds late messages to the next page. If they exceed the limit, the newest messages move to the
-   * following page.
+   * Adds late messages to the next page. If they exceed the limit, the newest of each kind move to
+   * the following page. New messages keep half of the room, so that repeats do not hold them back.
    *
    * @param fetched the messages above the position
    * @param results the results of the concurrent rescans
@@ -164,18 +164,25 @@ record CursorState(
       known = known.with(takeDigests(unread, result, sentMillis), Long.MIN_VALUE);
     }
     List<Message> late = late(results, known, sentMillis);
-    List<Message> all =
-        late.isEmpty()
-            ? fetched.messages()
-            : Stream.concat(fetched.messages().stream(), late.stream()).toList();
-    boolean cut = all.size() > limit;
-    List<Message> messages = cut ? all.subList(all.size() - limit, all.size()) : all;
-    long deliveredTo = cut ? messages.get(0).id().value() : Long.MAX_VALUE;
-    long reached = cut ? Math.max(position, deliveredTo) : fetched.newer().get().id().value();
+    List<Message> fresh = fetched.messages();
+    List<Message> lateTaken = oldest(late, limit - Math.min(fresh.size(), limit / 2));
+    List<Message> freshTaken = oldest(fresh, limit - lateTaken.size());
+    long deliveredTo =
+        lateTaken.size() < late.size() ? lateTaken.get(0).id().value() : Long.MAX_VALUE;
+    long reached = fetched.newer().get().id().value();
+    if (freshTaken.size() < fresh.size()) {
+      reached = freshTaken.isEmpty() ? position : freshTaken.get(0).id().value();
+    }
+    List<Message> messages =
+        late.isEmpty() ? fresh : Stream.concat(freshTaken.stream(), lateTaken.stream()).toList();
     List<Rescan> next =
         rescans.stream().map(rescan -> after(rescan, results, deliveredTo, sentMillis)).toList();
     return new CursorState(channel, reached, known, unread, next)
-        .delivering(messages, fetched.older(), fetched.partial() && !cut);
+        .delivering(messages, fetched.older(), fetched.partial() && messages.size() < limit);
+  }
+
+  private static List<Message> oldest(List<Message> newestFirst, int count) {
+    return newestFirst.subList(Math.max(0, newestFirst.size() - count), newestFirst.size());
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.weir.client;
 
+import dev.weir.messages.ErrorCode;
 import dev.weir.messages.History;
 import dev.weir.messages.Message;
 import dev.weir.messages.Page;
@@ -42,6 +43,13 @@ final class HistoryIterator implements Iterator<Message> {
   public boolean hasNext() {
     while (read.isEmpty() && next.isPresent()) {
       Page page = channel.page(next.get(), limit);
+      if (PageFiller.isStalled(next.get(), page)) {
+        throw new WeirException(
+                ErrorCode.DEADLINE_EXCEEDED,
+                "channel %s has too many recently deleted messages %s"
+                    .formatted(channel.id(), next.get().token().replace('.', ' ')))
+            .withAdvice("Go on in two minutes, or stream from the newest message.");
+      }
       page.messages().stream()
           .filter(message -> message.id().value() > bound)
           .forEach(forwards ? read::addFirst : read::addLast);

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  * Completes a {@linkplain Page#partial partial} page with further reads. A node ends a page early
  * if it meets many deleted messages, so a channel could otherwise look empty after a raid.
  *
- * <p>The page stays partial if a read fails, or if the deadline leaves less time than the previous
+ * <p>The page stays partial if a read fails or stalls, or if the deadline leaves less time than the previous
  * read took. An instance fills one page, with one read at a time.
  */
 final class PageFiller {
@@ -43,6 +43,7 @@ final class PageFiller {
 
   private int missingNewer;
   private long sentNanos;
+  private boolean stalled;
 
   /** {@code startNanos} is when the first read was sent. */
   PageFiller(
@@ -94,6 +95,7 @@ final class PageFiller {
       missingNewer = limit / 2 - messages.tailMap(around.id(), false).size();
     } else if (isFollowing()) {
       missingNewer = limit - messages.size();
+      stalled = isStalled(request.slice(), first);
     } else {
       missingOlder = limit - messages.size();
     }
@@ -105,6 +107,19 @@ final class PageFiller {
     return request.slice() instanceof Slice.After;
   }
 
+  /**
+   * Whether a read towards the present has got stuck in recently deleted messages. A node keeps the
+   * cursor of such a page a minute in the past, so another read would repeat the costly scan.
+   */
+  static boolean isStalled(Slice asked, Page page) {
+    return asked instanceof Slice.After after
+        && page.partial()
+        && page.messages().isEmpty()
+        && page.newer()
+            .filter(next -> next.progress().isPresent() || next.id().equals(after.id()))
+            .isPresent();
+  }
+
   private void add(List<Message> more) {
     more.forEach(message -> messages.put(message.id(), message));
   }
@@ -114,7 +129,7 @@ final class PageFiller {
     boolean needsNewer = missingNewer > 0 && newer.isPresent();
     if (!needsOlder && !needsNewer) {
       finish(/* partial= */ false);
-    } else if (call.deadline().leftNanos(ticker) <= ticker.nanos() - sentNanos) {
+    } else if (stalled || call.deadline().leftNanos(ticker) <= ticker.nanos() - sentNanos) {
       finish(/* partial= */ true);
     } else if (needsOlder) {
       read(older.get(), missingOlder, this::onOlder);
@@ -152,6 +167,7 @@ final class PageFiller {
   }
 
   private void onNewer(Page page) {
+    stalled = isStalled(newer.orElseThrow(), page);
     add(page.messages());
     newer =
         page.newer().or(() -> newer).map(each -> isFollowing() ? each : new Slice.After(each.id()));

@@ -3,6 +3,8 @@ package dev.weir.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import dev.weir.messages.Page;
 import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.RequestFrame;
 import dev.weir.messages.Body;
@@ -230,6 +232,21 @@ class ChannelTest extends ClientFixture {
     assertThatThrownBy(() -> hasty.append(7, "new"))
         .isInstanceOfSatisfying(
             WeirException.class, error -> assertThat(error.isSafeToRepeat()).isFalse());
+  }
+
+  @Test
+  void readThatIsStuckInRecentDeletions_isNotRepeated() {
+    MessageId id = channel.append(7, "last");
+    var stuck = new Page(List.of(), Optional.empty(), Optional.of(new Slice.After(id)), true);
+    var reads = new AtomicInteger();
+    node.script((peer, frame) -> {
+      reads.incrementAndGet();
+      peer.answer(frame.id(), stuck);
+    });
+
+    assertThat(channel.page(Slice.after(id), 50)).isEqualTo(stuck);
+    assertFailsWith(ErrorCode.DEADLINE_EXCEEDED, () -> channel.stream(Slice.after(id)).toList());
+    assertThat(reads).hasValue(2);
   }
 
   @Test

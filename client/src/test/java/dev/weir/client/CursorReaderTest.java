@@ -43,7 +43,6 @@ class CursorReaderTest {
   private final List<History> rescans = new ArrayList<>();
   private long nowMillis = START;
   private boolean rescansFail;
-  private boolean rescansHang;
   private boolean pagesFail;
 
   private final CursorReader late =
@@ -58,9 +57,6 @@ class CursorReaderTest {
 
   private CompletableFuture<Reply> rescan(Query query, Deadline deadline, Executor callbacks) {
     rescans.add((History) ((Query.Ask) query).request());
-    if (rescansHang) {
-      return new CompletableFuture<>();
-    }
     return rescansFail
         ? CompletableFuture.failedFuture(new WeirException(ErrorCode.OVERLOADED, "not now"))
         : page(query, deadline, callbacks);
@@ -237,16 +233,16 @@ class CursorReaderTest {
   }
 
   @Test
-  void failedPage_doesNotWaitForRescans() {
+  void refusedPage_startsNoRescan() {
     keep(Duration.ofMillis(500));
     Page page = readPage(Slice.after(MessageId.MIN), 10);
     pass(Duration.ofSeconds(1));
-    rescansHang = true;
     pagesFail = true;
     Call call = Call.by(new Deadline(nowMillis * 1_000_000 + 1_000_000_000));
     History next = new History(CHANNEL, page.newer().orElseThrow(), 10);
     assertThat(late.readPage(next, call, Runnable::run, receipt -> {}, each -> each))
-        .isCompletedExceptionally();
+.isCompletedExceptionally();
+    assertThat(rescans).isEmpty();
   }
 
   @Test
@@ -344,6 +340,19 @@ class CursorReaderTest {
     System.out.printf("%d messages, %d deliveries%n", kept.size(), had.size());
     assertThat(new TreeSet<>(had).containsAll(kept)).isTrue();
     assertThat(had).hasSizeLessThan((int) (mostRepeats * kept.size()));
+  }
+
+  @Test
+  void repeats_holdNoNewMessageBack() {
+    for (int i = 0; i < 200; i++) {
+      keep(Duration.ofMillis(i));
+    }
+    Page page = readPage(Slice.after(MessageId.MIN), 1_000);
+    kept.remove(List.copyOf(kept).get(50));
+    pass(Duration.ofSeconds(1));
+    MessageId news = keep(Duration.ZERO);
+
+    assertThat(ids(restored(page, 10))).hasSize(10).startsWith(news);
   }
 
   @Test

@@ -139,8 +139,8 @@ final class HistoryReader {
         || context.splitPoints().isSplit(new Partition(channel, Bucket.INITIAL))) {
       return false;
     }
-    ChannelLayout known = layouts.cached(format, channel, Long.MAX_VALUE);
-    return known == null || newest.isNewest(initialBucketOf(known));
+    // The statement reads the layout too, so the guess must start no renewal of it.
+    return newest.isNewest(initialBucketOf(layouts.guess(format, channel)));
   }
 
   /** Reads the layout and the newest rows of the initial bucket in one statement. */

@@ -98,10 +98,15 @@ public final class Layouts {
 
   /** Guesses the bucket of a new message from the cache, however old its entry is. */
   public Bucket guessNewest(StorageFormat format, ChannelId channel) {
+    return guess(format, channel).bucketOf(MessageId.floor(wall.millis()).value());
+  }
+
+  /** Guesses the layout from the cache, however old its entry is. */
+  public ChannelLayout guess(StorageFormat format, ChannelId channel) {
     Known entry = known.policy().getIfPresentQuietly(channel);
-    ChannelLayout layout =
-        entry == null ? new ChannelLayout(format, List.of(), scale) : entry.layout();
-    return layout.bucketOf(MessageId.floor(wall.millis()).value());
+    return entry == null || !entry.layout().format().equals(format)
+        ? new ChannelLayout(format, List.of(), scale)
+        : entry.layout();
   }
 
   /** The layout, if it needs no statement. Renews an entry in the background before it expires. */
