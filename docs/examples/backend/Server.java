@@ -117,7 +117,8 @@ record Server(Backend backend) {
     return page.newer().map(Slice::token).orElse(Slice.after(MessageId.MIN).token())
         + page.messages().stream()
             .map(each ->
-                "\n%s %d %s".formatted(each.id(), each.author(), each.content().replaceAll("\\R", " ")))
+                "\n%s %d %s"
+                    .formatted(each.id(), each.author(), each.content().replaceAll("\\R", " ")))
             .collect(Collectors.joining());
   }
 }

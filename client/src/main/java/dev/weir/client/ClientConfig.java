@@ -135,6 +135,7 @@ public record ClientConfig(
    */
   public record Security(Optional<Tls> tls, Supplier<Payload> credentials) {
 
+    @SuppressWarnings("UnnecessaryLambda") // Its identity says that the client has none.
     private static final Supplier<Payload> NO_CREDENTIALS = () -> Payload.EMPTY;
 
     /** No TLS and no credentials, for loopback or closed test networks. */

@@ -21,8 +21,8 @@ import java.util.function.Consumer;
  * Completes a {@linkplain Page#partial partial} page with further reads. A node ends a page early
  * if it meets many deleted messages, so a channel could otherwise look empty after a raid.
  *
- * <p>The page stays partial if a read fails or stalls, or if the deadline leaves less time than the previous
- * read took. An instance fills one page, with one read at a time.
+ * <p>The page stays partial if a read fails or stalls, or if the deadline leaves less time than the
+ * previous read took. An instance fills one page, with one read at a time.
  */
 final class PageFiller {
 
@@ -132,9 +132,9 @@ final class PageFiller {
     } else if (stalled || call.deadline().leftNanos(ticker) <= ticker.nanos() - sentNanos) {
       finish(/* partial= */ true);
     } else if (needsOlder) {
-      read(older.get(), missingOlder, this::onOlder);
+      read(older.orElseThrow(), missingOlder, this::onOlder);
     } else {
-      read(newer.get(), missingNewer, this::onNewer);
+      read(newer.orElseThrow(), missingNewer, this::onNewer);
     }
   }
 

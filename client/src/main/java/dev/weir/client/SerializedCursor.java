@@ -52,7 +52,7 @@ final class SerializedCursor {
 
   private static int checksumBefore(ByteBuffer bytes) {
     var checksum = new CRC32();
-    checksum.update(bytes.array(), 0, bytes.position());
+    checksum.update(bytes.duplicate().flip());
     return (int) checksum.getValue();
   }
 

@@ -241,7 +241,7 @@ class CursorReaderTest {
     Call call = Call.by(new Deadline(nowMillis * 1_000_000 + 1_000_000_000));
     History next = new History(CHANNEL, page.newer().orElseThrow(), 10);
     assertThat(late.readPage(next, call, Runnable::run, receipt -> {}, each -> each))
-.isCompletedExceptionally();
+        .isCompletedExceptionally();
     assertThat(rescans).isEmpty();
   }
 
