@@ -26,6 +26,9 @@ import java.util.function.Consumer;
  */
 final class PageFiller {
 
+  /** A cursor that a node holds back moves only with the clock, by less than this in one read. */
+  private static final long CREEP_MILLIS = 5_000;
+
   private final RequestHandler requests;
   private final CursorReader cursors;
   private final Ticker ticker;
@@ -112,12 +115,15 @@ final class PageFiller {
    * cursor of such a page a minute in the past, so another read would repeat the costly scan.
    */
   static boolean isStalled(Slice asked, Page page) {
-    return asked instanceof Slice.After after
-        && page.partial()
-        && page.messages().isEmpty()
-        && page.newer()
-            .filter(next -> next.progress().isPresent() || next.id().equals(after.id()))
-            .isPresent();
+    if (!(asked instanceof Slice.After after) || !page.partial() || !page.messages().isEmpty()) {
+      return false;
+    }
+    return page.newer()
+        .filter(next ->
+            next.id().equals(after.id())
+                || (next.progress().isPresent()
+                    && next.id().unixMillis() - after.id().unixMillis() < CREEP_MILLIS))
+        .isPresent();
   }
 
   private void add(List<Message> more) {

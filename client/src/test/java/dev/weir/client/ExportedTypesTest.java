@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** The packages that applications import hold only what the manual shows, and what that needs. */
 class ExportedTypesTest {
 
-  private static final Path DOCS = Path.of("../docs");
+  private static final Path DOCS = Path.of("../docs/chat");
 
   private static List<Class<?>> exportedTypes() throws IOException, ClassNotFoundException {
     List<Class<?>> types = new ArrayList<>();

@@ -43,7 +43,8 @@ class DocumentSnippetsIT {
       abstract class %s {
         abstract void show(Object value);
 
-        void run(WeirClient weir, WeirClient otherWeir, Channel channel, long author, boolean running) {
+        void run(WeirClient weir, WeirClient otherWeir, Channel channel, long author, boolean running)
+            throws Exception {
       %s}}
       """;
 

@@ -208,7 +208,7 @@ class WeirAutoConfigurationTest {
     JsonNode metadata =
         JsonMapper.shared()
             .readTree(Path.of("target/classes/META-INF/spring-configuration-metadata.json"));
-    String manual = Files.readString(Path.of("../../docs/java-client.md"));
+    String manual = Files.readString(Path.of("../../docs/chat/java-client.md"));
 
     assertThat(metadata.get("properties").values())
         .hasSizeGreaterThan(20)

@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 
 /**
  * Encodes and decodes the frames of Weir's own protocol, for clients and nodes. {@code
- * docs/protocol.md} describes the format.
+ * docs/chat/protocol.md} describes the format.
  *
  * <p>All methods are pure, thread-safe and non-blocking. They use big-endian order regardless of
  * the buffer's setting. Input is untrusted: decoding throws only {@link CodecException}, and

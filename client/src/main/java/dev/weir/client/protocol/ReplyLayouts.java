@@ -21,7 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The body layouts of all replies, as listed in {@code docs/protocol.md}. */
+/** The body layouts of all replies, as listed in {@code docs/chat/protocol.md}. */
 final class ReplyLayouts {
 
   static final BodyLayout.Table TABLE =

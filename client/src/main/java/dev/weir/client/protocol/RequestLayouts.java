@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
 
-/** The body layouts of all requests, as listed in {@code docs/protocol.md}. */
+/** The body layouts of all requests, as listed in {@code docs/chat/protocol.md}. */
 final class RequestLayouts {
 
   static final int HELLO = 1;

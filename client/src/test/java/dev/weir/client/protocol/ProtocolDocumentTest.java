@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Checks {@code docs/protocol.md} against the code. */
+/** Checks {@code docs/chat/protocol.md} against the code. */
 class ProtocolDocumentTest {
 
   private static final Pattern EXAMPLE =
@@ -37,7 +37,7 @@ class ProtocolDocumentTest {
   private final String document;
 
   ProtocolDocumentTest() throws IOException {
-    document = Files.readString(Path.of("..", "docs", "protocol.md"));
+    document = Files.readString(Path.of("..", "docs", "chat", "protocol.md"));
   }
 
   @Test

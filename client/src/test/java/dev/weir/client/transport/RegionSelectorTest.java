@@ -186,7 +186,7 @@ class RegionSelectorTest {
 
   @Test
   void channelPositions_matchTheProtocolDocument() throws IOException {
-    String document = Files.readString(Path.of("..", "docs", "protocol.md"));
+    String document = Files.readString(Path.of("..", "docs", "chat", "protocol.md"));
     String section = document.substring(document.indexOf("\n## Several regions\n"));
     List<MatchResult> rows =
         Pattern.compile("\\| (-?\\d+) \\| (\\d+) \\|").matcher(section).results().toList();

@@ -131,7 +131,7 @@ class ArchiveIT {
   @Test
   @Tag("core")
   void manual_isShipped() {
-    assertThat(List.of("README.md", "docs/install.md", "docs/operations/databases.md"))
+    assertThat(List.of("README.md", "docs/operations/install.md", "docs/operations/databases.md"))
         .allMatch(page -> Files.exists(home.resolve(page)));
   }
 

@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A minimal client that follows docs/protocol.md. It names no extension in HELLO, and knows only
- * the frames Welcome and Page.
+ * A minimal client that follows docs/chat/protocol.md. It names no extension in HELLO, and knows
+ * only the frames Welcome and Page.
  */
 final class OlderSocketClient implements AutoCloseable {
 

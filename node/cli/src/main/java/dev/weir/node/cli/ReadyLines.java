@@ -81,6 +81,6 @@ record ReadyLines(NodeConfig config, Node node, boolean toTerminal) {
     return config.isProtected()
         ? "protected by TLS and authentication"
         : "reachable only from this machine (loopback); see "
-            + (config.isProxy() ? "docs/proxy.md" : "docs/operations/security.md");
+            + (config.isProxy() ? "docs/operations/proxy.md" : "docs/operations/security.md");
   }
 }

@@ -33,7 +33,8 @@ class PerformancePageTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"../README.md", "performance.md", "performance/README.md"})
+  @ValueSource(
+      strings = {"../README.md", "performance.md", "operations/sizing.md", "performance/README.md"})
   void page_matchesTheSavedReports(String name) throws IOException {
     Path file = DOCS.resolve(name);
     PerformanceTables tables = new PerformanceTables(reports());

@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 
 /**
  * Extracts the frame headers of Weir's own protocol from a fragmented byte stream, without decoding
- * the frames. See docs/protocol.md for the layouts.
+ * the frames. See docs/chat/protocol.md for the layouts.
  */
 final class FrameHeaderScanner {
 

@@ -48,7 +48,7 @@ final class OldSessionReaders extends Probe {
 
   /**
    * Builds a day-old session string in the first release's format: 16 tokens and the overflow flag.
-   * See docs/protocol.md.
+   * See docs/chat/protocol.md.
    */
   private String ofMonths(long nowMicros) {
     ByteBuffer bytes = ByteBuffer.allocate(2 + Long.BYTES + TOKENS * TOKEN_BYTES);

@@ -21,7 +21,7 @@ import tools.jackson.databind.node.StringNode;
 /**
  * Builds an imported message's payload, the bytes stored beside its text. It is usually a JSON
  * object with the author's name, attachments, reactions and the source's other fields. See
- * docs/operations/import-and-export.md.
+ * docs/chat/import-and-export.md.
  */
 final class PayloadEncoder {
 
