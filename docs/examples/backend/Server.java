@@ -69,8 +69,12 @@ record Server(Backend backend) {
     if (body.length > MAX_BODY) {
       return new Answer(413, "a message has at most %d bytes".formatted(MAX_BODY));
     }
+    String login = exchange.getRequestHeaders().getFirst("User");
+    if (login == null) {
+      return new Answer(401, "send the header User, with a number");
+    }
     try {
-      long user = Long.parseLong(exchange.getRequestHeaders().getFirst("User"));
+      long user = Long.parseLong(login);
       List<String> path = List.of(exchange.getRequestURI().getPath().substring(1).split("/", -1));
       return new Answer(
           200, route(exchange.getRequestMethod(), path, user, new String(body, UTF_8)));
