@@ -65,7 +65,7 @@ record CursorState(
     if (position.value() <= Lookback.LONG.settled(sentMillis)) {
       return page;
     }
-    // The earlier time is safe too, and it gives equal pages equal cursors.
+    // The earlier time is safe too, and it gives later reads of the page equal cursors.
     long sinceMillis = Math.min(sentMillis, position.unixMillis());
     long first = beginning(request, page);
     List<Rescan> rescans =

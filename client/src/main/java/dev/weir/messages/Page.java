@@ -34,4 +34,22 @@ public record Page(
   public Page {
     messages = List.copyOf(messages);
   }
+
+  /**
+   * Compares {@code newer} only by its id. Its progress can hold the time of the read, so two reads
+   * of an unchanged channel would otherwise give different pages.
+   */
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Page page && contents().equals(page.contents());
+  }
+
+  @Override
+  public int hashCode() {
+    return contents().hashCode();
+  }
+
+  private List<Object> contents() {
+    return List.of(messages, older, newer.map(Slice.After::id), partial);
+  }
 }

@@ -356,11 +356,23 @@ class CursorReaderTest {
   }
 
   @Test
-  void equalPages_haveEqualCursors() {
+  void laterReadsOfAPage_haveEqualCursors() {
     keep(Duration.ofMillis(500));
     Page page = readPage(Slice.newest(), 10);
     pass(Duration.ofSeconds(20));
-    assertThat(readPage(Slice.newest(), 10)).isEqualTo(page);
+    assertThat(readPage(Slice.newest(), 10).newer()).isEqualTo(page.newer());
+  }
+
+  @Test
+  void readsOfAnUnchangedChannel_giveEqualPages_althoughItsNewestIdIsAheadOfTheClock() {
+    keep(Duration.ofMillis(-2));
+    Page page = readPage(Slice.newest(), 10);
+    pass(Duration.ofMillis(1));
+
+    Page later = readPage(Slice.newest(), 10);
+
+    assertThat(later.newer()).isNotEqualTo(page.newer());
+    assertThat(later).isEqualTo(page).hasSameHashCodeAs(page);
   }
 
   @Test
