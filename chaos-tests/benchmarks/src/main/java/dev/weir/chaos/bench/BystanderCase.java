@@ -249,7 +249,12 @@ enum BystanderCase {
   }
 
   boolean hasThroughputTarget() {
-    return isAlone() || this == CURSORS || isBatched() || isJob() || this == REWRITES;
+    return isAlone()
+        || this == PAGE
+        || this == CURSORS
+        || isBatched()
+        || isJob()
+        || this == REWRITES;
   }
 
   @Override

@@ -1,5 +1,7 @@
 package dev.weir.chaos.bench;
 
+import static dev.weir.chaos.bench.report.MeasuredRatio.medianMillis;
+
 import dev.weir.chaos.bench.BystanderCase.Side;
 import dev.weir.chaos.bench.report.BenchReport;
 import dev.weir.chaos.bench.report.MeasuredRatio;
@@ -11,6 +13,7 @@ import dev.weir.chaos.load.RoundResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToDoubleFunction;
 
 /**
  * The figures and targets of {@link BystanderScenario}: the throughput of the crowd on a hot
@@ -52,7 +55,7 @@ final class BystanderReport {
     results.forEach((side, rounds) -> {
       List<CrowdRound> direct = results.getOrDefault(side.direct(), List.of());
       CrowdRound total = CrowdRound.total(rounds);
-      addRows(load, side, total);
+      addRows(load, side, rounds, total);
       if (!side.isProtected()) {
         return;
       }
@@ -106,18 +109,19 @@ final class BystanderReport {
     }
   }
 
-  private void addRows(BystanderCase load, Side side, CrowdRound total) {
+  /** Adds medians of the rounds, the worst round's p99, and the sums of answers and failures. */
+  private void addRows(BystanderCase load, Side side, List<CrowdRound> rounds, CrowdRound total) {
     if (!load.isAlone()) {
-      RoundResult bystander = total.bystander();
       bystanders.add(
           List.of(
               load.toString(),
               side.toString(),
-              bystander.latencies().millis(50),
-              bystander.latencies().millis(99),
-              bystander.latenciesFromSend().millis(99),
-              total.onset().latencies().millis(50),
-              total.onset().latencies().millis(99),
+              medianMillis(latencies(rounds), 50),
+              p99(rounds),
+              latencies(rounds).stream().mapToDouble(each -> each.millis(99)).max().orElseThrow(),
+              median(rounds, each -> each.bystander().latenciesFromSend().millis(99)),
+              medianMillis(onsets(rounds), 50),
+              medianMillis(onsets(rounds), 99),
               total.failures().size()));
     }
     RoundResult crowd = total.crowd();
@@ -126,9 +130,10 @@ final class BystanderReport {
           List.of(
               load.toString(),
               side.toString(),
-              crowd.perSecond(),
-              crowd.latencies().millis(50),
-              crowd.latencies().millis(99),
+              MeasuredRatio.median(throughputs(rounds)),
+              median(rounds, each -> each.crowd().latencies().millis(50)),
+              median(rounds, each -> each.crowd().latencies().millis(99)),
+              crowd.answers(),
               crowd.errors()));
     }
     if (!total.failures().isEmpty()) {
@@ -149,7 +154,10 @@ final class BystanderReport {
     double ofDirect = batches ? BATCHES_OF_DIRECT : P99_OF_DIRECT;
     // The rounds without a crowd use all CPUs, so they are no baseline for a side on split CPUs.
     boolean byRest =
-        !side.isApart() && !batches && P99_OF_REST * p99(atRest) > ofDirect * p99(direct);
+        !atRest.isEmpty()
+            && !side.isApart()
+            && !batches
+            && P99_OF_REST * p99(atRest) > ofDirect * p99(direct);
     ratios.add(
         MeasuredRatio.ofPercentile(
             "%s_%s_p99".formatted(load, side),
@@ -221,7 +229,11 @@ final class BystanderReport {
   }
 
   private static double p99(List<CrowdRound> rounds) {
-    return LatencyHistogram.merged(latencies(rounds)).millis(99);
+    return medianMillis(latencies(rounds), 99);
+  }
+
+  private static double median(List<CrowdRound> rounds, ToDoubleFunction<CrowdRound> figure) {
+    return MeasuredRatio.median(rounds.stream().map(figure::applyAsDouble).toList());
   }
 
   private static List<LatencyHistogram> latencies(List<CrowdRound> rounds) {
@@ -259,6 +271,7 @@ final class BystanderReport {
                     "side",
                     "p50_millis",
                     "p99_millis",
+                    "worst_p99_millis",
                     "p99_from_send_millis",
                     "onset_p50_millis",
                     "onset_p99_millis",
@@ -266,7 +279,14 @@ final class BystanderReport {
                 bystanders),
             new ResultTable(
                 "crowd",
-                List.of("load", "side", "per_second", "p50_millis", "p99_millis", "crowd_failures"),
+                List.of(
+                    "load",
+                    "side",
+                    "per_second",
+                    "p50_millis",
+                    "p99_millis",
+                    "answers",
+                    "crowd_failures"),
                 crowds));
     return new BenchReport("bystander", ratios, tables, warnings);
   }

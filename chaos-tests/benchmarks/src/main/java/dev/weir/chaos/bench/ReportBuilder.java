@@ -45,10 +45,7 @@ final class ReportBuilder {
     this.scenario = scenario;
   }
 
-  /**
-   * Adds a row for each side. Throughput and CPU time are medians of the rounds. Percentiles and
-   * queries are those of all requests.
-   */
+  /** Adds a row for each side. Its figures are medians of the rounds, except for the queries. */
   Load add(String label, Map<String, List<RoundResult>> results) {
     results.forEach((side, rounds) -> {
       RoundResult total = RoundResult.total(rounds);
@@ -57,9 +54,9 @@ final class ReportBuilder {
               label,
               side,
               median(rounds, RoundResult::perSecond),
-              total.latencies().millis(50),
-              total.latencies().millis(99),
-              total.latencies().millis(99.9),
+              median(rounds, each -> each.latencies().millis(50)),
+              median(rounds, each -> each.latencies().millis(99)),
+              median(rounds, each -> each.latencies().millis(99.9)),
               median(rounds, each -> each.microsPerAnswer(each.cpu().clientNanos())),
               median(rounds, ReportBuilder::nodeMicros),
               median(rounds, each -> each.microsPerAnswer(each.cpu().databaseNanos())),

@@ -1,8 +1,10 @@
 package dev.weir.chaos.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import dev.weir.chaos.bench.BystanderCase.Side;
+import dev.weir.chaos.bench.report.ResultTable;
 import dev.weir.chaos.load.CpuTime;
 import dev.weir.chaos.load.CrowdRound;
 import dev.weir.chaos.load.LatencyHistogram;
@@ -22,6 +24,24 @@ class BystanderReportTest {
     assertThat(isMet(round(1_000, 100), round(51, 100))).isFalse();
     assertThat(isMet(round(100, 100), withOnset(4, round(19, 100)))).isTrue();
     assertThat(isMet(round(100, 100), withOnset(4, round(21, 100)))).isFalse();
+  }
+
+  @Test
+  void rows_haveTheMedianRound_andTheWorst() {
+    var rounds = List.of(round(31, 300), round(420, 10), round(44, 200));
+
+    var tables =
+        new BystanderReport()
+            .build(Map.of(BystanderCase.COUNTER, Map.of(Side.DIRECT, rounds)))
+            .figures();
+
+    assertThat(cell(tables.getFirst(), "p99_millis")).isCloseTo(44, withinPercentage(1));
+    assertThat(cell(tables.getFirst(), "worst_p99_millis")).isCloseTo(420, withinPercentage(1));
+    assertThat(cell(tables.getLast(), "per_second")).isEqualTo(200);
+  }
+
+  private static double cell(ResultTable table, String column) {
+    return (double) table.rows().getFirst().get(table.columns().indexOf(column));
   }
 
   @Test

@@ -61,7 +61,7 @@ public record BenchReport(
     return new BenchReport(scenario, ratios, withheld, figures, warnings, fields);
   }
 
-  /** Returns 1 if an estimate misses its target, or a ratio has no figure. */
+  /** Returns 1 if a median misses its target, or a ratio has no figure. */
   public int exitStatus() {
     return withheld.isEmpty() && ratios.stream().allMatch(MeasuredRatio::isOnTarget)
         ? ExitStatus.OK
@@ -110,12 +110,12 @@ public record BenchReport(
 
   private TextTable table() {
     TextTable table =
-        TextTable.of("RATIO", "OF", "ESTIMATE", "90 % INTERVAL", "MIN", "MAX", "TARGET", "MET");
+        TextTable.of("RATIO", "OF", "MEDIAN", "90 % INTERVAL", "MIN", "MAX", "TARGET", "MET");
     for (MeasuredRatio ratio : ratios) {
       table.row(
           ratio.id(),
           ratio.meaning(),
-          ResultTable.text(ratio.estimate()),
+          ResultTable.text(ratio.median()),
           ratio
               .interval()
               .map(range -> ResultTable.text(range.low()) + " to " + ResultTable.text(range.high()))

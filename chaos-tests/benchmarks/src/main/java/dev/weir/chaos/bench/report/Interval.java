@@ -2,15 +2,11 @@ package dev.weir.chaos.bench.report;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.SplittableRandom;
-import java.util.function.ToDoubleFunction;
-import java.util.stream.DoubleStream;
 
 /**
  * A 90 % confidence interval. A target counts as met or missed only if the whole interval lies on
- * one side of it. The sign test's end is wrong in at most one run of twenty. The bootstrap only
- * approaches that rate, and is too narrow with few rounds. Both methods take the rounds as
- * independent, and assume no distribution.
+ * one side of it. The sign test's end is wrong in at most one run of twenty. The test takes the
+ * rounds as independent, and assumes no distribution.
  */
 public record Interval(double low, double high) {
 
@@ -18,7 +14,6 @@ public record Interval(double low, double high) {
   public static final int MIN_ROUNDS = 5;
 
   private static final double TAIL = 0.05;
-  private static final int RESAMPLES = 1_000;
 
   /** Returns the sign test's interval for the median; empty for too few rounds. */
   static Optional<Interval> ofMedian(List<Double> rounds) {
@@ -36,26 +31,5 @@ public record Interval(double low, double high) {
     }
     List<Double> sorted = rounds.stream().sorted().toList();
     return Optional.of(new Interval(sorted.get(outside), sorted.get(count - 1 - outside)));
-  }
-
-  /**
-   * Returns the bootstrap interval of a figure of all rounds; empty for too few rounds. It draws
-   * whole rounds, because one stall delays many requests of a round.
-   *
-   * @param figure computes the figure from the rounds with these indexes
-   */
-  static Optional<Interval> bootstrap(int rounds, ToDoubleFunction<List<Integer>> figure) {
-    if (rounds < MIN_ROUNDS) {
-      return Optional.empty();
-    }
-    SplittableRandom random = new SplittableRandom(rounds);
-    double[] figures =
-        DoubleStream.generate(
-                () -> figure.applyAsDouble(random.ints(rounds, 0, rounds).boxed().toList()))
-            .limit(RESAMPLES)
-            .sorted()
-            .toArray();
-    int outside = (int) (TAIL * RESAMPLES);
-    return Optional.of(new Interval(figures[outside - 1], figures[RESAMPLES - outside]));
   }
 }

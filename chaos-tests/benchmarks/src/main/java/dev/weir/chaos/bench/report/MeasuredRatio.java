@@ -6,24 +6,22 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
 /**
  * Weir's result divided by a contender's, with a target and a verdict. Each round divides two
- * results that lie seconds apart, so slower noise cancels out.
+ * results that lie seconds apart, so slower noise cancels out. The figure is the median of the
+ * rounds, which one slow round cannot set.
  *
  * @param id short and stable, such as {@code P1}
  * @param meaning what is divided by what
  * @param perRound at least one value
- * @param estimate the figure of all rounds
- * @param interval the estimate's uncertainty; empty if the rounds are too few to tell
+ * @param interval the median's uncertainty; empty if the rounds are too few to tell
  */
 public record MeasuredRatio(
     String id,
     String meaning,
     List<Double> perRound,
-    double estimate,
     Optional<Interval> interval,
     Threshold target) {
 
@@ -43,23 +41,29 @@ public record MeasuredRatio(
   }
 
   public MeasuredRatio {
+    if (perRound.isEmpty()) {
+      throw new IllegalArgumentException("there is no round");
+    }
     perRound = perRound.stream().sorted().toList();
   }
 
-  /** Takes the median of the rounds as the estimate. */
   public MeasuredRatio(String id, String meaning, List<Double> perRound, Threshold target) {
-    this(id, meaning, perRound, median(perRound), Interval.ofMedian(perRound), target);
+    this(id, meaning, perRound, Interval.ofMedian(perRound), target);
   }
 
   /** Divides the two lists element by element. */
   public static MeasuredRatio of(
       String id, String meaning, List<Double> weir, List<Double> rival, Threshold target) {
+    if (weir.size() != rival.size()) {
+      throw new IllegalArgumentException(
+          "%s: %d rounds against %d".formatted(id, weir.size(), rival.size()));
+    }
     List<Double> ratios =
-        rounds(id, weir, rival).stream().map(i -> weir.get(i) / rival.get(i)).toList();
+        IntStream.range(0, weir.size()).mapToObj(i -> weir.get(i) / rival.get(i)).toList();
     return new MeasuredRatio(id, meaning, ratios, target);
   }
 
-  /** Merges each side's histograms, one per round, and divides their percentiles. */
+  /** Divides the two sides' percentiles round by round. */
   public static MeasuredRatio ofPercentile(
       String id,
       String meaning,
@@ -67,22 +71,13 @@ public record MeasuredRatio(
       List<LatencyHistogram> rival,
       double percent,
       Threshold target) {
-    List<Integer> all = rounds(id, weir, rival);
-    ToDoubleFunction<List<Integer>> ratio =
-        rounds -> merged(weir, rounds).millis(percent) / merged(rival, rounds).millis(percent);
-    return new MeasuredRatio(
-        id,
-        meaning,
-        all.stream().map(round -> ratio.applyAsDouble(List.of(round))).toList(),
-        ratio.applyAsDouble(all),
-        Interval.bootstrap(all.size(), ratio),
-        target);
+    return of(id, meaning, millis(weir, percent), millis(rival, percent), target);
   }
 
   /** Wraps a value that is measured once. The value itself is compared with the target. */
   public static MeasuredRatio single(String id, String meaning, double value, Threshold target) {
     Optional<Interval> point = Optional.of(new Interval(value, value));
-    return new MeasuredRatio(id, meaning, List.of(value), value, point, target);
+    return new MeasuredRatio(id, meaning, List.of(value), point, target);
   }
 
   /** Wraps a value that is measured once and has an upper bound. */
@@ -90,27 +85,21 @@ public record MeasuredRatio(
     return single(id, meaning, value, Threshold.atMost(max));
   }
 
-  private static List<Integer> rounds(String id, List<?> weir, List<?> rival) {
-    if (weir.size() != rival.size()) {
-      throw new IllegalArgumentException(
-          "%s: %d rounds against %d".formatted(id, weir.size(), rival.size()));
-    }
-    return IntStream.range(0, weir.size()).boxed().toList();
+  /** Returns the median of the rounds' percentiles, in milliseconds. */
+  public static double medianMillis(List<LatencyHistogram> rounds, double percent) {
+    return median(millis(rounds, percent));
   }
 
-  private static LatencyHistogram merged(List<LatencyHistogram> side, List<Integer> rounds) {
-    return LatencyHistogram.merged(rounds.stream().map(side::get).toList());
+  private static List<Double> millis(List<LatencyHistogram> rounds, double percent) {
+    return rounds.stream().map(round -> round.millis(percent)).toList();
   }
 
   public double median() {
     return median(perRound);
   }
 
-  /** Returns the middle value, or the mean of the two middle values. */
+  /** Returns the middle value, or the mean of the two middle values. Needs at least one value. */
   public static double median(List<Double> values) {
-    if (values.isEmpty()) {
-      throw new IllegalArgumentException("there is no round");
-    }
     List<Double> sorted = values.stream().sorted().toList();
     int middle = sorted.size() / 2;
     return sorted.size() % 2 == 1
@@ -126,9 +115,9 @@ public record MeasuredRatio(
     return perRound.getLast();
   }
 
-  /** Whether the estimate reaches the target, however uncertain it is. */
+  /** Whether the median reaches the target, however uncertain it is. */
   boolean isOnTarget() {
-    return target.isMetBy(estimate);
+    return target.isMetBy(median());
   }
 
   public Verdict verdict() {
@@ -152,7 +141,6 @@ public record MeasuredRatio(
     json.put("met", verdict() == Verdict.MET);
     json.put("meaning", meaning);
     json.put("rounds", perRound.size());
-    json.put("estimate", estimate);
     interval.ifPresent(range -> {
       json.put("low", range.low());
       json.put("high", range.high());

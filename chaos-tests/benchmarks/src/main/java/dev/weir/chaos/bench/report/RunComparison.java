@@ -80,12 +80,10 @@ public record RunComparison(String scenario, List<Change> changes) {
             && isRange(after)
             && (after.path("min").asDouble() > before.path("max").asDouble()
                 || after.path("max").asDouble() < before.path("min").asDouble());
-    // Older reports have only the median of the rounds.
-    String figure = before.has("estimate") && after.has("estimate") ? "estimate" : "median";
-    double later = after.path(figure).asDouble();
+    double later = after.path("median").asDouble();
     return new Change(
         id,
-        before.path(figure).asDouble(),
+        before.path("median").asDouble(),
         later,
         apart,
         before.path("met").asBoolean(),

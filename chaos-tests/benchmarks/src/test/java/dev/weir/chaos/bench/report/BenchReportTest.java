@@ -42,14 +42,14 @@ class BenchReportTest {
             {"scenario":"storm","run":{"commit":"abc1234","time":"1970-01-01T00:00:00Z",\
             "machine":"2 CPUs","options":["--rounds=5"]},\
             "ratios":{"P1":{"median":22.0,"min":21.0,"max":23.0,"target":"≥ 20","met":true,\
-            "meaning":"reads/s","rounds":5,"estimate":22.0,"low":21.0,"high":23.0,\
+            "meaning":"reads/s","rounds":5,"low":21.0,"high":23.0,\
             "verdict":"met"}},"withheld":[],\
             "sides":[{"side":"weir","per_second":1.5}],"warnings":["noisy"]}\
             """);
   }
 
   @Test
-  void undecidedRatio_isNotMet_andItsEstimateGivesTheStatus() {
+  void undecidedRatio_isNotMet_andItsMedianGivesTheStatus() {
     assertThat(json(report("storm", 19, 23))).contains("\"met\":false", "\"undecided\"");
     assertThat(report("storm", 19, 23).exitStatus()).isZero();
     assertThat(report("storm", 17, 21).exitStatus()).isOne();

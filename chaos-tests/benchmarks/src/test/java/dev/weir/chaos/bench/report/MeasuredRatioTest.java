@@ -61,13 +61,13 @@ class MeasuredRatioTest {
   }
 
   @Test
-  void percentile_isTakenFromAllRounds_soOneStallCounts() {
+  void oneSlowRound_setsNoFigure_butShowsInTheInterval() {
     List<LatencyHistogram> steady = Collections.nCopies(5, round(0));
     List<LatencyHistogram> stalled = List.of(round(0), round(0), round(10), round(0), round(0));
     MeasuredRatio ratio =
         MeasuredRatio.ofPercentile("P0", "", stalled, steady, 99, Threshold.atMost(1.15));
     assertThat(ratio.median()).isEqualTo(1);
-    assertThat(ratio.estimate()).isEqualTo(2);
+    assertThat(MeasuredRatio.medianMillis(stalled, 99)).isEqualTo(1);
     assertThat(ratio.interval()).contains(new Interval(1, 2));
     assertThat(ratio.verdict()).isEqualTo(UNDECIDED);
   }

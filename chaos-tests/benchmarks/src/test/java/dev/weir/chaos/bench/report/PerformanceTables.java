@@ -152,7 +152,7 @@ final class PerformanceTables {
     serve %s times as many of them, or %s times with three database nodes and a token-aware driver.
     """
         .formatted(
-            twoDigits(100 * (estimate("unshared_p50") - 1)),
+            twoDigits(100 * (median("unshared_p50") - 1)),
             ratio("unshared_throughput"),
             ratio("ring_aware"));
   }
@@ -181,11 +181,11 @@ final class PerformanceTables {
   }
 
   private String ratio(String id) {
-    return twoDigits(estimate(id));
+    return twoDigits(median(id));
   }
 
-  private double estimate(String id) {
-    return reportWith(id).path("ratios").path(id).required("estimate").asDouble();
+  private double median(String id) {
+    return reportWith(id).path("ratios").path(id).required("median").asDouble();
   }
 
   private JsonNode reportWith(String ratioId) {
