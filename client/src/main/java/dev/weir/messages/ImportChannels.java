@@ -9,7 +9,9 @@ import java.util.concurrent.CompletionStage;
 /**
  * Reserves many channels for one import of messages. The answer lists the channels with deleted
  * messages, which the import must not restore; {@link ImportInto} returns the deletions. Fails with
- * {@link ErrorCode#IMPORT_UNDER_WAY} if another running import holds one of the channels.
+ * {@link ErrorCode#IMPORT_UNDER_WAY} if another running import holds one of the channels. If that
+ * error has a retry hint, the other import may have claimed at the same moment and may withdraw, so
+ * retry for a few seconds.
  *
  * @param importId the random id of the import run
  * @param channels 1 to {@value #MAX_CHANNELS}

@@ -8,7 +8,8 @@ import java.util.concurrent.CompletionStage;
 /**
  * Claims a channel for one import of messages, and returns the deleted messages that the import
  * must not restore. Fails with {@link ErrorCode#IMPORT_UNDER_WAY} while another running import
- * holds the channel. {@link ImportProgress} keeps the claim alive.
+ * holds the channel. {@link ImportProgress} keeps the claim alive. Import no id below the answer's
+ * bound either, because its tombstone may be gone.
  *
  * @param importId the random id of the import run
  * @param from the lowest id that the import will still store in the channel

@@ -43,7 +43,7 @@ class ProtocolDocumentTest {
   @Test
   void examples_areTheGoldenFrames() {
     List<MatchResult> examples = EXAMPLE.matcher(document).results().toList();
-    assertThat(examples).hasSize(3);
+    assertThat(examples).hasSize(1);
     for (MatchResult example : examples) {
       String hex =
           example

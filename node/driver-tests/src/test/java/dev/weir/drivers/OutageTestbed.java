@@ -23,7 +23,18 @@ import java.util.stream.Stream;
 
 /**
  * The regions eu and us with {@code cql.failover: auto} and without hints, where eu's database can
- * stop and start. They are the embedded ones, unless {@code weir.outage.*} names others.
+ * stop and start. They are the embedded ones, unless {@code weir.outage.*} names others, which must
+ * have no logins. Drop their keyspace {@code weir_test_shapes} after each run:
+ *
+ * <pre>
+ * mvn verify -Plong -pl node/driver-tests -am -Dit.test=WayBackIT -Dtest=none \
+ *   -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
+ *   -Dweir.outage.endpoint=10.0.1.11:9142 -Dweir.outage.admin=10.0.1.11:7480 \
+ *   -Dweir.outage.eu=10.0.1.21:9042 -Dweir.outage.us=10.0.2.21:9042 -Dweir.outage.replicas=3 \
+ *   -Dweir.outage.stop=./stop-eu -Dweir.outage.start=./start-eu -Dweir.outage.seeds=10
+ * </pre>
+ *
+ * <p>{@code stop} and {@code start} are shell commands, which run in this module's directory.
  *
  * @param endpoint the CQL address of a Weir node of eu, as {@code admin} is its admin address
  * @param databases a database node of each region

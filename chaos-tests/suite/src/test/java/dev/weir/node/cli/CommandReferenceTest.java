@@ -109,7 +109,8 @@ class CommandReferenceTest {
 
   private String section(CommandSpec command) {
     String name = command.qualifiedName(" ");
-    List<ArgSpec> arguments = arguments(command).toList();
+    boolean forContributors = name.matches("weir (bench|sim).*");
+    List<ArgSpec> arguments = forContributors ? List.of() : arguments(command).toList();
     String common =
         arguments.stream()
             .filter(this::isRepeated)

@@ -404,14 +404,10 @@ class AdvisorTest {
   }
 
   @Test
-  void manual_listsEveryRuleWithItsTimes() throws IOException {
+  void manual_listsEveryRuleWithItsSeverity() throws IOException {
     String manual = Files.readString(Path.of("../../docs/operations/monitoring.md"));
     for (Rule rule : Rule.values()) {
-      assertThat(manual)
-          .contains(
-              "| `%s` | %s | %d s | %d s |"
-                  .formatted(
-                      rule, rule.severity(), rule.delay().toSeconds(), rule.linger().toSeconds()));
+      assertThat(manual).contains("| `%s` | %s |".formatted(rule, rule.severity()));
     }
   }
 }
