@@ -32,12 +32,12 @@ final class BystanderChart {
         WIDTH,
         bottom + 32);
     add(svg, "  font-family='Helvetica, Arial, sans-serif' font-size='14' fill='#1f2328'>");
-    add(svg, "<title>The bystander's p99 beside 1,000 callers on one partition</title>");
+    add(svg, "<title>The bystander's p99 beside a crowd or a job</title>");
     add(svg, "<rect width='100%%' height='100%%' rx='8' fill='#fff'/>");
     add(
         svg,
-        "<text x='16' y='28' font-weight='bold'>A bystander's p99 while 1,000 CQL callers load one"
-            + " other partition (logarithmic axis)</text>");
+        "<text x='16' y='28' font-weight='bold'>A bystander's p99 beside 1,000 CQL callers on one"
+            + " other partition, or beside a job (median of five rounds)</text>");
     add(svg, "<text x='%d' y='52' font-weight='bold' fill='%s'>■ direct</text>", LEFT, DIRECT);
     add(
         svg,

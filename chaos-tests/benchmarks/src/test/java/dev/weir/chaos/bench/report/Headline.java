@@ -11,27 +11,20 @@ record Headline(String id, String label, boolean higherIsBetter) {
 
   static final List<Headline> BYSTANDER =
       List.of(
-          cost("cursors_endpoint_p99", "The crowd reads different pages: bystander's p99"),
-          cost("cursors_endpoint_onset_p99", "The same, in the crowd's first 3 s"),
-          cost("tier_tier_p99_direct", "The same, through three proxies, from the tenth second"),
-          cost("tier_tier_p99_endpoint", "The same three proxies, against one node"),
-          cost("tombstones_endpoint_p99", "The crowd reads across tombstones: bystander's p99"),
-          cost("tombstones_endpoint_onset_p99", "The same, in the crowd's first 3 s"),
-          cost(
-              "busy_neighbour_endpoint_p99_direct",
-              "The same crowd: p99 of one busy partition, from the tenth second"),
-          cost(
-              "zipf_neighbours_endpoint_p99_direct",
-              "The same crowd: p99 of partitions with Zipf popularity, from the tenth second"),
-          cost("writers_endpoint_p99", "The crowd inserts: bystander's p99"),
-          cost("writers_endpoint_p99_singly", "The same, against Weir without batches"),
-          cost(
-              "tier_writers_tier_p99_endpoint",
-              "The crowd inserts through three proxies: bystander's p99, against one node"),
-          rate("writers_throughput_direct", "The crowd inserts: its own throughput"),
-          cost("counter_endpoint_p99", "The crowd adds to one counter: bystander's p99"),
-          cost("counter_endpoint_p99_singly", "The same, against Weir without batches"),
-          rate("counter_throughput_direct", "The crowd adds to one counter: its own throughput"));
+          rate("page_throughput_direct", "The crowd reads one page: its own throughput"),
+          rate("cursors_throughput_direct", "It reads different pages: the same"),
+          rate("writers_throughput_direct", "It inserts: the same"),
+          rate("counter_throughput_direct", "It adds to one counter: the same"),
+          rate("bulk_throughput_direct", "128 Java driver callers insert, alone: the same"),
+          cost("tier_tier_p99_endpoint", "Three proxies against one node: bystander's p99"),
+          cost("job_reads_endpoint_p99_direct", "A job reads: bystander's p99"),
+          rate("job_reads_throughput_direct", "The job's throughput"),
+          cost("job_reads_tier_p99_direct", "The same job through three proxies: bystander's p99"),
+          rate("job_reads_tier_throughput_direct", "The job's throughput"),
+          cost("job_writes_endpoint_p99_direct", "A job inserts: bystander's p99"),
+          rate("job_writes_throughput_direct", "The job's throughput"),
+          cost("job_writes_tier_p99_direct", "The same job through three proxies: bystander's p99"),
+          rate("job_writes_tier_throughput_direct", "The job's throughput"));
 
   static final List<Headline> CQL =
       List.of(
@@ -41,9 +34,9 @@ record Headline(String id, String label, boolean higherIsBetter) {
           rate(
               "ring_aware",
               "Three database nodes: reads per CPU second, against a token-aware driver"),
-          cost("proxy_cost_8", "Eight connections: the proxy's CPU time per read, against HAProxy"),
+          cost("proxy_cost_8", "Eight connections that decode nothing: CPU time per read, against HAProxy"),
           cost("cql_proxy_cost_8", "The same, against DataStax's cql-proxy"),
-          rate("cql_proxy_hot", "1,000 readers of one page: throughput, against cql-proxy"));
+          rate("cql_proxy_hot", "1,000 such readers of one page: throughput, against cql-proxy"));
 
   static final List<Headline> CLIENT =
       List.of(

@@ -23,8 +23,12 @@ class PerformancePageTest {
   private static final Pattern BLOCK =
       Pattern.compile("(?s)(<!-- generated: (\\w+) -->\n).*?(<!-- end -->)");
 
-  private static List<JsonNode> reports() throws IOException {
-    try (Stream<Path> files = Files.list(DOCS.resolve("performance"))) {
+  private static PerformanceTables tables() throws IOException {
+    return new PerformanceTables(reportsIn("performance"), reportsIn("performance/database-loss"));
+  }
+
+  private static List<JsonNode> reportsIn(String folder) throws IOException {
+    try (Stream<Path> files = Files.list(DOCS.resolve(folder))) {
       return files
           .filter(file -> file.toString().endsWith(".json"))
           .map(JsonMapper.shared()::readTree)
@@ -37,7 +41,7 @@ class PerformancePageTest {
       strings = {"../README.md", "performance.md", "operations/sizing.md", "performance/README.md"})
   void page_matchesTheSavedReports(String name) throws IOException {
     Path file = DOCS.resolve(name);
-    PerformanceTables tables = new PerformanceTables(reports());
+    PerformanceTables tables = tables();
     String text = Files.readString(file);
     assertThat(text).containsPattern(BLOCK);
     String page =
@@ -55,7 +59,7 @@ class PerformancePageTest {
   @Test
   void chart_matchesTheSavedReport() throws IOException {
     Path file = DOCS.resolve("pictures/bystander.svg");
-    String chart = new PerformanceTables(reports()).bystanderChart();
+    String chart = tables().bystanderChart();
     if (System.getProperty("weir.docs.write") != null) {
       Files.writeString(file, chart);
     }
@@ -69,7 +73,7 @@ class PerformancePageTest {
   /** Rounds chosen after a look at the results would make a verdict meaningless. */
   @Test
   void savedReports_followTheirScenariosOwnPlan() throws IOException {
-    assertThat(reports())
+    assertThat(reportsIn("performance"))
         .allSatisfy(report ->
             assertThat(report.at("/run/options").toString())
                 .as("options of %s", report.path("scenario"))
@@ -91,7 +95,7 @@ class PerformancePageTest {
           {"load":"128 callers","side":"weir","node_cpu_micros":50.0,"database_cpu_micros":400.0}]}
         """;
     var tables =
-        new PerformanceTables(Stream.of(storm, cold).map(JsonMapper.shared()::readTree).toList());
+        new PerformanceTables(Stream.of(storm, cold).map(JsonMapper.shared()::readTree).toList(), List.of());
     assertThat(tables.block("sizing"))
         .contains("| no overlap | 0 % | 100 | 800 |", "| 8000/s | 75 % | 40 | 200 |")
         .doesNotContain("9000");

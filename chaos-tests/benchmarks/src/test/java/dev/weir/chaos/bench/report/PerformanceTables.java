@@ -9,6 +9,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.ToDoubleFunction;
+import java.util.function.UnaryOperator;
+import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
@@ -16,6 +19,7 @@ import tools.jackson.databind.JsonNode;
 final class PerformanceTables {
 
   private static final String NO_RUN = "No run is saved.\n";
+  private static final String BARE = "bare driver";
   private static final String MANY_CLIENTS = "weir, 200 clients";
   private static final List<String> COALESCING_SIDES =
       List.of(
@@ -32,7 +36,7 @@ final class PerformanceTables {
   /** The query time that the CQL endpoint's sizing assumes. */
   private static final double QUERY_SECONDS = 0.001;
 
-  /** A row of the README's table, and its case and side in the report. */
+  /** A row of the bystander's table, and its case and side in the report. */
   private record Crowd(String label, String load, String side) {}
 
   private static final List<Crowd> CROWDS =
@@ -43,11 +47,17 @@ final class PerformanceTables {
           new Crowd("Read across 20,000 tombstones", "tombstones", "endpoint"),
           new Crowd("The same, beside one busy partition", "busy_neighbour", "endpoint"),
           new Crowd("Write small rows", "writers", "endpoint"),
-          new Crowd("Add to one counter", "counter", "endpoint"));
+          new Crowd("Add to one counter", "counter", "endpoint"),
+          new Crowd("A job of 500 filtering reads", "job_reads", "endpoint"),
+          new Crowd("A job of 500 inserts", "job_writes", "endpoint"));
 
   private final List<JsonNode> reports;
 
-  PerformanceTables(List<JsonNode> reports) {
+  /** The reports of the drill {@code database-loss}, one for each round. */
+  private final List<JsonNode> drills;
+
+  PerformanceTables(List<JsonNode> reports, List<JsonNode> drills) {
+    this.drills = drills;
     this.reports = reports.stream().sorted(Comparator.comparing(PerformanceTables::name)).toList();
   }
 
@@ -61,8 +71,8 @@ final class PerformanceTables {
       case "idle" -> idle();
       case "machines" -> machines();
       case "bystander" -> bystander();
+      case "headline" -> headline();
       case "price" -> price();
-      case "crowd" -> crowd();
       case "client" -> client();
       case "coalescing" -> coalescing();
       case "sizing" -> sizing();
@@ -104,13 +114,14 @@ final class PerformanceTables {
   private String bystander() {
     return table(
         List.of(
-            "1,000 CQL callers on one partition",
+            "The other callers",
             "Bystander's p99 in the first 3 s: direct → Weir",
-            "Later: direct → Weir"),
+            "Later",
+            "Later, in the worst round"),
         CROWDS.stream().map(each -> bystanderRow(each.label(), each.load(), each.side())).toList());
   }
 
-  /** Returns the picture of the README's table. */
+  /** Returns the picture of the bystander's table. */
   String bystanderChart() {
     return BystanderChart.svg(
         CROWDS.stream()
@@ -131,7 +142,7 @@ final class PerformanceTables {
     JsonNode direct = find(rows("bystander", "bystander"), load, "direct").orElseThrow();
     JsonNode weir = find(rows("bystander", "bystander"), load, side).orElseThrow();
     List<String> row = new ArrayList<>(List.of(label));
-    for (String field : List.of("onset_p99_millis", "p99_millis")) {
+    for (String field : List.of("onset_p99_millis", "p99_millis", "worst_p99_millis")) {
       row.add(
           "%s → %s ms"
               .formatted(
@@ -146,26 +157,85 @@ final class PerformanceTables {
     return row;
   }
 
+  private String headline() {
+    return """
+    | Load | Measure | Direct | Through Weir |
+    |---|---|---|---|
+    | 1,000 readers of one page, with the Java driver | Reads a second | %s |
+    | The same, with callers that decode nothing | Reads a second | %s |
+    | 1,000 writers of one counter, which decode nothing | Updates a second | %s |
+    | 1,000 such callers read different pages of one partition | p99 of a Java driver on other partitions | %s |
+    | 500 such callers scan 1,000 partitions, as a job | The same | %s |
+    | A region's database is down for 10 s, with `cql.failover: auto` | A Java driver's failed reads and writes | %s | %s; the slowest takes %s s |
+    """
+        .formatted(
+            bothSides(
+                side ->
+                    twoDigits(
+                        side("cql", "1000 hot readers", side.equals("direct") ? BARE : "weir")
+                            .orElseThrow()
+                            .required("per_second")
+                            .asDouble())),
+            bothSides(side -> twoDigits(crowd("page", side, "per_second"))),
+            bothSides(side -> twoDigits(crowd("counter", side, "per_second"))),
+            bothSides(side -> twoDigits(p99("cursors", side)) + " ms"),
+            bothSides(side -> twoDigits(p99("job_reads", side)) + " ms"),
+            failedInOutage(" without Weir"),
+            failedInOutage(""),
+            twoDigits(
+                medianOfDrills(drill -> inOutage(drill, "", "slowest_millis").max().orElseThrow())
+                    / 1_000));
+  }
+
+  private static String bothSides(UnaryOperator<String> cell) {
+    return cell.apply("direct") + " | " + cell.apply("endpoint");
+  }
+
+  private double crowd(String load, String side, String field) {
+    return find(rows("bystander", "crowd"), load, side).orElseThrow().required(field).asDouble();
+  }
+
+  private String failedInOutage(String route) {
+    double part =
+        medianOfDrills(drill -> {
+          double failed = inOutage(drill, route, "failed").sum();
+          return failed / (failed + inOutage(drill, route, "answered").sum());
+        });
+    return part == 0 ? "None" : twoDigits(100 * part) + " %";
+  }
+
+  private double medianOfDrills(ToDoubleFunction<JsonNode> figure) {
+    return MeasuredRatio.median(drills.stream().map(figure::applyAsDouble).toList());
+  }
+
+  /** Returns a figure of the CQL reads, and of the writes, that began during a drill's fault. */
+  private static DoubleStream inOutage(JsonNode drill, String route, String field) {
+    return Stream.of("reads", "writes")
+        .map(kind -> drill.at("/cql/callers").required(kind + route).required(1))
+        .mapToDouble(during -> during.required(field).asDouble());
+  }
+
   private String price() {
     return """
-    Each request takes one more network hop. CQL reads that do not overlap have **%s %% more median latency**. The same CPUs
-    serve %s times as many of them, or %s times with three database nodes and a token-aware driver.
+    - **Each request takes one more network hop.** CQL reads that do not overlap have %s %% more median latency. The same CPUs
+      serve %s times as many of them, or %s times with three database nodes and a token-aware driver.
+    - **The hot partition's own callers pay,** unless their reads coalesce or their counter updates are summed. Readers of different pages
+      get %s times their direct rate, and writers %s times. A job that yields gets %s times if it reads, and %s times if it writes.
+    - **A crowd that the database cannot serve gets more errors,** because Weir refuses early, and its callers try again sooner. Readers across
+      20,000 tombstones got %,.0f errors and %,.0f answers through Weir, against %,.0f and %,.0f directly.
     """
         .formatted(
             twoDigits(100 * (median("unshared_p50") - 1)),
             ratio("unshared_throughput"),
-            ratio("ring_aware"));
-  }
-
-  private String crowd() {
-    return """
-    With a stock CQL driver, 1,000 concurrent readers of one page get %s times their direct throughput.
-    With batches, 1,000 writers of one partition get %s times their direct rate, and those of one counter %s times.
-    """
-        .formatted(
-            ratio("hot_throughput"),
+            ratio("ring_aware"),
+            ratio("cursors_throughput_direct"),
             ratio("writers_throughput_direct"),
-            ratio("counter_throughput_direct"));
+            ratio("job_reads_throughput_direct"),
+            ratio("job_writes_throughput_direct"),
+            crowd("tombstones", "endpoint", "crowd_failures"),
+            crowd("tombstones", "endpoint", "answers"),
+            crowd("tombstones", "direct", "crowd_failures"),
+            crowd("tombstones", "direct", "answers"));
   }
 
   private String client() {
