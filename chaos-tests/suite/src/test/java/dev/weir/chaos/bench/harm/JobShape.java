@@ -50,6 +50,13 @@ record JobShape(String name, Size size, Consumer<JobRun> setUp) {
   static List<JobShape> jobs() {
     return List.of(
         beside("one node", ONE_NODE, run -> job(run).costing(1)),
+        beside(
+            "slow first answers",
+            ONE_NODE,
+            run -> {
+              job(run).costing(0.4);
+              run.at(0, () -> run.database.pause(0, 0.15));
+            }),
         READS,
         beside("many shards", SCYLLA, run -> job(run).callers(1_000)),
         beside("writes", CASSANDRA, run -> job(run).costing(2).writes = true),

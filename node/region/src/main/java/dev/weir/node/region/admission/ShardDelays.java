@@ -23,8 +23,24 @@ final class ShardDelays {
     private final LongAdder quickAnswers = new LongAdder();
     private volatile boolean delayed;
 
-    void onAnswer(boolean wasDelayed) {
-      (wasDelayed ? delayedAnswers : quickAnswers).increment();
+    /** The latency of the latest steady request; 0 if that request was not delayed. */
+    private volatile long steadyNanos;
+
+    /**
+     * If a job's first answers are slow, its baseline includes its own queue, and its many answers
+     * would outvote the steady requests. So they do not count as quick while they take about as
+     * long as a delayed steady request.
+     */
+    void onAnswer(Sample sample, boolean steady) {
+      long latestNanos = steadyNanos;
+      if (steady && (sample.isDelayed() || latestNanos > 0)) {
+        steadyNanos = sample.isDelayed() ? sample.tookNanos() : 0;
+      }
+      if (sample.isDelayed()) {
+        delayedAnswers.increment();
+      } else if (steady || latestNanos == 0 || 2 * sample.tookNanos() < latestNanos) {
+        quickAnswers.increment();
+      }
     }
 
     boolean isDelayed() {

@@ -116,7 +116,7 @@ final class Throttles {
       // It may have waited for a lost link, and so says nothing about the local shard.
       return;
     }
-    gate.shard.onAnswer(sample.isDelayed());
+    gate.shard.onAnswer(sample, !request.yields());
     // A forwarded request may be part of a surge at its sender.
     if (!request.yields() && !request.work.isForwarded() && sample.baselineNanos() > 0) {
       steadyNanos.add(sample.tookNanos());
