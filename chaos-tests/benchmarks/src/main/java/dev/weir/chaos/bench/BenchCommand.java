@@ -201,9 +201,12 @@ public final class BenchCommand extends CommandGroup {
         paramLabel = "SIDE",
         split = ",",
         description =
-            "Sides of the bystander scenario: direct, few, endpoint, tier, shared, client, off,"
-                + " echo, direct_apart, endpoint_apart, shared_apart, client_apart (default:"
-                + " direct, endpoint and tier, and a few others in cursors and writers).")
+            "Sides of the bystander scenario: direct, few (32 direct callers), endpoint, tier"
+                + " (three proxies), shared (the crowd's connections), client, off (no"
+                + " throttling), singly (no batches), echo, and direct_apart, endpoint_apart,"
+                + " shared_apart and client_apart, where the database has half of the CPUs"
+                + " (default: direct, endpoint and tier, and a few others in cursors, writers and"
+                + " counter).")
     private List<String> sides = List.of();
 
     @Option(

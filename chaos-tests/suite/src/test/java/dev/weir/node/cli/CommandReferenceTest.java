@@ -1,9 +1,6 @@
 package dev.weir.node.cli;
 
-import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
-import static java.util.stream.Collectors.mapping;
-import static java.util.stream.Collectors.toList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.node.cli.admin.AdminOptions;
@@ -14,15 +11,12 @@ import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -53,27 +47,16 @@ class CommandReferenceTest {
       A command that calls nodes takes those of the following that apply:
 
       %s
-      Several commands take these:
-
-      %s
-      Exit status, with exceptions under each command: %s
+      Exit status, with the exceptions below: %s
 
       ## Commands
+
+      | Command | What it does |
+      |---|---|
       %s\
       """;
 
   private final CommandSpec root = CommandsInProcess.tree().getCommandSpec();
-
-  /** The descriptions of each argument's name, one for every command that takes it. */
-  private final Map<String, List<String>> descriptions =
-      descendants(root)
-          .flatMap(CommandReferenceTest::arguments)
-          .collect(
-              groupingBy(
-                  CommandReferenceTest::name, mapping(CommandReferenceTest::item, toList())));
-
-  /** The first command that has each option. Later commands refer to it. */
-  private final Map<String, String> describedAt = new HashMap<>();
 
   @Test
   void page_matchesTheCommands() throws IOException {
@@ -86,14 +69,10 @@ class CommandReferenceTest {
             + TEMPLATE.formatted(
                 list(root.options().stream()),
                 list(commands.stream().flatMap(CommandReferenceTest::connectionOptions)),
-                list(
-                    commands.stream()
-                        .flatMap(CommandReferenceTest::arguments)
-                        .filter(this::isRepeated)),
                 String.join("; ", exitStatuses(root)) + ".",
                 commands.stream()
                     .filter(command -> command.subcommands().isEmpty())
-                    .map(this::section)
+                    .map(this::row)
                     .collect(joining()));
     if (System.getProperty("weir.docs.write") != null) {
       Files.writeString(PAGE, page);
@@ -107,38 +86,17 @@ class CommandReferenceTest {
         .flatMap(child -> Stream.concat(Stream.of(child), descendants(child)));
   }
 
-  private String section(CommandSpec command) {
-    String name = command.qualifiedName(" ");
-    boolean forContributors = name.matches("weir (bench|sim).*");
-    List<ArgSpec> arguments = forContributors ? List.of() : arguments(command).toList();
-    String common =
-        arguments.stream()
-            .filter(this::isRepeated)
-            .map(argument -> "`" + name(argument) + "`")
-            .collect(joining(", "));
+  private String row(CommandSpec command) {
     String statuses =
         exitStatuses(command).stream()
             .filter(status -> !exitStatuses(root).contains(status))
             .filter(status -> !status.equals(NO_NODE))
             .collect(joining("; "));
-    return Stream.of(
-            "### " + name,
-            markdown(summary(command)) + (common.isEmpty() ? "" : " Takes " + common + "."),
-            arguments.stream()
-                .filter(argument -> !isRepeated(argument))
-                .map(argument -> itemOrReference(argument, name))
-                .collect(joining()),
-            statuses.isEmpty() ? "" : "Exit status: " + statuses + ".")
-        .filter(block -> !block.isEmpty())
-        .map(block -> "\n" + block.strip() + "\n")
-        .collect(joining());
-  }
-
-  private String itemOrReference(ArgSpec argument, String command) {
-    String first = describedAt.computeIfAbsent(item(argument), _ -> command);
-    return first.equals(command) || argument.isPositional()
-        ? item(argument)
-        : "- `%s`: As in `%s`.\n".formatted(name(argument), first);
+    return "| `%s` | %s%s |\n"
+        .formatted(
+            command.qualifiedName(" "),
+            markdown(summary(command)),
+            statuses.isEmpty() ? "" : " Exit status: " + statuses + ".");
   }
 
   /** The rest of a command's description repeats the guides, and stays in its help. */
@@ -153,23 +111,6 @@ class CommandReferenceTest {
             .collect(joining());
   }
 
-  private static Stream<ArgSpec> arguments(CommandSpec command) {
-    return Stream.concat(
-        command.positionalParameters().stream(),
-        command.options().stream()
-            .filter(option -> !option.hidden() && !option.inherited() && !isShared(option)));
-  }
-
-  /** Whether several commands take the argument, all with one meaning. */
-  private boolean isRepeated(ArgSpec argument) {
-    List<String> all = descriptions.getOrDefault(name(argument), List.of());
-    return all.size() > 1 && Set.copyOf(all).size() == 1;
-  }
-
-  private static String name(ArgSpec argument) {
-    return argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
-  }
-
   private static Stream<OptionSpec> connectionOptions(CommandSpec command) {
     return command.options().stream().filter(CommandReferenceTest::isShared);
   }
@@ -179,19 +120,16 @@ class CommandReferenceTest {
         && CONNECTION_MIXINS.contains(field.getDeclaringClass());
   }
 
-  private static String list(Stream<? extends ArgSpec> arguments) {
-    return arguments.map(CommandReferenceTest::item).distinct().collect(joining());
+  private static String list(Stream<OptionSpec> options) {
+    return options.map(CommandReferenceTest::item).distinct().collect(joining());
   }
 
-  private static String item(ArgSpec argument) {
-    String label = argument.paramLabel();
-    String name = argument.required() ? label : "[" + label + "]";
-    String meaning = markdown(String.join(" ", argument.description()));
-    if (argument instanceof OptionSpec option) {
-      name = String.join(", ", option.names()) + (option.arity().max() == 0 ? "" : " " + label);
-      meaning += option.required() ? " Required." : "";
-    }
-    return "- `%s`: %s\n".formatted(name, meaning);
+  private static String item(OptionSpec option) {
+    return "- `%s%s`: %s\n"
+        .formatted(
+            String.join(", ", option.names()),
+            option.arity().max() == 0 ? "" : " " + option.paramLabel(),
+            markdown(String.join(" ", option.description())));
   }
 
   private static List<String> exitStatuses(CommandSpec command) {
