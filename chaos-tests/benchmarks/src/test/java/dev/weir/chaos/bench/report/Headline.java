@@ -34,7 +34,9 @@ record Headline(String id, String label, boolean higherIsBetter) {
           rate(
               "ring_aware",
               "Three database nodes: reads per CPU second, against a token-aware driver"),
-          cost("proxy_cost_8", "Eight connections that decode nothing: CPU time per read, against HAProxy"),
+          cost(
+              "proxy_cost_8",
+              "Eight connections that decode nothing: CPU time per read, against HAProxy"),
           cost("cql_proxy_cost_8", "The same, against DataStax's cql-proxy"),
           rate("cql_proxy_hot", "1,000 such readers of one page: throughput, against cql-proxy"));
 

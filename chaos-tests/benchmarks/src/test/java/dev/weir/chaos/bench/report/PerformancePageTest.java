@@ -95,7 +95,8 @@ class PerformancePageTest {
           {"load":"128 callers","side":"weir","node_cpu_micros":50.0,"database_cpu_micros":400.0}]}
         """;
     var tables =
-        new PerformanceTables(Stream.of(storm, cold).map(JsonMapper.shared()::readTree).toList(), List.of());
+        new PerformanceTables(
+            Stream.of(storm, cold).map(JsonMapper.shared()::readTree).toList(), List.of());
     assertThat(tables.block("sizing"))
         .contains("| no overlap | 0 % | 100 | 800 |", "| 8000/s | 75 % | 40 | 200 |")
         .doesNotContain("9000");

@@ -162,20 +162,19 @@ final class PerformanceTables {
     | Load | Measure | Direct | Through Weir |
     |---|---|---|---|
     | 1,000 readers of one page, with the Java driver | Reads a second | %s |
-    | The same, with callers that decode nothing | Reads a second | %s |
-    | 1,000 writers of one counter, which decode nothing | Updates a second | %s |
+    | 1,000 readers of one page that decode nothing, in another run | Reads a second | %s |
+    | 1,000 writers of one counter that decode nothing | Updates a second | %s |
     | 1,000 such callers read different pages of one partition | p99 of a Java driver on other partitions | %s |
-    | 500 such callers scan 1,000 partitions, as a job | The same | %s |
-    | A region's database is down for 10 s, with `cql.failover: auto` | A Java driver's failed reads and writes | %s | %s; the slowest takes %s s |
+    | A job of 500 such callers filters 1,000 partitions | The same, from the job's tenth second | %s |
+    | A region's database is killed, with `cql.failover: auto` | A Java driver's failed reads and writes, without LWTs | %s | %s; the slowest takes %s s |
     """
         .formatted(
-            bothSides(
-                side ->
-                    twoDigits(
-                        side("cql", "1000 hot readers", side.equals("direct") ? BARE : "weir")
-                            .orElseThrow()
-                            .required("per_second")
-                            .asDouble())),
+            bothSides(side ->
+                twoDigits(
+                    side("cql", "1000 hot readers", side.equals("direct") ? BARE : "weir")
+                        .orElseThrow()
+                        .required("per_second")
+                        .asDouble())),
             bothSides(side -> twoDigits(crowd("page", side, "per_second"))),
             bothSides(side -> twoDigits(crowd("counter", side, "per_second"))),
             bothSides(side -> twoDigits(p99("cursors", side)) + " ms"),
@@ -219,23 +218,22 @@ final class PerformanceTables {
     return """
     - **Each request takes one more network hop.** CQL reads that do not overlap have %s %% more median latency. The same CPUs
       serve %s times as many of them, or %s times with three database nodes and a token-aware driver.
-    - **The hot partition's own callers pay,** unless their reads coalesce or their counter updates are summed. Readers of different pages
-      get %s times their direct rate, and writers %s times. A job that yields gets %s times if it reads, and %s times if it writes.
-    - **A crowd that the database cannot serve gets more errors,** because Weir refuses early, and its callers try again sooner. Readers across
-      20,000 tombstones got %,.0f errors and %,.0f answers through Weir, against %,.0f and %,.0f directly.
+    - **The noisy callers pay,** unless their reads coalesce or their writes form batches. A hot partition's readers of different pages
+      get %s times their direct rate. A job gets %s times if it reads, and %s times if it writes.
+    - **A crowd that the database cannot serve gets more errors,** because Weir refuses early, and its callers try again sooner. In five rounds,
+      readers across 20,000 tombstones got %s errors and %s answers through Weir, against %s and %s directly.
     """
         .formatted(
             twoDigits(100 * (median("unshared_p50") - 1)),
             ratio("unshared_throughput"),
             ratio("ring_aware"),
             ratio("cursors_throughput_direct"),
-            ratio("writers_throughput_direct"),
             ratio("job_reads_throughput_direct"),
             ratio("job_writes_throughput_direct"),
-            crowd("tombstones", "endpoint", "crowd_failures"),
-            crowd("tombstones", "endpoint", "answers"),
-            crowd("tombstones", "direct", "crowd_failures"),
-            crowd("tombstones", "direct", "answers"));
+            twoDigits(crowd("busy_neighbour", "endpoint", "crowd_failures")),
+            twoDigits(crowd("busy_neighbour", "endpoint", "answers")),
+            twoDigits(crowd("busy_neighbour", "direct", "crowd_failures")),
+            twoDigits(crowd("busy_neighbour", "direct", "answers")));
   }
 
   private String client() {
