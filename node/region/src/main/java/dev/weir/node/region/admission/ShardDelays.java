@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts each shard's delayed answers for the tier, and knows the tier's verdict. One of thirty
@@ -17,28 +18,37 @@ final class ShardDelays {
   /** Delayed answers are common while they lead the others by this, up to eight times as many. */
   private static final int COMMON_LEAD = 8;
 
+  /** An older steady answer says nothing about its shard. */
+  private static final long STEADY_NANOS = 2 * Gate.CALM_NANOS;
+
   /** One shard's answers since the previous report, and the tier's verdict. */
   static final class Shard {
     private final LongAdder delayedAnswers = new LongAdder();
     private final LongAdder quickAnswers = new LongAdder();
     private volatile boolean delayed;
 
-    /** The latency of the latest steady request; 0 if that request was not delayed. */
-    private volatile long steadyNanos;
+    /** The latest steady answer, if it was delayed. */
+    private volatile @Nullable Sample delayedSteady;
+
+    void onSteadyAnswer(Sample sample) {
+      if (sample.isDelayed() || delayedSteady != null) {
+        delayedSteady = sample.isDelayed() ? sample : null;
+      }
+      (sample.isDelayed() ? delayedAnswers : quickAnswers).increment();
+    }
 
     /**
      * If a job's first answers are slow, its baseline includes its own queue, and its many answers
      * would outvote the steady requests. So they do not count as quick while they take about as
      * long as a delayed steady request.
      */
-    void onAnswer(Sample sample, boolean steady) {
-      long latestNanos = steadyNanos;
-      if (steady && (sample.isDelayed() || latestNanos > 0)) {
-        steadyNanos = sample.isDelayed() ? sample.tookNanos() : 0;
-      }
+    void onOtherAnswer(Sample sample) {
+      Sample steady = delayedSteady;
       if (sample.isDelayed()) {
         delayedAnswers.increment();
-      } else if (steady || latestNanos == 0 || 2 * sample.tookNanos() < latestNanos) {
+      } else if (steady == null
+          || sample.endNanos() - steady.endNanos() > STEADY_NANOS
+          || 2 * sample.tookNanos() < steady.tookNanos()) {
         quickAnswers.increment();
       }
     }

@@ -116,11 +116,13 @@ final class Throttles {
       // It may have waited for a lost link, and so says nothing about the local shard.
       return;
     }
-    gate.shard.onAnswer(sample, !request.yields());
     // A forwarded request may be part of a surge at its sender.
     if (!request.yields() && !request.work.isForwarded() && sample.baselineNanos() > 0) {
+      gate.shard.onSteadyAnswer(sample);
       steadyNanos.add(sample.tookNanos());
       toleratedNanos.add(2 * sample.baselineNanos() + TOLERATED_NANOS);
+    } else {
+      gate.shard.onOtherAnswer(sample);
     }
   }
 
