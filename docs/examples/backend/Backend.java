@@ -10,6 +10,8 @@ import dev.weir.messages.Page;
 import dev.weir.messages.Slice;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +48,10 @@ record Backend(WeirClient weir, CqlSession cql, byte[] secret) {
   /** Stores the message once, however often the device repeats the call. */
   MessageId send(long author, long channel, String text, String ticket) {
     var id = new MessageId(Long.parseLong(ticket.split("\\.", 2)[0]));
+    // Once the database has dropped its tombstone, an old ticket would restore a deleted message.
+    if (id.time().isBefore(Instant.now().minus(Duration.ofDays(1)))) {
+      throw new SecurityException("the ticket has expired");
+    }
     String expected = ticketOf(id, author, channel, text);
     if (!MessageDigest.isEqual(expected.getBytes(UTF_8), ticket.getBytes(UTF_8))) {
       throw new SecurityException("the ticket is for another author, channel or text");

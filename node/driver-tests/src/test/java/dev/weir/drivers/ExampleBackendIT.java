@@ -180,6 +180,7 @@ class ExampleBackendIT {
                 tryOnce(1, 8, "PUT /messages/2/" + ticket, "other")))
         .extracting(HttpResponse::statusCode)
         .containsOnly(403);
+    assertThat(tryOnce(1, 8, "PUT /messages/2/1.old", "mine").body()).contains("expired");
     send(8, 2, "hi\r1 9 forged");
     assertThat(messagesOf(2)).containsExactly("8 hi 1 9 forged", "8 mine");
   }

@@ -27,9 +27,8 @@ import picocli.CommandLine.Parameters;
     name = "delete",
     header = "Deletes one message, or all messages before a time.",
     description = {
-      "Deletion is permanent: no edit or repeated append restores a message. On a terminal,"
-          + " --before asks for confirmation. With an ID, exits with 1 if the message does not"
-          + " exist.",
+      "Deletion is permanent: no edit or import restores a message. On a terminal, --before asks"
+          + " for confirmation. With an ID, exits with 1 if the message does not exist.",
       "",
       "T is " + TimeOrId.FORMS + ".",
     },

@@ -28,7 +28,7 @@ public final class CqlMetrics {
   private static final Metric REQUESTS =
       METRICS
           .counter("weir.cql.requests")
-          .help("Frames from drivers, including handshakes and heartbeats.");
+          .help("Frames from drivers and peers, including handshakes and heartbeats.");
   public static final Metric READS =
       METRICS.counter("weir.cql.reads").help("SELECT statements, except those on system tables.");
   private static final Metric COALESCABLE =
