@@ -9,6 +9,7 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.copy.rows.schema.Column;
 import dev.weir.node.copy.rows.schema.TableShape;
 import dev.weir.node.database.driver.DatabaseNode;
+import dev.weir.node.database.schema.SchemaFiles;
 import dev.weir.node.server.admin.CopyPlanView;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -145,10 +146,14 @@ final class CopyPlanner {
     Set<String> tables = new LinkedHashSet<>();
     for (String name : spec.tables()) {
       String keyspace = CopySessions.keyspaceOf(name);
-      if (!name.endsWith("*")) {
-        tables.add(name);
-      } else if (keyspace.equals(host.source().keyspace())) {
+      boolean isOwn = keyspace.equals(host.source().keyspace());
+      if (isOwn && name.endsWith("*")) {
         obstacles.add("%s is Weir's own keyspace; take %s out of tables".formatted(keyspace, name));
+      } else if (isOwn && SchemaFiles.defines(name.substring(keyspace.length() + 1))) {
+        // Weir's own writes pass no endpoint, so the target would miss them.
+        obstacles.add("%s is Weir's own table; take it out of tables".formatted(name));
+      } else if (!name.endsWith("*")) {
+        tables.add(name);
       } else {
         List<String> found =
             CopySessions.keyspace(source, name).stream()

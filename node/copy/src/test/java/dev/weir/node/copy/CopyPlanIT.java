@@ -167,6 +167,10 @@ class CopyPlanIT {
         .singleElement()
         .asString()
         .contains("Weir's own");
+    assertThat(plan(OWN_KEYSPACE + ".messages", "").obstacles())
+        .singleElement()
+        .asString()
+        .contains("Weir's own table");
   }
 
   @Test

@@ -40,6 +40,12 @@ public final class SchemaFiles {
         .toList();
   }
 
+  /** Whether a step creates a table of this name. */
+  public static boolean defines(String table) {
+    String creation = "CREATE TABLE IF NOT EXISTS %s (".formatted(table);
+    return STEPS.stream().anyMatch(step -> read(step).contains(creation));
+  }
+
   public static String read(String name) {
     try (InputStream in = SchemaFiles.class.getResourceAsStream(name)) {
       if (in == null) {
