@@ -53,7 +53,7 @@ final class ObservedClock {
   private final AtomicLong readId = new AtomicLong(Long.MIN_VALUE);
 
   /** The maximum over trusted nodes, so that one slow clock cannot make messages look too new. */
-  private long latestNodeMicros;
+  private volatile long latestNodeMicros;
 
   private boolean anyAgreed;
   private long agreedNanos;
@@ -106,10 +106,11 @@ final class ObservedClock {
 
   /**
    * Observes the clock of a resumed session, so that new writes sort after its earlier ones. A time
-   * too far ahead is ignored.
+   * too far ahead is ignored. Earlier sessions do not raise that bound, or forged tokens could each
+   * add a minute, until the nodes reject all writes.
    */
   void resumeFrom(long micros) {
-    advanceUnlessFarAhead(micros, clock.latestMicros());
+    advanceUnlessFarAhead(micros, Math.max(clock.wallMicros(), latestNodeMicros));
   }
 
   /**

@@ -59,6 +59,16 @@ class OneWrongClockTest {
   }
 
   @Test
+  void resumedSessions_doNotAddUpTheirLeads() {
+    hear(Duration.ZERO, new Reply.Pong());
+
+    seen.resumeFrom(micros(Duration.ofSeconds(50)));
+    seen.resumeFrom(micros(Duration.ofSeconds(100)));
+
+    assertThat(lead()).isBetween(Duration.ofSeconds(50), REFUSED);
+  }
+
+  @Test
   void nodeThatIsAhead_doesNotMoveAFollowersRescans() {
     hear(Duration.ZERO, new Reply.Pong());
     long sentNanos = nowNanos;
