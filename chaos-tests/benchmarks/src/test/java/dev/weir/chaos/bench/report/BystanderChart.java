@@ -36,8 +36,8 @@ final class BystanderChart {
     add(svg, "<rect width='100%%' height='100%%' rx='8' fill='#fff'/>");
     add(
         svg,
-        "<text x='16' y='28' font-weight='bold'>A bystander's p99 beside 1,000 CQL callers on one"
-            + " other partition, or beside a job (median of five rounds)</text>");
+        "<text x='16' y='28' font-weight='bold'>A bystander's p99 beside a crowd or a job"
+            + " (median round, logarithmic axis)</text>");
     add(svg, "<text x='%d' y='52' font-weight='bold' fill='%s'>■ direct</text>", LEFT, DIRECT);
     add(
         svg,
