@@ -10,7 +10,6 @@ import dev.weir.chaos.drill.report.DrillRecording;
 import dev.weir.chaos.drill.report.PhaseTimes;
 import dev.weir.chaos.drill.spec.DrillSpec;
 import dev.weir.chaos.drill.spec.FaultMode;
-import dev.weir.chaos.drill.spec.FaultScope.Part;
 import dev.weir.chaos.workload.LoadStats;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
@@ -21,7 +20,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -233,7 +231,9 @@ public final class DrillRun {
     if (spec.mode() != FaultMode.GRACEFUL) {
       addEvidence("check", context.injector().check());
     }
-    readSurvivor();
+    if (spec.measuresRpo()) {
+      recorder.readSurvivor();
+    }
   }
 
   private void hold(Duration time) throws DrillAborted {
@@ -243,17 +243,6 @@ public final class DrillRun {
         drillLoad.raiseSurge();
       }
       sleep(Duration.ofNanos(Math.min(left, SECOND_NANOS)), true);
-    }
-  }
-
-  /** Records a surviving region's contents while the affected database is down. */
-  private void readSurvivor() {
-    boolean isAway =
-        spec.mode() == FaultMode.DATABASE_ONLY
-            || ((spec.mode() == FaultMode.KILL || spec.mode() == FaultMode.PAUSE)
-                && Set.of(Part.REGION, Part.DATABASE, Part.ZONE).contains(spec.scope().part()));
-    if (isAway) {
-      recorder.readSurvivor();
     }
   }
 

@@ -233,6 +233,9 @@ public final class DrillEvaluator {
     reasons.addAll(run.inconclusive());
     if (!run.evidence().isEmpty()) {
       run.cql().map(CqlFindings::inconclusive).ifPresent(reasons::addAll);
+      if (spec.measuresRpo() && run.survivor().isEmpty()) {
+        reasons.add("the rpo is unknown: the surviving region was unreadable during the outage");
+      }
     }
     // Wrong data counts even if the drill is otherwise inconclusive.
     if (run.violated() > 0

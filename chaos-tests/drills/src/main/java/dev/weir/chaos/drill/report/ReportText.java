@@ -70,14 +70,8 @@ public final class ReportText {
                 millis(recovery.rerouting()),
                 channels),
         "return    %s after the heal".formatted(millis(report.returnMillis())),
-        "data      %d writes acknowledged, %d missing; %d missing in the outage, up to %.0f ms old; %d unknown, %d of them applied"
-            .formatted(
-                data.acknowledged(),
-                data.missing(),
-                data.missingAway(),
-                data.rpoMillis(),
-                data.unknown(),
-                data.unknownApplied()),
+        "data      %d writes acknowledged, %d missing; %d unknown, %d of them applied"
+            .formatted(data.acknowledged(), data.missing(), data.unknown(), data.unknownApplied()),
         "answers   %d marked degraded, %d stale and not marked; %d of %d checks violated"
             .formatted(data.declared(), data.stale(), data.violated(), data.judged()),
         "breakers  opened %d times, closed %d times"

@@ -1,5 +1,6 @@
 package dev.weir.chaos.drill.spec;
 
+import dev.weir.chaos.drill.spec.FaultScope.Part;
 import dev.weir.node.foundation.config.ConfigException;
 import dev.weir.node.foundation.config.ConfigFile;
 import java.nio.charset.StandardCharsets;
@@ -8,6 +9,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -73,5 +75,12 @@ public record DrillSpec(
    */
   public boolean isBlip() {
     return mode == FaultMode.PAUSE && timing.away(mode).toSeconds() < 2;
+  }
+
+  /** Whether a database is down for long enough to read what a surviving region lacks. */
+  public boolean measuresRpo() {
+    boolean stopsProcesses = mode == FaultMode.KILL || (mode == FaultMode.PAUSE && !isBlip());
+    return mode == FaultMode.DATABASE_ONLY
+        || (stopsProcesses && Set.of(Part.REGION, Part.DATABASE, Part.ZONE).contains(scope.part()));
   }
 }

@@ -54,7 +54,7 @@ function text() {
   tile(ms(r.total), `recovery: detection ${ms(r.detection)}, rerouting ${ms(r.rerouting)}`);
   tile(ms(report.return_millis), 'return, after the heal');
   tile(String(during.reduce((sum, c) => sum + c.failed, 0)), `failed of ${during.reduce((sum, c) => sum + c.failed + c.answered, 0)} Java client requests during the fault`);
-  tile(`${d.missing} of ${d.acknowledged}`, `acknowledged writes missing at the end; ${d.missing_away} during the outage`);
+  tile(`${d.missing} of ${d.acknowledged}`, 'acknowledged writes missing at the end');
   tile(`${d.violated} of ${d.judged}`, 'invariant checks failed');
   if (report.cql) {
     const reads = report.cql.callers.reads.find(c => c.part === 'during');
@@ -79,8 +79,7 @@ function tables() {
   const d = report.data;
   table('data', [
     ['writes acknowledged', d.acknowledged], ['of them missing in the end', d.missing],
-    ['missing in a survivor during the outage', d.missing_away], ['of them EVERY_REGION', d.missing_away_every_region],
-    ['age of the oldest of those, at the fault', ms(d.rpo_millis)], ['deleted messages that reappeared', d.resurrected],
+    ['deleted messages that reappeared', d.resurrected],
     ['retries that took effect twice', d.duplicated], ['pages out of order', d.reordered],
     ['stale and not marked', d.stale], ['marked degraded', d.declared],
     ['outcome unknown to the caller', d.unknown], ['of them applied', d.unknown_applied],

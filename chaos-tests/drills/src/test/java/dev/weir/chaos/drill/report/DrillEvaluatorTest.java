@@ -130,6 +130,19 @@ class DrillEvaluatorTest {
   }
 
   @Test
+  void anUnmeasuredRpo_isInconclusive_ifTheDatabaseWasDown() {
+    SampleRecordings run = SampleRecordings.recoveringAfter(0).withUnreadableSurvivor();
+    assertThat(run.report().outcome()).isEqualTo(DrillOutcome.INCONCLUSIVE);
+    assertThat(run.report().reasons()).singleElement().asString().contains("rpo is unknown");
+
+    DrillSpec nodesOnly =
+        DrillSpec.read(
+            new ConfigFile("nodes.yaml", "mode: kill"),
+            Map.of("scope.part", "nodes", "load.channels", "10"));
+    assertThat(run.report(nodesOnly).outcome()).isEqualTo(DrillOutcome.PASS);
+  }
+
+  @Test
   void aDrillThatProvesNothing_isNeverGreen() {
     DrillReport report =
         SampleRecordings.recoveringAfter(0).provingNothing("too little traffic").report();

@@ -65,6 +65,7 @@ public final class SampleRecordings {
   private List<FaultEvidence> evidence =
       List.of(new FaultEvidence("kill eu", true, "eu-db is dead"));
   private Map<String, Long> missing = Map.of("eu", 0L, "us", 0L);
+  private Optional<RegionSnapshot> survivor = Optional.of(new RegionSnapshot(FAULT, Map.of()));
 
   private long retries = 30;
 
@@ -172,6 +173,11 @@ public final class SampleRecordings {
     return this;
   }
 
+  SampleRecordings withUnreadableSurvivor() {
+    survivor = Optional.empty();
+    return this;
+  }
+
   SampleRecordings unharmed() {
     evidence = List.of();
     return this;
@@ -266,7 +272,7 @@ public final class SampleRecordings {
                 .and(NodeRequestCounts.ofNode(250, 2_000, retries, 10, 5, 100))),
         evidence,
         contents,
-        Optional.empty(),
+        survivor,
         missing,
         Checkers.sessions(history, CheckerSettings.ofSeveralRegions()),
         inconclusive,
