@@ -21,6 +21,9 @@ import java.util.stream.Stream;
  */
 public final class DrillEvaluator {
 
+  /** The name of the objective that a report has only if the drill has measured the rpo. */
+  static final String RPO = "age of what is missing elsewhere while it is away (rpo)";
+
   private static final int MAX_LISTED_VIOLATIONS = 20;
 
   /** The request deadline plus 250 ms for a busy process to complete the call. */
@@ -64,7 +67,7 @@ public final class DrillEvaluator {
         limits.rto());
     if (run.survivor().isPresent()) {
       time(
-          "age of what is missing elsewhere while it is away (rpo)",
+          RPO,
           "%.0f ms, %d writes".formatted(data.rpoMillis(), data.missingAway()),
           data.rpoMillis(),
           limits.rpo());
@@ -234,7 +237,7 @@ public final class DrillEvaluator {
     if (!run.evidence().isEmpty()) {
       run.cql().map(CqlFindings::inconclusive).ifPresent(reasons::addAll);
       if (spec.measuresRpo() && run.survivor().isEmpty()) {
-        reasons.add("the rpo is unknown: the surviving region was unreadable during the outage");
+        reasons.add("the rpo is unknown: no surviving region was read during the outage");
       }
     }
     // Wrong data counts even if the drill is otherwise inconclusive.

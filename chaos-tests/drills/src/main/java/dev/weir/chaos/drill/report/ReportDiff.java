@@ -48,7 +48,9 @@ public record ReportDiff(
           figures.put("failed" + where, (double) each.failed());
         });
     report.returnMillis().ifPresent(millis -> figures.put("return, ms", millis));
-    figures.put("missing while away", (double) report.data().missingAway());
+    if (report.bars().stream().anyMatch(each -> each.what().equals(DrillEvaluator.RPO))) {
+      figures.put("missing while away", (double) report.data().missingAway());
+    }
     return figures;
   }
 }

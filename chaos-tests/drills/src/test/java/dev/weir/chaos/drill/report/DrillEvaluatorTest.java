@@ -143,6 +143,18 @@ class DrillEvaluatorTest {
   }
 
   @Test
+  void anUnmeasuredRpo_isNotComparedWithTheLastDrill() {
+    DrillReport measured = SampleRecordings.recoveringAfter(0).report();
+    DrillReport unmeasured = SampleRecordings.recoveringAfter(0).withUnreadableSurvivor().report();
+    assertThat(ReportDiff.between(measured, measured).changes())
+        .extracting(ReportDiff.Change::what)
+        .contains("missing while away");
+    assertThat(ReportDiff.between(measured, unmeasured).changes())
+        .extracting(ReportDiff.Change::what)
+        .doesNotContain("missing while away");
+  }
+
+  @Test
   void aDrillThatProvesNothing_isNeverGreen() {
     DrillReport report =
         SampleRecordings.recoveringAfter(0).provingNothing("too little traffic").report();
