@@ -32,6 +32,9 @@ final class RequestAuthorization {
   private Optional<AuthenticatedClient> principal = Optional.empty();
   private boolean audited;
 
+  /** Refuses the requests behind a refused one alike, so that a client resends all or none. */
+  private ErrorCode lastRefusal = ErrorCode.UNAUTHENTICATED;
+
   RequestAuthorization(ClientAuthenticator authenticator, Channel channel) {
     this.authenticator = authenticator;
     this.channel = channel;
@@ -95,13 +98,14 @@ final class RequestAuthorization {
   private AuthenticatedClient current() {
     AuthenticatedClient last =
         principal.orElseThrow(() ->
-            new WeirException(ErrorCode.UNAUTHENTICATED, "authenticate with new credentials"));
+            new WeirException(lastRefusal, "authenticate with new credentials"));
     AuthenticatedClient now;
     try {
       now = authenticator.revalidate(last, credentials, certificate());
     } catch (WeirException e) {
       // Avoids verifying the refused credentials again for each request.
       principal = Optional.empty();
+      lastRefusal = e.code();
       audit.info(
           "{} ({}) is no longer authenticated: {}",
           channel.remoteAddress(),

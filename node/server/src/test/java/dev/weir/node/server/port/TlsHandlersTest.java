@@ -51,6 +51,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -354,7 +355,20 @@ class TlsHandlersTest {
     assertServes(client);
     secured.authority.issue("peer", true);
     await().until(() -> Instant.now().isAfter(until));
-    assertServes(client);
+
+    // Many of these are on the old connection before its first refusal arrives.
+    List<CompletableFuture<Found>> asked =
+        LongStream.rangeClosed(1, 50)
+            .mapToObj(channel -> client.get(new Get(new ChannelId(channel), ID), client.call()))
+            .map(CompletionStage::toCompletableFuture)
+            .toList();
+    while (!asked.stream().allMatch(CompletableFuture::isDone)) {
+      secured
+          .messages
+          .takeUnless(() -> asked.stream().allMatch(CompletableFuture::isDone))
+          .ifPresent(served -> served.answer(new Found(Optional.empty())));
+    }
+    assertThat(asked).allSatisfy(each -> assertThat(each).isCompleted());
   }
 
   /** Key and certificate do not match between the writes of their two files. */
