@@ -103,6 +103,22 @@ class OtherRegionIT {
   }
 
   @Test
+  void regionWithoutAReport_staysInUse_butNotOneWhoseEndpointsAreAllUnusable() throws IOException {
+    start(Map.of());
+    near.far.clear();
+    near.farReports.set(false);
+    near.endpoint.regions().refresh();
+    assertThat(query(READ).join()).hasSize(1);
+
+    near.farReports.set(true);
+    near.endpoint.regions().refresh();
+    assertThat(failureOf(query(READ))).isEqualTo("NOT_CONNECTED");
+
+    list(near, "eu", link.address());
+    eventually(() -> failureOf(query(READ)).isEmpty());
+  }
+
+  @Test
   void lostWrite_isNotRepeated_atAnotherEndpoint() throws IOException {
     start(Map.of());
     String count = "SELECT n FROM abroad.c WHERE k = 1";

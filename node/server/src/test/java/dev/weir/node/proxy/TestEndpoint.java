@@ -96,6 +96,7 @@ final class TestEndpoint implements AutoCloseable {
   final List<String> keyspaces = new CopyOnWriteArrayList<>();
 
   final AtomicBoolean draining = new AtomicBoolean();
+  final AtomicBoolean farReports = new AtomicBoolean(true);
   final AtomicBoolean isolated = new AtomicBoolean();
   final AtomicLong nanos = new AtomicLong();
   final RetryBudget retries = new RetryBudget(10);
@@ -177,7 +178,7 @@ final class TestEndpoint implements AutoCloseable {
                 () -> List.copyOf(peers),
                 new OtherRegions.Contacts(
                     List.of(FAR),
-                    _ -> List.copyOf(far),
+                    _ -> Optional.of(List.copyOf(far)).filter(_ -> farReports.get()),
                     () -> config.store().connection().login().map(StoreConnection.Login::saslToken),
                     isolated::get)),
             new Database(

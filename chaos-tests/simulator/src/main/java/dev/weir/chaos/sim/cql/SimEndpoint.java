@@ -107,7 +107,7 @@ final class SimEndpoint {
             database,
             () -> Optional.of(Wire.saslToken("weir")),
             List::of,
-            _ -> remote,
+            _ -> Optional.of(remote),
             Optional.empty());
     ChannelHandler acceptor = endpoint.startUnbound(contact.address());
     network.listen(

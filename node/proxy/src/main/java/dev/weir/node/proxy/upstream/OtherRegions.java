@@ -60,17 +60,18 @@ public final class OtherRegions implements AutoCloseable {
    * How the node finds the other regions.
    *
    * @param names in failover order
-   * @param endpoints each made by {@link PeerPools#node}. It is thread-safe and does not block
+   * @param endpoints those that this node may use, each made by {@link PeerPools#node}; empty if
+   *     the region's latest report names none. It is thread-safe and does not block
    * @param token reads the current SASL token of Weir's own login
    * @param isolated whether this node alone has lost the database
    */
   public record Contacts(
       List<Region> names,
-      Function<Region, List<Database.Node>> endpoints,
+      Function<Region, Optional<List<Database.Node>>> endpoints,
       Supplier<Optional<ByteBuffer>> token,
       BooleanSupplier isolated) {
     public static final Contacts NONE =
-        new Contacts(List.of(), _ -> List.of(), Optional::empty, () -> false);
+        new Contacts(List.of(), _ -> Optional.empty(), Optional::empty, () -> false);
   }
 
   private final Contacts contacts;
@@ -131,11 +132,9 @@ public final class OtherRegions implements AutoCloseable {
       return;
     }
     for (Region region : contacts.names()) {
-      List<Database.Node> latest = contacts.endpoints().apply(region);
       // When another node starts to report for a region, its first report can lack the endpoints.
-      if (!latest.isEmpty()) {
-        endpoints.put(region, latest);
-      }
+      // So only a report of endpoints that are all unusable ends the use of the earlier ones.
+      contacts.endpoints().apply(region).ifPresent(usable -> endpoints.put(region, usable));
     }
     own.refresh();
     List<PeerPools> usable = failoverRegions();
@@ -213,9 +212,9 @@ public final class OtherRegions implements AutoCloseable {
     return pools.isEmpty();
   }
 
-  /** Whether the bridge has ever named an endpoint of this region. */
+  /** Whether the bridge has named an endpoint of this region that the node may still use. */
   public boolean hasEndpoints(Region region) {
-    return endpoints.containsKey(region);
+    return !endpointsOf(region).isEmpty();
   }
 
   private List<Database.Node> endpointsOf(Region region) {
@@ -331,7 +330,7 @@ public final class OtherRegions implements AutoCloseable {
             CompletableFuture.failedFuture(
                 new WeirException(
                     ErrorCode.NOT_CONNECTED,
-                    "the bridge has named no CQL endpoint of region " + region)));
+                    "the bridge has named no usable CQL endpoint of region " + region)));
   }
 
   @Override

@@ -83,13 +83,13 @@ public record CqlEndpointFactory(
    *
    * @param token the SASL token of the node's own login
    * @param remote the other regions' endpoints, as drivers see them
-   * @param endpoints a region's endpoints, as failover reaches them
+   * @param endpoints a region's endpoints, as failover reaches them; empty if it reports none
    */
   public CqlEndpoint create(
       Database database,
       Supplier<Optional<ByteBuffer>> token,
       Supplier<List<CqlMember>> remote,
-      Function<Region, List<Database.Node>> endpoints,
+      Function<Region, Optional<List<Database.Node>>> endpoints,
       Optional<SlowdownEstimate> slowdown) {
     var region =
         new CqlEndpoint.RegionView(
@@ -300,14 +300,15 @@ public record CqlEndpointFactory(
         .toList();
   }
 
-  private static List<Database.Node> endpointsOf(
+  private static Optional<List<Database.Node>> endpointsOf(
       Region region, Optional<RegionBridge> bridge, Predicate<EndpointReport> wanted) {
     return bridge.stream()
         .flatMap(some -> some.remoteRegions().all().stream())
         .filter(status -> status.region().equals(region))
         .flatMap(status -> status.digest().stream())
-        .flatMap(digest -> endpointsIn(digest, wanted))
-        .toList();
+        .filter(digest -> !digest.endpoints().isEmpty())
+        .findFirst()
+        .map(digest -> endpointsIn(digest, wanted).toList());
   }
 
   /**
