@@ -97,8 +97,8 @@ final class RequestAuthorization {
 
   private AuthenticatedClient current() {
     AuthenticatedClient last =
-        principal.orElseThrow(() ->
-            new WeirException(lastRefusal, "authenticate with new credentials"));
+        principal.orElseThrow(
+            () -> new WeirException(lastRefusal, "authenticate with new credentials"));
     AuthenticatedClient now;
     try {
       now = authenticator.revalidate(last, credentials, certificate());
