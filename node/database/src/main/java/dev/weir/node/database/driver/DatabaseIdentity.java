@@ -18,7 +18,7 @@ import java.util.UUID;
  *
  * @param clusterName meaningless without {@code hosts}
  * @param datacenter the one that the node serves; empty if unknown
- * @param hosts the lowest hashes of the host ids in all data centres; empty if unknown. Two views
+ * @param hosts the lowest hashes of each data centre's host ids; empty if unknown. Two views
  *     of one cluster share some of them, even while database nodes come and go
  */
 public record DatabaseIdentity(String clusterName, String datacenter, List<Long> hosts) {
@@ -33,13 +33,25 @@ public record DatabaseIdentity(String clusterName, String datacenter, List<Long>
     hosts = hosts.stream().sorted().limit(MAX_HOSTS).toList();
   }
 
-  public static DatabaseIdentity of(String clusterName, String datacenter, Collection<UUID> hosts) {
+  /**
+   * Takes equally many hosts of each data centre. If all were of the local one, the other regions
+   * would look foreign once an operator removes that data centre for a rebuild.
+   *
+   * @param hosts the host ids of each data centre
+   */
+  public static DatabaseIdentity of(
+      String clusterName, String datacenter, Collection<List<UUID>> hosts) {
+    int each = Math.max(1, MAX_HOSTS / Math.max(1, hosts.size()));
     return new DatabaseIdentity(
         clusterName,
         datacenter,
         hosts.stream()
-            .map(id -> id.getMostSignificantBits() ^ id.getLeastSignificantBits())
+            .flatMap(ids -> ids.stream().map(DatabaseIdentity::hash).sorted().limit(each))
             .toList());
+  }
+
+  private static long hash(UUID host) {
+    return host.getMostSignificantBits() ^ host.getLeastSignificantBits();
   }
 
   /** Describes what {@code other} serves, if that is another cluster or another data centre. */

@@ -14,7 +14,9 @@ import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -153,10 +155,13 @@ public final class DatabaseTopology {
 
   /** Does not block. */
   public DatabaseIdentity identity() {
+    Map<String, List<UUID>> hosts = new TreeMap<>();
+    for (var node : database.metadata().getNodes().entrySet()) {
+      String datacenter = Objects.requireNonNullElse(node.getValue().getDatacenter(), "");
+      hosts.computeIfAbsent(datacenter, _ -> new ArrayList<>()).add(node.getKey());
+    }
     return DatabaseIdentity.of(
-        known().clusterName().orElse(""),
-        connection().localDatacenter(),
-        database.metadata().getNodes().keySet());
+        known().clusterName().orElse(""), connection().localDatacenter(), hosts.values());
   }
 
   /**

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class KnownDatabaseTest {
@@ -93,9 +94,20 @@ class KnownDatabaseTest {
     assertThat(own.clusterDifference(identity("live", "us", 4, 5))).isPresent();
   }
 
+  @Test
+  void identity_matchesTheSurvivingRegion_afterALargeDataCenterIsRemoved() {
+    List<UUID> eu = IntStream.rangeClosed(1, 60).mapToObj(KnownDatabaseTest::host).toList();
+    List<UUID> us = IntStream.rangeClosed(61, 66).mapToObj(KnownDatabaseTest::host).toList();
+    DatabaseIdentity frozen = DatabaseIdentity.of("live", "eu", List.of(eu, us));
+
+    assertThat(frozen.clusterDifference(DatabaseIdentity.of("live", "us", List.of(us)))).isEmpty();
+    // Release 0.1.0 takes the lowest hashes of the whole cluster, as if it had one data centre.
+    assertThat(frozen.difference(DatabaseIdentity.of("live", "eu", List.of(eu)))).isEmpty();
+  }
+
   private static DatabaseIdentity identity(String name, String datacenter, int... hosts) {
     return DatabaseIdentity.of(
-        name, datacenter, Arrays.stream(hosts).mapToObj(KnownDatabaseTest::host).toList());
+        name, datacenter, List.of(Arrays.stream(hosts).mapToObj(KnownDatabaseTest::host).toList()));
   }
 
   private Optional<String> check(String name, int own, int... peers) {

@@ -112,11 +112,11 @@ class OwnershipIT {
   @Test
   void startingNode_knowsAForeignMember_beforeItIsAnnounced() {
     Ownership first = join(1, fixed());
-    first.setDatabase(DatabaseIdentity.of("shop", "eu", List.of(new UUID(0, 1))));
+    first.setDatabase(DatabaseIdentity.of("shop", "eu", List.of(List.of(new UUID(0, 1)))));
     Ownership starting =
         joinUnannounced(2, new ClusterConfig(address(2), fixed(), Optional.empty(), FAILURE));
 
-    starting.setDatabase(DatabaseIdentity.of("shop", "eu", List.of(new UUID(0, 2))));
+    starting.setDatabase(DatabaseIdentity.of("shop", "eu", List.of(List.of(new UUID(0, 2)))));
 
     await()
         .atMost(SOON)
