@@ -42,6 +42,9 @@ import java.util.function.Predicate;
 /** Collects a drill's measurements and reads the channels' final contents. */
 final class RecordingBuilder {
 
+  /** Short, because the outage lasts until the surviving region is read. */
+  private static final Duration SURVIVOR_PATIENCE = Duration.ofSeconds(3);
+
   private final DrillContext context;
   private final DrillLoad drillLoad;
   private final PhaseCounters counters;
@@ -82,7 +85,7 @@ final class RecordingBuilder {
     RegionSnapshot snapshot = new RegionSnapshot(ticker.nanos(), new HashMap<>());
     retry(
         context.others().getFirst(),
-        Duration.ZERO,
+        SURVIVOR_PATIENCE,
         client -> {
           readRemaining(client, ReadLevel.SESSION, snapshot.contents());
           survivor = Optional.of(snapshot);
