@@ -18,8 +18,8 @@ import java.util.UUID;
  *
  * @param clusterName meaningless without {@code hosts}
  * @param datacenter the one that the node serves; empty if unknown
- * @param hosts the lowest hashes of each data centre's host ids; empty if unknown. Two views
- *     of one cluster share some of them, even while database nodes come and go
+ * @param hosts the lowest hashes of each data centre's host ids; empty if unknown. Two views of one
+ *     cluster share some of them, even while database nodes come and go
  */
 public record DatabaseIdentity(String clusterName, String datacenter, List<Long> hosts) {
 
