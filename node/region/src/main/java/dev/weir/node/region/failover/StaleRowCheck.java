@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>If none of its rows is stale, it runs locally.
  *   <li>It runs in both regions, and their answers are compared.
  *   <li>It waits for the repair of its partitions.
- *   <li>It runs at a quorum of every region.
+ *   <li>It runs at a quorum of every region, if that repair is impossible or slow.
  * </ol>
  *
  * <p>An instance serves one statement, whose lock guards it.
@@ -52,6 +52,7 @@ final class StaleRowCheck {
   private int comparisons;
   private long comparedNanos;
   private boolean waiting;
+  private long raiseNanos;
   private long giveUpNanos;
   private String obstacle = SLOW;
 
@@ -80,7 +81,8 @@ final class StaleRowCheck {
             ? List.of(UNREADABLE)
             : doubtful.stream().flatMap(each -> stale.repair(each).stream()).toList();
     obstacle = obstacles.isEmpty() ? SLOW : obstacles.getFirst();
-    if (!obstacles.isEmpty() && canRaise && mayBeRaised(stale)) {
+    boolean isSlow = waiting && nowNanos - raiseNanos >= 0;
+    if ((isSlow || !obstacles.isEmpty()) && canRaise && mayBeRaised(stale)) {
       return Step.RAISE;
     }
     if (hasWaitedEnough(nowNanos)) {
@@ -106,7 +108,10 @@ final class StaleRowCheck {
   private boolean hasWaitedEnough(long nowNanos) {
     if (!waiting) {
       waiting = true;
-      giveUpNanos = nowNanos + Math.min(MAX_WAIT.toNanos(), work.leftNanos(nowNanos) / 5 * 4);
+      long waitNanos = Math.min(MAX_WAIT.toNanos(), work.leftNanos(nowNanos) / 5 * 4);
+      // A raised read still needs a round trip between the regions.
+      raiseNanos = nowNanos + waitNanos / 4 * 3;
+      giveUpNanos = nowNanos + waitNanos;
     }
     return nowNanos - giveUpNanos >= 0;
   }

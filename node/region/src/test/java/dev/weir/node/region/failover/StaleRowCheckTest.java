@@ -133,6 +133,28 @@ class StaleRowCheckTest implements StaleRows {
     assertThat(exceptionOf(lock.outcome)).hasMessageContaining("has not ended in time");
   }
 
+  @ParameterizedTest
+  @CsvSource({"READ", "AGGREGATE"})
+  void slowRepair_raisesARead_beforeItsWaitEnds(Kind kind) {
+    FakeStatement read = kind == Kind.READ ? differingRead() : start(kind);
+    node.pass(1_600);
+    assertThat(read.routes).endsWith("eu each-quorum");
+    read.answerWith("new");
+
+    assertThat(read.outcome).isCompletedWithValue("new");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, true", "false, false"})
+  void slowRepair_failsARead_thatMustNotBeRaised(boolean scylla, boolean grace) {
+    node.scylla = scylla;
+    inGrace = grace;
+    FakeStatement read = differingRead();
+    node.pass(2_100);
+
+    assertThat(exceptionOf(read.outcome)).hasMessageContaining("has not ended in time");
+  }
+
   @Test
   void readThatCannotBeRepaired_isRaised() {
     obstacle = Optional.of("a replica is down");
