@@ -81,7 +81,8 @@ final class StaleRowCheck {
             ? List.of(UNREADABLE)
             : doubtful.stream().flatMap(each -> stale.repair(each).stream()).toList();
     obstacle = obstacles.isEmpty() ? SLOW : obstacles.getFirst();
-    boolean isSlow = waiting && nowNanos - raiseNanos >= 0;
+    // Behind a queue of repairs, raised reads would take the database's threads without a bound.
+    boolean isSlow = waiting && nowNanos - raiseNanos >= 0 && !stale.hasQueue();
     if ((isSlow || !obstacles.isEmpty()) && canRaise && mayBeRaised(stale)) {
       return Step.RAISE;
     }

@@ -28,6 +28,7 @@ class StaleRowCheckTest implements StaleRows {
   private boolean inGrace = true;
   private Optional<String> obstacle = Optional.empty();
   private boolean repairing;
+  private boolean queued;
 
   @Override
   public boolean overlaps(JournalEntry rows) {
@@ -38,6 +39,11 @@ class StaleRowCheckTest implements StaleRows {
   public Optional<String> repair(JournalEntry rows) {
     repairing = true;
     return obstacle;
+  }
+
+  @Override
+  public boolean hasQueue() {
+    return queued;
   }
 
   @Override
@@ -145,8 +151,9 @@ class StaleRowCheckTest implements StaleRows {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, true", "false, false"})
-  void slowRepair_failsARead_thatMustNotBeRaised(boolean scylla, boolean grace) {
+  @CsvSource({"true, true, false", "false, false, false", "false, true, true"})
+  void slowRepair_failsARead_thatMustNotBeRaised(boolean scylla, boolean grace, boolean queue) {
+    queued = queue;
     node.scylla = scylla;
     inGrace = grace;
     FakeStatement read = differingRead();

@@ -120,9 +120,9 @@ final class StalePartitions implements StaleRows {
             .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
-  /** Whether repairs wait for a permit. */
-  boolean hasQueue() {
-    return running.size() > dependencies.concurrency();
+  @Override
+  public boolean hasQueue() {
+    return wanted.size() > dependencies.concurrency();
   }
 
   /** Ends the repairs that have an outcome, and starts the others' calls. */

@@ -18,6 +18,11 @@ public interface StaleRows {
    */
   Optional<String> repair(JournalEntry rows);
 
+  /** Whether statements have asked for more repairs than may run at once. */
+  default boolean hasQueue() {
+    return false;
+  }
+
   /**
    * Whether a table's grace period is known to last. After it, a read from both regions would
    * return deleted rows, and repair them into the failover region.
