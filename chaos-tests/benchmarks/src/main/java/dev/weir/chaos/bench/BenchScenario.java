@@ -9,7 +9,6 @@ import dev.weir.node.cli.command.Output;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.function.Consumer;
 
 /** A benchmark that {@code weir bench run} can run. */
@@ -45,11 +44,11 @@ interface BenchScenario {
    * suggests a retry.
    */
   static int reportInvalid(Output output, String scenario, InvalidMeasurementException failure) {
-    String why = String.valueOf(failure.getMessage());
-    output.note("weir: " + why);
-    if (output.isJson()) {
-      output.json(Map.of("scenario", scenario, "error", why));
-    }
+    output.failure(
+        failure.code().name(),
+        failure.code().number(),
+        scenario + ": " + failure.getMessage(),
+        "Remove the cause, and run the scenario again on an idle machine.");
     return ExitStatus.FAILED;
   }
 

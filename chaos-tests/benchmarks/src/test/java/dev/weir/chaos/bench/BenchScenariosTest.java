@@ -5,13 +5,24 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.weir.chaos.bench.report.BenchReport;
 import dev.weir.chaos.bench.report.RunOrigin;
+import dev.weir.chaos.load.InvalidMeasurementException;
 import dev.weir.messages.WeirException;
 import dev.weir.node.cli.CommandsInProcess;
+import dev.weir.node.cli.command.AnsiStyle;
+import dev.weir.node.cli.command.ExitStatus;
+import dev.weir.node.cli.command.Output;
+import dev.weir.node.cli.command.StandardOutput;
+import dev.weir.node.cli.command.StandardStreams;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +62,28 @@ class BenchScenariosTest {
     assertThat(saved.at("/run/options").toString()).isEqualTo("[\"--rounds=1\"]");
     assertThat(saved.at("/run/machine").asString()).contains("CPUs", "Java");
     assertThat(saved.at("/run/commit").asString()).isNotEmpty();
+  }
+
+  @Test
+  void invalidMeasurement_isAUsualErrorInJson_andSuggestsNoRetry() {
+    var out = new ByteArrayOutputStream();
+    var streams =
+        new StandardStreams(
+            InputStream.nullInputStream(),
+            new StandardOutput(out, () -> true),
+            new PrintStream(OutputStream.nullOutputStream()),
+            Set.of());
+    var output = new Output(streams, Output.Format.JSON, new AnsiStyle(false));
+
+    int status =
+        BenchScenario.reportInvalid(
+            output, "storm", new InvalidMeasurementException("a read failed"));
+    output.flush();
+
+    JsonNode error = JsonMapper.shared().readTree(out.toByteArray()).path("error");
+    assertThat(error.propertyNames()).containsExactly("code", "number", "message", "advice");
+    assertThat(error.get("message").asString()).startsWith("storm: a read failed");
+    assertThat(status).isEqualTo(ExitStatus.FAILED);
   }
 
   @ParameterizedTest

@@ -145,8 +145,8 @@ public final class ServerProcess implements AutoCloseable {
 
   private static ChildProcess start(List<String> command) throws IOException {
     var builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
-    // These would make cql-proxy ignore its contact point, and load a database in the cloud.
-    builder.environment().keySet().removeIf(name -> name.startsWith("ASTRA_"));
+    // Settings of the shell may point cql-proxy or Weir at a production database.
+    builder.environment().keySet().removeIf(name -> name.matches("(ASTRA|WEIR)_.*"));
     return ChildProcess.start(
         "the measured server", builder, line -> ServerBootstraps.portIn(line) > 0, _ -> {});
   }
