@@ -39,6 +39,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Gatherers;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -288,7 +289,7 @@ class ProvokedAdviceIT {
 
   @Test
   @Order(6)
-  void cqlReadsThatNeverOverlap_wouldSaveNothing() {
+  void cqlReadsThatNeverOverlap_wouldSaveNothing() throws Exception {
     calling = false;
     var endpoint = first.cqlAddress().orElseThrow();
     try (CqlSession session = driver(new InetSocketAddress(endpoint.host(), endpoint.port()))) {
@@ -296,18 +297,20 @@ class ProvokedAdviceIT {
           session.prepare("SELECT name FROM chat.channel_names WHERE channel_id = ?");
       // The finding ends with its load, and a surge could be throttled, which hides it.
       AtomicBoolean reading = new AtomicBoolean(true);
-      for (int i = 0; i < 8; i++) {
-        callers.execute(() -> {
-          while (reading.get()) {
-            session.execute(select.bind(numbers.incrementAndGet()));
-          }
-        });
-      }
+      Runnable read =
+          () -> {
+            while (reading.get()) {
+              session.execute(select.bind(numbers.incrementAndGet()));
+            }
+          };
+      var readers = Stream.generate(() -> callers.submit(read)).limit(8).toList();
       try {
         assertThat(found("cql-no-savings").get("cause").asString()).contains("would save nothing");
       } finally {
         reading.set(false);
-        callers.close();
+      }
+      for (var reader : readers) {
+        reader.get();
       }
     }
   }
