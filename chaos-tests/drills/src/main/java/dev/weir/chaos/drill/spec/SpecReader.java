@@ -126,6 +126,10 @@ final class SpecReader {
     requirePart(spec);
     requireTimes(spec);
     requireHooks(spec);
+    if (spec.cold() && !spec.mode().needsHealing()) {
+      settings.reject(
+          DrillKeys.COLD, "false: mode %s cannot restart nodes".formatted(spec.mode().word()));
+    }
     if (spec.load().strongPercent() + spec.load().eventualPercent() > 100) {
       settings.reject(DrillKeys.EVENTUAL, "at most 100 together with load.strong");
     }

@@ -115,6 +115,12 @@ class DrillSpecTest {
   }
 
   @Test
+  void modeWithoutAFault_cannotRestartTheSurvivors() {
+    assertThat(mistakes("mode: practice\ncold: true")).containsExactly("cold");
+    assertThat(mistakes("mode: surge\ncold: true\nload: {surge: 10}")).containsExactly("cold");
+  }
+
+  @Test
   void overriddenValue_winsAndChangesTheHash() {
     ConfigFile file = ShippedDrills.file("region-loss");
     DrillSpec plain = DrillSpec.read(file, Map.of());
