@@ -316,7 +316,12 @@ class ConsoleFaultsIT {
 
     assertThat(served.weir(block.toArray(String[]::new))).startsWith("0");
     tab.awaitText(HEADLINE, "Rules refuse statements");
-    assertThat(served.weir("status", "--strict")).startsWith("0");
+    // Refusals leave the status at 0, but a stall of the database does not.
+    await()
+        .untilAsserted(() ->
+            assertThat(served.weir("status", "--strict"))
+                .startsWith("0")
+                .containsPattern("rules +refused"));
     tab.screenshots(served.name() + "-blocked");
     tab.page().click("#rules [data-title=id] .open");
     assertThat(served.weir(tab.copyArguments(".related").toArray(String[]::new))).startsWith("0");
