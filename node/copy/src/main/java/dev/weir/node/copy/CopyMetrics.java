@@ -23,9 +23,9 @@ public final class CopyMetrics {
           .counter("weir.copy.writes")
           .label("outcome", "mirrored", "unrepeatable", "dropped")
           .help(
-              "Writes to the copied tables. An unrepeatable write could give another result in the"
-                  + " target. A dropped write failed or met a full queue. Weir copies the rows of"
-                  + " both again.");
+              "Writes to the copied tables. An unrepeatable write could give another result in"
+                  + " the target. A dropped write was left out for another reason, such as a"
+                  + " failure or a full queue. Weir copies the rows of both again.");
   private static final Metric QUEUED =
       METRICS.gauge("weir.copy.writes.queued").help("Writes that await the target's answer.");
   private static final Metric REPAIRS =

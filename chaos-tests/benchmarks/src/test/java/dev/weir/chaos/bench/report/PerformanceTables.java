@@ -166,7 +166,7 @@ final class PerformanceTables {
     | 1,000 writers of one counter that decode nothing | Updates a second | %s |
     | 1,000 such callers read different pages of one partition | p99 of a Java driver on other partitions | %s |
     | A job of 500 such callers filters 1,000 partitions | The same, from the job's tenth second | %s |
-    | A region's database is killed, with `cql.failover: auto` | A Java driver's failed reads and writes, without LWTs | %s | %s; the slowest takes %s s |
+    | A region's database is killed, with `cql.failover: auto` | A Java driver's failed reads and writes during the outage, without LWTs | %s | %s; the slowest takes %s s |
     """
         .formatted(
             bothSides(side ->

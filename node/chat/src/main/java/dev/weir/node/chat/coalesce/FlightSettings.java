@@ -30,7 +30,9 @@ public record FlightSettings(
                   + " longer.");
   private static final ConfigKey<Integer> WAITERS_PER_FLIGHT =
       KEYS.number("flights.waiters-per-flight", 20_000, 1, 1_000_000, "reads")
-          .help("The most reads that coalesce into one query. Further reads use another query.");
+          .help(
+              "The most native reads that coalesce into one query. Further reads use another"
+                  + " query.");
   private static final ConfigKey<Integer> WAITERS_PER_CHANNEL =
       KEYS.number("flights.waiters-per-channel", 50_000, 1, 1_000_000, "reads")
           .help(

@@ -36,8 +36,9 @@ public record StoreSettings(
   private static final ConfigKey<Duration> SCRUB_AFTER =
       KEYS.duration("database.scrub-after", "1d", "1m", "365d")
           .help(
-              "A node removes an orphaned edit, one without its message, this long after"
-                  + " finding it. Allow for imports, which can deliver a message after its edit.");
+              "A read removes an orphaned edit, one without its message, if the node first found"
+                  + " it at least this long ago. Allow for imports, which can deliver a message"
+                  + " after its edit.");
   private static final ConfigKey<Duration> CLOCK_DRIFT =
       KEYS.duration("limits.clock-drift", "60s", "1s", "10m")
           .help(

@@ -238,9 +238,10 @@ public final class RegionCommands extends CommandGroup {
         "The region's nodes serve their clients again at once. If its database stayed up, it"
             + " already has the writes made in other regions.",
         "",
-        "With cql.failover: region, the region needs repair after an outage. Note the number that"
-            + " weir region status shows, repair the database, and then give that number to a node"
-            + " of the region. Weir does not check the repair.",
+        "With cql.failover: auto or region, the region normally catches up by itself after an"
+            + " outage. If it needs a repair by hand, note the number that weir region status"
+            + " shows, repair the database, and then give that number to a node of the region."
+            + " Weir does not check the repair.",
       },
       footer = {"  weir region restore eu", "  weir region restore eu --repaired 482913057"})
   static final class RestoreCommand implements CliCommand {

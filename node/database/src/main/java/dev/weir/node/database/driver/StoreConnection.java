@@ -109,9 +109,9 @@ public record StoreConnection(
   private static final ConfigKey<Duration> REQUEST_TIMEOUT =
       KEYS.duration("database.request-timeout", "1s", "50ms", "30s")
           .help(
-              "The timeout of one statement. A nearer request deadline shortens it. Raise it if"
-                  + " healthy statements time out. Above 1 s, it delays detecting a frozen"
-                  + " database node.");
+              "The timeout of one statement of the message store. A nearer request deadline"
+                  + " shortens it. Raise it if healthy statements time out. Above 1 s, it delays"
+                  + " detecting a frozen database node.");
   public static final ConfigKey<Duration> WAIT =
       KEYS.duration("database.wait", "60s", "0s", "1h")
           .help(

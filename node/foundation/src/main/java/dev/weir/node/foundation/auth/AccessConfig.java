@@ -22,8 +22,8 @@ public record AccessConfig(
       KEYS.path("auth.keys")
           .help(
               "A PEM file with the token issuers' public keys, Ed25519 or P-256. List both keys"
-                  + " during a rotation. If empty, the key of secret-file; without that, access"
-                  + " tokens are off. Reloaded on change.");
+                  + " during a rotation. If empty, the key of secret-file or of the local secret;"
+                  + " without either, access tokens are off. Reloaded on change.");
   static final ConfigKey<Optional<Path>> REVOKED =
       KEYS.path("auth.revoked")
           .help(

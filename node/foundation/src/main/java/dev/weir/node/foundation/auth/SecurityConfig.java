@@ -43,8 +43,9 @@ public record SecurityConfig(
   public static final ConfigKey<Optional<Path>> CERTIFICATE =
       KEYS.path("server.tls.certificate")
           .help(
-              "A PEM file with this node's certificate chain. Without it or secret-file,"
-                  + " connections are not encrypted. Reloaded on change.");
+              "A PEM file with this node's certificate chain. Without it, secret-file or the"
+                  + " local secret, the client and admin ports are not encrypted. Reloaded on"
+                  + " change.");
   public static final ConfigKey<Optional<Path>> KEY =
       KEYS.path("server.tls.key")
           .help("A PEM file with that certificate's private key. Reloaded on change.");

@@ -31,8 +31,8 @@ public final class SlowRequests implements AnswerListener {
       KEYS.duration("log.slow-request", "200ms", "0s", "1h")
           .help(
               "A request that takes this long on a node is logged and shown in the console, at"
-                  + " most 10 a second. No request takes 1h, so that value turns the log off."
-                  + " Raise it if normal requests fill the log.");
+                  + " most 10 a second. In practice, 1h turns the log off. Raise it if normal"
+                  + " requests fill the log.");
 
   /** How often to call {@link #tick}. */
   public static final Duration INTERVAL = Duration.ofSeconds(1);

@@ -71,8 +71,8 @@ public record CqlConfig(
       KEYS.oneOf("cql.share", CoalescingMode.ON)
           .help(
               "Whether identical reads coalesce into one query. With measure, every read goes to"
-                  + " the database, and the node counts those that would have coalesced. Use"
-                  + " measure to estimate the gain first.");
+                  + " the database, and the node counts those that would have coalesced. A"
+                  + " --share rule overrides it. Use measure to estimate the gain first.");
   private static final ConfigKey<Boolean> COALESCES_WRITES =
       KEYS.flag("cql.share-writes", true)
           .help(
@@ -84,9 +84,9 @@ public record CqlConfig(
       KEYS.oneOf("cql.protect", ProtectionMode.ON)
           .help(
               "Whether statements pass admission control, which throttles hot partitions. With"
-                  + " measure, none waits, and the node counts those that would. Use measure to see"
-                  + " first what would be throttled. A --protect rule lowers it without a"
-                  + " restart.");
+                  + " measure, none waits there, and the node counts those that would. Use"
+                  + " measure to see first what would be throttled. A --protect rule lowers it"
+                  + " without a restart.");
   public static final ConfigKey<Failover> FAILOVER =
       KEYS.oneOf("cql.failover", Failover.SAFE)
           .help(
@@ -103,8 +103,9 @@ public record CqlConfig(
               "KEYSPACE.TABLE, KEYSPACE.TABLE, …, or nothing",
               CqlConfig::parseTables)
           .help(
-              "The tables whose statements may coalesce. If empty, all tables. Other tables stay"
-                  + " accessible. Set it to introduce coalescing table by table.");
+              "The tables whose statements may coalesce without a --share rule. If empty, all"
+                  + " tables. Other tables stay accessible. Set it to introduce coalescing table"
+                  + " by table.");
   private static final ConfigKey<Optional<Integer>> CONNECTIONS =
       KEYS.optionalNumber("cql.connections", 1, 1_000_000, "connections")
           .help(

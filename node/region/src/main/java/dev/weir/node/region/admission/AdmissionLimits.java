@@ -14,9 +14,10 @@ public record AdmissionLimits(
   private static final ConfigKey<Integer> IN_FLIGHT =
       KEYS.number("limits.in-flight", 4_096, 1, 1_000_000, "requests")
           .help(
-              "The most requests in flight in the node. Further requests get OVERLOADED. Sixteen"
-                  + " CQL requests count as one. Raise it if the node refuses requests while it"
-                  + " and the database have spare capacity.");
+              "The most requests in flight in the node. Further native requests get OVERLOADED,"
+                  + " and CQL drivers are sent to another node. Sixteen CQL requests count as"
+                  + " one. Raise it if the node refuses requests while it and the database have"
+                  + " spare capacity.");
   private static final ConfigKey<Boolean> ADAPTIVE =
       KEYS.flag("limits.adaptive", true)
           .help(

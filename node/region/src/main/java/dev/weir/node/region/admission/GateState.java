@@ -2,7 +2,7 @@ package dev.weir.node.region.admission;
 
 /**
  * What a {@link Gate} limits. Each event returns the next state, and the gate's lock guards all
- * states. {@code docs/design/admission.md} has their diagram, and the trace of a crowd.
+ * states. {@code docs/design/admission.md} has their diagram.
  *
  * <ul>
  *   <li>{@link Open} limits nothing.

@@ -76,8 +76,8 @@ public record ClusterConfig(
       KEYS.path("cluster.tls.keystore")
           .help(
               "A PKCS#12 file with this node's key and certificate for the cluster and the"
-                  + " bridge. If empty, both use secret-file, or server.tls if that has"
-                  + " authorities. Without any of these, they are not encrypted.");
+                  + " bridge. If empty, both use secret-file, the local secret, or server.tls if"
+                  + " that has authorities. Without any of these, they are not encrypted.");
   private static final ConfigKey<Optional<Path>> TRUSTSTORE =
       KEYS.path("cluster.tls.truststore")
           .help("A PKCS#12 file with the authorities of the nodes' certificates.");

@@ -51,28 +51,32 @@ public record FailoverSettings(
   private static final ConfigKey<Duration> HEDGE_AFTER =
       KEYS.duration("failover.hedge-after", "250ms", "10ms", "30s")
           .help(
-              "A read is also sent to another region after this time, or after twice the p99"
-                  + " latency if that is longer. Lower it if a remote region answers much sooner.");
+              "A slow native read, unless STRONG, can also be sent to another region after this"
+                  + " time, or after twice the p99 latency if that is longer. Lower it if a"
+                  + " remote region answers much sooner.");
   private static final ConfigKey<Duration> LOCAL_LIMIT =
       KEYS.duration("failover.local-limit", "700ms", "50ms", "30s")
           .help(
-              "A request that the local region has not answered after this time goes to a remote"
-                  + " region, if there is one. Raise it if healthy requests take longer.");
+              "A native request that the local region has not answered after this time goes to a"
+                  + " usable remote region, unless it needs all regions. Raise it if healthy"
+                  + " requests take longer.");
   private static final ConfigKey<Duration> REMOTE_LIMIT =
       KEYS.duration("failover.remote-limit", "2000ms", "50ms", "60s")
           .help(
-              "A request that a remote region has not answered after this time goes to the next"
-                  + " one. The last region gets all remaining time. Raise it if a healthy remote"
-                  + " region takes longer.");
+              "A native request that a remote region has not answered after this time goes to the"
+                  + " next one. The last region gets all remaining time. Raise it if a healthy"
+                  + " remote region takes longer.");
   private static final ConfigKey<Integer> LOCAL_IN_FLIGHT =
       KEYS.number("failover.local-in-flight", 8_192, 1, 1_000_000, "requests")
-          .help("The most unanswered requests to the local database. Further ones get OVERLOADED.");
+          .help(
+              "The most unanswered native requests to the local database. Further ones get"
+                  + " OVERLOADED.");
   private static final ConfigKey<Integer> CROSS_REGION_IN_FLIGHT =
       KEYS.number("failover.cross-region-in-flight", 1_024, 1, 1_000_000, "requests")
           .help(
-              "The most unanswered requests per remote region. Further ones try the next region."
-                  + " Raise it if a node's requests per second times the remote latency exceed"
-                  + " it.");
+              "The most unanswered native requests per remote region. Further ones try the next"
+                  + " region. Raise it if a node's requests per second times the remote latency"
+                  + " exceed it.");
   private static final ConfigKey<Integer> CHANNEL_BREAKERS =
       KEYS.number("failover.channel-breakers", 1_024, 1, 100_000, "channels")
           .help(
@@ -81,7 +85,8 @@ public record FailoverSettings(
   private static final ConfigKey<Integer> RETRY_CREDIT =
       KEYS.number("failover.retry-credit", 1_000, 0, 1_000_000, "retries")
           .help(
-              "The largest burst of retries and hedges; 0 disables both. Ten requests refill one.");
+              "The largest burst of retries and hedges; 0 disables both. Ten requests refill one."
+                  + " A CQL statement needs no credit to leave a failed database node or region.");
 
   private static final ConfigKey<Duration> REGION_DELAY =
       KEYS.duration("failover.region-delay", "5s", "100ms", "10m")

@@ -20,10 +20,10 @@ public final class RoutingMetrics {
           .counter("weir.route.requests")
           .label("way", RouteOutcome.class)
           .help(
-              "Requests served here as owner, standby or neither (foreign); forwarded to the owner"
-                  + " (sent_on) or standby (sent_instead); served here because both were"
-                  + " unreachable (fallen_back); or without an owner (unrouted). CQL statements"
-                  + " count only while their partition is hot.");
+              "Requests served here as owner, standby or neither (foreign); forwarded to the"
+                  + " owner (sent_on) or standby (sent_instead); served here because no other"
+                  + " node took them (fallen_back); or without an owner (unrouted). CQL"
+                  + " statements count only while their partition is hot.");
   public static final Metric READS =
       METRICS
           .counter("weir.reads")
