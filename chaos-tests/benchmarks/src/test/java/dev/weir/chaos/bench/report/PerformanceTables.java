@@ -218,7 +218,7 @@ final class PerformanceTables {
     return """
     - **Each request takes one more network hop.** CQL reads that do not overlap have %s %% more median latency. The same CPUs
       serve %s times as many of them, or %s times with three database nodes and a token-aware driver.
-    - **The noisy callers pay,** unless their reads coalesce or their writes form batches. A hot partition's readers of different pages
+    - **The noisy callers pay,** unless their reads coalesce or Weir sums their counter updates. A hot partition's readers of different pages
       get %s times their direct rate. A job gets %s times if it reads, and %s times if it writes.
     - **A crowd that the database cannot serve gets more errors,** because Weir refuses early, and its callers try again sooner. In five rounds,
       readers across 20,000 tombstones got %s errors and %s answers through Weir, against %s and %s directly.
