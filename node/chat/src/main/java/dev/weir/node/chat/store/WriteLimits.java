@@ -27,8 +27,8 @@ public record WriteLimits(
   private static final ConfigKey<Integer> KNOWN_BUCKETS =
       KEYS.number("database.writes.known-buckets", 100_000, 0, 10_000_000, "partitions")
           .help(
-              "The size of the cache of indexed partitions, about 100 bytes each. A hit saves an"
-                  + " index write. Raise it if a node writes to more partitions at a time.");
+              "The size of the cache of indexed partitions. A hit saves an index write. Raise it"
+                  + " if a node writes to more partitions at a time.");
 
   public static final WriteLimits DEFAULT = read(Settings.defaults());
 

@@ -57,9 +57,10 @@ public record FailoverSettings(
   private static final ConfigKey<Duration> LOCAL_LIMIT =
       KEYS.duration("failover.local-limit", "700ms", "50ms", "30s")
           .help(
-              "A native request that the local region has not answered after this time goes to a"
-                  + " usable remote region, unless it needs all regions. Raise it if healthy"
-                  + " requests take longer.");
+              "A native request that the local region has not answered after this time normally"
+                  + " goes to a remote region, unless it needs all regions. If no remote region is"
+                  + " faster, failover.remote-limit applies. Raise it if healthy requests take"
+                  + " longer.");
   private static final ConfigKey<Duration> REMOTE_LIMIT =
       KEYS.duration("failover.remote-limit", "2000ms", "50ms", "60s")
           .help(
@@ -86,7 +87,8 @@ public record FailoverSettings(
       KEYS.number("failover.retry-credit", 1_000, 0, 1_000_000, "retries")
           .help(
               "The largest burst of retries and hedges; 0 disables both. Ten requests refill one."
-                  + " A CQL statement needs no credit to leave a failed database node or region.");
+                  + " A CQL statement needs no credit to leave a failed region, or a failed"
+                  + " database node for a healthy one.");
 
   private static final ConfigKey<Duration> REGION_DELAY =
       KEYS.duration("failover.region-delay", "5s", "100ms", "10m")
