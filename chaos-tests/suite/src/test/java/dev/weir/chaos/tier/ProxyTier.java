@@ -35,6 +35,19 @@ final class ProxyTier {
   private static final Path KEPT_LOGS =
       Path.of(System.getProperty("weir.home"), "chaos-tests/target/chaos/tier");
 
+  /**
+   * A heap, metaspace or code cache that starts small causes full collections. With a small share
+   * of a processor, one can outlast {@code cluster.failure-timeout}. The log shows each pause.
+   */
+  private static final ClusterTuning TUNING =
+      ClusterTuning.SMALL.withNodeJvm(
+          List.of(
+              "-Xms192m",
+              "-Xmn24m",
+              "-XX:MetaspaceSize=128m",
+              "-XX:ReservedCodeCacheSize=256m",
+              "-Xlog:gc,safepoint:stderr:utctime"));
+
   private final RegionHosts hosts;
   private final RegionPlan plan;
   private final LocalCluster cluster;
@@ -55,7 +68,7 @@ final class ProxyTier {
     var security =
         new ClientConfig.Security(Optional.of(tls), ClientConfig.Security.NONE.credentials());
     plan = bare.with(settings);
-    cluster = LocalCluster.startDatabases(List.of(plan), ClusterTuning.SMALL, directory, _ -> {});
+    cluster = LocalCluster.startDatabases(List.of(plan), TUNING, directory, _ -> {});
     started.add(cluster);
     started.add(() -> cluster.faults().killRegion(plan));
     started.add(this::keepLogs);

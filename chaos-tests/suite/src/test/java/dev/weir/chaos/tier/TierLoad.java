@@ -39,7 +39,10 @@ final class TierLoad implements AutoCloseable {
   private static final String HOT_READ =
       "SELECT value FROM %s.registers WHERE run = 0 AND key = %d";
 
-  /** A busy machine must not fail a call. All other settings are the driver's defaults. */
+  /**
+   * A busy machine must not fail a call, or the lookup of a new proxy, which the driver does not
+   * repeat. All other settings are the driver's defaults.
+   */
   private static final String CONFIG =
       """
       datastax-java-driver.basic {
@@ -47,6 +50,7 @@ final class TierLoad implements AutoCloseable {
         load-balancing-policy.local-datacenter = %s
         request.timeout = 20 seconds
       }
+      datastax-java-driver.advanced.control-connection.timeout = 20 seconds
       """;
 
   private final CqlHistory history = new CqlHistory();
