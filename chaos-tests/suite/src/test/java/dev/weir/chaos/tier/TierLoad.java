@@ -40,8 +40,8 @@ final class TierLoad implements AutoCloseable {
       "SELECT value FROM %s.registers WHERE run = 0 AND key = %d";
 
   /**
-   * A busy machine must not fail a call, or the lookup of a new proxy, which the driver does not
-   * repeat. All other settings are the driver's defaults.
+   * A busy machine must not fail a call, or the lookup of a new proxy, which the driver repeats
+   * only at its next full refresh. All other settings are the driver's defaults.
    */
   private static final String CONFIG =
       """
